@@ -4,8 +4,8 @@ import { getAddress } from '../../actors/pocket/api/routes/accounts.ts';
 import { looksLikeBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { useQuery } from '../data/api.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { Failure, Loading } from './query-result.tsx';
-import { Title } from './title.tsx';
+import { Title } from './frame/title.tsx';
+import { Failure, Loading } from './results/query-result.tsx';
 
 /** Lets the route of a view name its address in Bech32. The view itself gets only hex. */
 export function acceptingBech32(View: ComponentType<Route>): ComponentType<Route> {

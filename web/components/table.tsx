@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { Empty } from './query-result.tsx';
+import { Empty } from './results/query-result.tsx';
 
 export interface Column<Row> {
   readonly name: string;

@@ -1,9 +1,9 @@
 import { ChangeTable, loadChanges } from '../components/changes/change-table.tsx';
 import { CsvExport } from '../components/changes/csv-export.tsx';
 import { Filters } from '../components/changes/filters.tsx';
-import { CursorResult } from '../components/paged-result.tsx';
-import { Empty, Loading } from '../components/query-result.tsx';
-import { Title } from '../components/title.tsx';
+import { Title } from '../components/frame/title.tsx';
+import { CursorResult } from '../components/results/paged-result.tsx';
+import { Empty, Loading } from '../components/results/query-result.tsx';
 import { Address } from '../components/values.tsx';
 import { useLoaded } from '../data/api.ts';
 import { type ChangeRequest, toChangeRequest } from '../data/changes.ts';

@@ -5,10 +5,10 @@ import {
   listBlocks,
 } from '../../actors/pocket/api/routes/blocks.ts';
 import { listBlockTxs } from '../../actors/pocket/api/routes/transactions.ts';
-import { PagedResult } from '../components/paged-result.tsx';
+import { Title } from '../components/frame/title.tsx';
 import { Properties } from '../components/properties.tsx';
-import { QueryResult } from '../components/query-result.tsx';
-import { Title } from '../components/title.tsx';
+import { PagedResult } from '../components/results/paged-result.tsx';
+import { QueryResult } from '../components/results/query-result.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, ChainText, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';

@@ -4,12 +4,12 @@ import {
   type TreeBroadcast,
   type TreeBroadcasts,
 } from '../../actors/pocket/api/routes/diagnostics.ts';
-import { BroadcastTree } from '../components/broadcast-tree.tsx';
-import { Legend } from '../components/legend.tsx';
+import { BroadcastTree } from '../components/charts/broadcast-tree.tsx';
+import { Legend } from '../components/charts/legend.tsx';
+import { Title } from '../components/frame/title.tsx';
 import { Properties } from '../components/properties.tsx';
-import { Empty, QueryResult } from '../components/query-result.tsx';
+import { Empty, QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
-import { Title } from '../components/title.tsx';
 import { Address, Height, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';

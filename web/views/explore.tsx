@@ -1,9 +1,9 @@
 import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { listTxs } from '../../actors/pocket/api/routes/transactions.ts';
 import { BlockTable } from '../components/block-table.tsx';
-import { PagedResult } from '../components/paged-result.tsx';
-import { QueryResult } from '../components/query-result.tsx';
-import { Title } from '../components/title.tsx';
+import { Title } from '../components/frame/title.tsx';
+import { PagedResult } from '../components/results/paged-result.tsx';
+import { QueryResult } from '../components/results/query-result.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { useQuery } from '../data/api.ts';
 import { blocks, refreshCount } from '../data/live.ts';

@@ -1,7 +1,7 @@
 import { type GroupSummary, listGroupSummaries } from '../../actors/pocket/api/routes/explorer.ts';
-import { CursorResult } from '../components/paged-result.tsx';
+import { Title } from '../components/frame/title.tsx';
+import { CursorResult } from '../components/results/paged-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
-import { Title } from '../components/title.tsx';
 import { Address, Amount } from '../components/values.tsx';
 import { api, useLoaded } from '../data/api.ts';
 import { fillPage } from '../data/fill-page.ts';

@@ -1,7 +1,7 @@
 import { getIbcSummary, type IbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
-import { Empty, QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/frame/title.tsx';
+import { Empty, QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table, type TableProps } from '../components/table.tsx';
-import { Title } from '../components/title.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';

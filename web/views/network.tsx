@@ -1,9 +1,9 @@
 import { getEpoch, listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { BlockBars } from '../components/block-bars.tsx';
-import { Figures } from '../components/figures.tsx';
-import { Legend } from '../components/legend.tsx';
-import { QueryResult } from '../components/query-result.tsx';
-import { Title } from '../components/title.tsx';
+import { BlockBars } from '../components/charts/block-bars.tsx';
+import { Figures } from '../components/charts/figures.tsx';
+import { Legend } from '../components/charts/legend.tsx';
+import { Title } from '../components/frame/title.tsx';
+import { QueryResult } from '../components/results/query-result.tsx';
 import { Address, Amount, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';

@@ -1,7 +1,7 @@
 import { type ActorStats, listCrashes } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { NodeEvent } from '../../actors/pocket/api/routes/events.ts';
-import { Empty, Loading, QueryResult } from '../components/query-result.tsx';
-import { Title } from '../components/title.tsx';
+import { Title } from '../components/frame/title.tsx';
+import { Empty, Loading, QueryResult } from '../components/results/query-result.tsx';
 import { Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { node, nowMs, outages, samples } from '../data/live.ts';

@@ -1,9 +1,9 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { type Governance, getGovernance } from '../../actors/pocket/api/routes/governance.ts';
 import { Copy } from '../components/copy.tsx';
+import { Title } from '../components/frame/title.tsx';
 import { Properties } from '../components/properties.tsx';
-import { QueryResult } from '../components/query-result.tsx';
-import { Title } from '../components/title.tsx';
+import { QueryResult } from '../components/results/query-result.tsx';
 import { Address, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';

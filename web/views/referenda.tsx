@@ -5,11 +5,11 @@ import {
   type ValidatorVote,
 } from '../../actors/pocket/api/routes/referenda.ts';
 import { NestedMessages } from '../components/field.tsx';
-import { PagedResult } from '../components/paged-result.tsx';
+import { Title } from '../components/frame/title.tsx';
 import { Properties } from '../components/properties.tsx';
-import { Empty, QueryResult } from '../components/query-result.tsx';
+import { PagedResult } from '../components/results/paged-result.tsx';
+import { Empty, QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
-import { Title } from '../components/title.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';

@@ -1,10 +1,10 @@
 import { listApplications, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { getRelayStatus } from '../../actors/pocket/api/routes/relay-status.ts';
-import { Empty, QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/frame/title.tsx';
 import { Claims } from '../components/relays/claims.tsx';
 import { Gateway, Servicer } from '../components/relays/relay-roles.tsx';
 import { Session } from '../components/relays/session.tsx';
-import { Title } from '../components/title.tsx';
+import { Empty, QueryResult } from '../components/results/query-result.tsx';
 import { Address } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { hasDiagnostics, nowMs } from '../data/live.ts';

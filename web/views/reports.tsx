@@ -1,5 +1,5 @@
+import { Title } from '../components/frame/title.tsx';
 import { OpenReports, ReportCards } from '../components/relays/reports.tsx';
-import { Title } from '../components/title.tsx';
 import type { Route } from '../data/route.ts';
 
 /** How fishermen have scored the servicers. */

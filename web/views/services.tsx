@@ -1,8 +1,8 @@
 import { listServices } from '../../actors/pocket/api/routes/services.ts';
 import type { ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
-import { PagedResult } from '../components/paged-result.tsx';
+import { Title } from '../components/frame/title.tsx';
+import { PagedResult } from '../components/results/paged-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
-import { Title } from '../components/title.tsx';
 import { Address, ChainText } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';

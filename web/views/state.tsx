@@ -1,12 +1,12 @@
 import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { listTopAccounts } from '../../actors/pocket/api/routes/explorer.ts';
+import { Title } from '../components/frame/title.tsx';
 import { formatCommission } from '../components/holders/profile.tsx';
-import { PagedResult, Pager } from '../components/paged-result.tsx';
-import { QueryResult } from '../components/query-result.tsx';
-import { StakingStatus } from '../components/staking-status.tsx';
+import { StakingStatus } from '../components/holders/staking-status.tsx';
+import { PagedResult, Pager } from '../components/results/paged-result.tsx';
+import { QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
-import { Title } from '../components/title.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { getSignedShare, KEPT_BLOCKS } from '../data/blocks.ts';

@@ -1,9 +1,9 @@
 import { type CommittedTx, getTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { Field } from '../components/field.tsx';
+import { Title } from '../components/frame/title.tsx';
 import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
 import { Properties } from '../components/properties.tsx';
-import { QueryResult } from '../components/query-result.tsx';
-import { Title } from '../components/title.tsx';
+import { QueryResult } from '../components/results/query-result.tsx';
 import { Result } from '../components/transactions.tsx';
 import { Amount, ChainText, Height, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';

@@ -4,8 +4,8 @@ import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';
 import { formatNumber, UNKNOWN } from '../../text/format.ts';
-import { CursorButton } from '../cursor-button.tsx';
-import { Failure } from '../query-result.tsx';
+import { CursorButton } from '../results/cursor-button.tsx';
+import { Failure } from '../results/query-result.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address, Amount } from '../values.tsx';
 

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { listTokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
-import { CursorButton } from '../cursor-button.tsx';
+import { CursorButton } from '../results/cursor-button.tsx';
 import { Table } from '../table.tsx';
 import { Amount, ChainText, Hex } from '../values.tsx';
 

@@ -1,7 +1,7 @@
 import { type Claim, listClaims } from '../../../actors/pocket/api/routes/relays.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
-import { PagedResult } from '../paged-result.tsx';
+import { PagedResult } from '../results/paged-result.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address, Amount, Height } from '../values.tsx';
 import { SERVICE, SERVICER, SETTLEMENT } from './columns.tsx';

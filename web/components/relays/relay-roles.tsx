@@ -6,7 +6,7 @@ import type {
   ServicerStatus,
 } from '../../../actors/pocket/api/routes/relay-status.ts';
 import { formatNumber, UNKNOWN } from '../../text/format.ts';
-import { ProblemList } from '../problems.tsx';
+import { ProblemList } from '../frame/problems.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address, Amount, ChainText, Height } from '../values.tsx';
 import { SERVICE, SERVICER } from './columns.tsx';

@@ -3,8 +3,8 @@ import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import { formatNumber, formatShare } from '../../text/format.ts';
-import { PagedResult } from '../paged-result.tsx';
-import { QueryResult } from '../query-result.tsx';
+import { PagedResult } from '../results/paged-result.tsx';
+import { QueryResult } from '../results/query-result.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address } from '../values.tsx';
 import { SERVICE, SERVICER, SETTLEMENT } from './columns.tsx';

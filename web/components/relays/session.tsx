@@ -2,7 +2,7 @@ import { getSession } from '../../../actors/pocket/api/routes/relays.ts';
 import { useQuery } from '../../data/api.ts';
 import { blocks, refreshCount } from '../../data/live.ts';
 import { formatNumber } from '../../text/format.ts';
-import { QueryResult } from '../query-result.tsx';
+import { QueryResult } from '../results/query-result.tsx';
 import { Address, ChainText } from '../values.tsx';
 
 /** An application's current servicers, and the progress of its session. */

@@ -1,5 +1,5 @@
-import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { formatNumber } from '../text/format.ts';
+import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import { formatNumber } from '../../text/format.ts';
 
 /** The status of a staked actor. */
 export function StakingStatus({ actor: { unstaking_height, paused_height } }: { actor: StakedActor }) {

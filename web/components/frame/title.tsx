@@ -1,5 +1,5 @@
 import { useEffect } from 'preact/hooks';
-import { networkId } from '../data/live.ts';
+import { networkId } from '../../data/live.ts';
 
 interface TitleProps {
   /** The view's heading. It is also the document title in tabs and history. */

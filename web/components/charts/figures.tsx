@@ -3,14 +3,14 @@ import {
   type ActivityMinutes,
   type ActivityPeriod,
   getActivity,
-} from '../../actors/pocket/api/routes/explorer.ts';
-import { useQuery } from '../data/api.ts';
-import { connection, hasDiagnostics, nowMs, samples } from '../data/live.ts';
-import { HOME, toHref } from '../data/route.ts';
-import { type Sample, SPAN_MS, toPoints } from '../data/samples.ts';
-import { formatDecimal, formatDuration, formatNumber, formatSpan, orUnknown } from '../text/format.ts';
+} from '../../../actors/pocket/api/routes/explorer.ts';
+import { useQuery } from '../../data/api.ts';
+import { connection, hasDiagnostics, nowMs, samples } from '../../data/live.ts';
+import { HOME, toHref } from '../../data/route.ts';
+import { type Sample, SPAN_MS, toPoints } from '../../data/samples.ts';
+import { formatDecimal, formatDuration, formatNumber, formatSpan, orUnknown } from '../../text/format.ts';
+import { Loading, QueryResult } from '../results/query-result.tsx';
 import { Chart, type ChartProps } from './chart.tsx';
-import { Loading, QueryResult } from './query-result.tsx';
 
 const MINUTE_MS = 60_000;
 const LIVE_MINUTES = SPAN_MS / MINUTE_MS;

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
-import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { loadTrustedHeader, verify } from '../data/verify.ts';
-import type { FailedVerification, TrustedProof, Verification, VerifiedBalance } from '../light-client/worker.ts';
-import { formatCount, formatNumber } from '../text/format.ts';
-import { Amount, Height, Hex, Time } from './values.tsx';
+import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { loadTrustedHeader, verify } from '../../data/verify.ts';
+import type { FailedVerification, TrustedProof, Verification, VerifiedBalance } from '../../light-client/worker.ts';
+import { formatCount, formatNumber } from '../../text/format.ts';
+import { Amount, Height, Hex, Time } from '../values.tsx';
 
 /** Verifies a balance in the browser with the light client. */
 export function Proof({ networkId, address }: { networkId: string; address: string }) {

@@ -1,14 +1,14 @@
-import { getGroup, listProposals, type Proposal } from '../../actors/pocket/api/routes/groups.ts';
-import { useQuery } from '../data/api.ts';
-import { REFERENDUM_ADDRESS } from '../data/labels.ts';
-import { refreshCount } from '../data/live.ts';
-import { toHref } from '../data/route.ts';
-import { formatNumber } from '../text/format.ts';
-import { messageName } from '../text/message.ts';
-import { Field } from './field.tsx';
-import { Properties } from './properties.tsx';
-import { Empty, QueryResult } from './query-result.tsx';
-import { Address } from './values.tsx';
+import { getGroup, listProposals, type Proposal } from '../../../actors/pocket/api/routes/groups.ts';
+import { useQuery } from '../../data/api.ts';
+import { REFERENDUM_ADDRESS } from '../../data/labels.ts';
+import { refreshCount } from '../../data/live.ts';
+import { toHref } from '../../data/route.ts';
+import { formatNumber } from '../../text/format.ts';
+import { messageName } from '../../text/message.ts';
+import { Field } from '../field.tsx';
+import { Properties } from '../properties.tsx';
+import { Empty, QueryResult } from '../results/query-result.tsx';
+import { Address } from '../values.tsx';
 
 /** A group has at most 80 open proposals. */
 const ALL = 100;

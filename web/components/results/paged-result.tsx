@@ -1,6 +1,6 @@
 import { useRef } from 'preact/hooks';
-import { type Route, toHref } from '../data/route.ts';
-import { formatNumber } from '../text/format.ts';
+import { type Route, toHref } from '../../data/route.ts';
+import { formatNumber } from '../../text/format.ts';
 import { QueryResult, type QueryResultProps } from './query-result.tsx';
 
 interface Pruned {

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
-import { isOutage } from '../../actors/pocket/api/client/errors.ts';
-import type { CodedError } from '../../runtime/errors.ts';
-import type { QueryState } from '../data/query.ts';
+import { isOutage } from '../../../actors/pocket/api/client/errors.ts';
+import type { CodedError } from '../../../runtime/errors.ts';
+import type { QueryState } from '../../data/query.ts';
 
 export interface QueryResultProps<T> {
   readonly query: QueryState<T>;

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { type Route, toHref } from '../data/route.ts';
+import { type Route, toHref } from '../../data/route.ts';
 
 /** The views under Explore, with an id if a view has several lists. */
 const SECTIONS = [

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
-import type { Point } from '../data/samples.ts';
-import { formatCount, formatDateTime, formatSpan, formatTime } from '../text/format.ts';
+import type { Point } from '../../data/samples.ts';
+import { formatCount, formatDateTime, formatSpan, formatTime } from '../../text/format.ts';
 
 export interface ChartProps {
   /** Oldest first. */

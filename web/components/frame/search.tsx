@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { resolveSearch } from '../data/route.ts';
+import { resolveSearch } from '../../data/route.ts';
 
 /** The search field. The / key focuses it. */
 export function Search() {

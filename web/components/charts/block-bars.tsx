@@ -1,6 +1,6 @@
-import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
-import { toHref } from '../data/route.ts';
-import { formatCount, formatNumber } from '../text/format.ts';
+import type { BlockSummary } from '../../../actors/pocket/api/routes/blocks.ts';
+import { toHref } from '../../data/route.ts';
+import { formatCount, formatNumber } from '../../text/format.ts';
 import { Legend } from './legend.tsx';
 
 /** Minimum bar height, so that empty blocks are visible. */

@@ -1,6 +1,6 @@
-import type { TreeBroadcast, TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
-import { toHref } from '../data/route.ts';
-import { layOutTree, type PositionedNode } from '../data/tree-layout.ts';
+import type { TreeBroadcast, TreeBroadcasts } from '../../../actors/pocket/api/routes/diagnostics.ts';
+import { toHref } from '../../data/route.ts';
+import { layOutTree, type PositionedNode } from '../../data/tree-layout.ts';
 
 /** Sizes in pixels. Four columns fit a phone. */
 const BOX = { width: 60, height: 24 };

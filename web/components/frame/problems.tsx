@@ -1,6 +1,6 @@
-import { type Advice, findRootCauses, getAdvice } from '../../actors/pocket/rpc/core/advice.ts';
-import { connection, health, refusal } from '../data/live.ts';
-import { fieldName } from '../text/message.ts';
+import { type Advice, findRootCauses, getAdvice } from '../../../actors/pocket/rpc/core/advice.ts';
+import { connection, health, refusal } from '../../data/live.ts';
+import { fieldName } from '../../text/message.ts';
 
 /** The operator gets the node's problems with their fixes. A visitor learns only that the data may be out of date. */
 export function Problems({ isForOperator }: { isForOperator: boolean }) {
