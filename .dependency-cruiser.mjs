@@ -24,7 +24,7 @@ const LAYERS = [
 const SUBDIRECTORIES = {
   cli: 'commands relays chain client process terminal log',
   'actors/pocket': 'relay api keys chain',
-  'actors/pocket/api': 'client routes',
+  'actors/pocket/api': 'client routes text',
   'actors/pocket/chain':
     'proofs genesis transactions sync activation ibc relays blocks consensus state pricing governance encoding',
   'actors/pocket/chain/state': 'referenda delegation groups',
@@ -115,7 +115,7 @@ const rules = [
     to: {
       path: '^(actors|runtime|config)/',
       pathNot:
-        '^actors/pocket/(chain/|api/|rpc/core/advice\\.ts$)|^runtime/(errors|supervision/records/crash-report)\\.ts$',
+        '^actors/pocket/(chain/|api/|rpc/core/advice\\.ts$)|^runtime/(errors|logging/printable|supervision/records/crash-report)\\.ts$',
     },
   },
   { name: 'no-cycles', from: {}, to: { circular: true } },

@@ -1,0 +1,20 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { estimateTimeMs, formatEstimate, measurePace, paceHeights } from './height-dates.ts';
+
+const DAY_MS = 86_400_000;
+
+test('the pace is the usual one of an idle or a busy chain, despite an outage and a burst', () => {
+  for (const usualMs of [500, 1_000, 60_000]) {
+    const timeOf = (height: number): number => Math.min(height, 900) * usualMs + (height > 300 ? DAY_MS : 0);
+    const pace = measurePace(paceHeights(1_000).map((height) => ({ height, timeMs: timeOf(height) })));
+    assert.equal(estimateTimeMs(1_100n, pace, pace.timeMs), pace.timeMs + 100 * usualMs);
+  }
+});
+
+test('a young, pruned or stopped chain has an estimate, and a past or absurd height has none', () => {
+  assert.deepEqual([paceHeights(0), paceHeights(2), paceHeights(50, 49)], [[0], [2, 1], [50, 49]]);
+  const pace = measurePace([0, 1].map((height) => ({ height, timeMs: height * DAY_MS })));
+  assert.equal(formatEstimate(estimateTimeMs(62, pace, 2 * DAY_MS)!), 'about 1970-01-03 00:01 UTC');
+  for (const height of [1n, 2n ** 63n]) assert.equal(estimateTimeMs(height, pace, 0), null);
+});
