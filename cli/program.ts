@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { versionWithCommit } from '../runtime/io/process/version.ts';
-import { setOutputField, usageText } from './terminal/terminal.ts';
+import { beginOutput, usageText } from './terminal/terminal.ts';
 
 /** Flags that need no command to be loaded. */
 const VERSION = ['-V', '--version'];
@@ -70,7 +70,7 @@ Exit codes: 0 success, 1 failure, 2 usage error. Every error message begins with
   for (const command of commands) potoroo.addCommand(command);
   inheritAll(potoroo);
   addFieldOptions(potoroo);
-  potoroo.hook('preAction', (_, command) => setOutputField(command.optsWithGlobals<{ field?: string }>().field));
+  potoroo.hook('preAction', (_, command) => beginOutput(command.optsWithGlobals<{ field?: string }>().field));
   return potoroo;
 }
 

@@ -13,6 +13,8 @@ export interface LocalnetLayout {
   readonly lock: string;
   /** Keys of the funded accounts, one file each. */
   readonly accounts: string;
+  /** Says which accounts are alice and bob. */
+  readonly accountNames: string;
   /** Key file of the account that governs the network. */
   readonly ownerKey: string;
   /** Seed of the accounts that generate load. */
@@ -29,6 +31,7 @@ export function localnetLayout(given: string): LocalnetLayout {
     status: join(directory, 'localnet.json'),
     lock: join(directory, 'localnet.lock'),
     accounts: join(directory, 'accounts'),
+    accountNames: join(directory, 'account-names.json'),
     ownerKey: join(directory, 'owner.json'),
     loadSeed: join(directory, 'load-seed'),
     unfinished: join(directory, '.unfinished'),

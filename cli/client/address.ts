@@ -1,20 +1,40 @@
 import {
   DEFAULT_ADDRESS_PREFIX,
+  HEX_ADDRESS,
   listsBech32,
+  looksLikeBech32,
   normalizeAddress,
 } from '../../actors/pocket/chain/encoding/address-text.ts';
-import { hasCode } from '../../runtime/errors.ts';
+import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { CodedError, hasCode } from '../../runtime/errors.ts';
 import { withClient } from '../../sdk/node/node-client.ts';
-import { localAddressPrefix, resolveNode, type TargetFlags } from './resolve-node.ts';
+import { findNamedKey, localAddressPrefix, resolveNode, type TargetFlags, unknownKeyFix } from './resolve-node.ts';
 
 /** Address arguments. Hex needs no request, and Bech32 must have the prefix of the node's network. */
 
-export const ADDRESS_FORMS = 'Bech32, or 40 hex digits';
+export const ADDRESS_FORMS = "a key's name, Bech32, or 40 hex digits";
 export const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
 /** @returns 40 lower-case hex digits. @throws ADDRESS_INVALID, and the node's errors */
 export async function resolveAddress(text: string, flags: TargetFlags): Promise<string> {
-  return normalizeAddress(text, await prefixFor([text], flags));
+  return (await resolveAddresses([text], flags))[0]!;
+}
+
+/** Shorter text is not taken for a mistyped address. */
+const SHORTEST_ADDRESS = 32;
+
+/** Replaces a key's name by its address, and returns other text unchanged. No name can hide an address. */
+export async function withoutName(text: string, flags: TargetFlags): Promise<string> {
+  const isAddress = HEX_ADDRESS.test(normalizeHex(text)) || (text.length >= SHORTEST_ADDRESS && looksLikeBech32(text));
+  return isAddress ? text : ((await findNamedKey(text, flags))?.address ?? text);
+}
+
+/** As `withoutName`, where the text can only be a name or an address. @throws ADDRESS_INVALID for an unknown name */
+export async function addressText(text: string, flags: TargetFlags): Promise<string> {
+  const address = await withoutName(text, flags);
+  if (address.length >= SHORTEST_ADDRESS) return address;
+  const problem = `an address is 40 hex digits, Bech32, or the name of a key, and there is no key "${text}"`;
+  throw new CodedError('ADDRESS_INVALID', `${problem}. ${unknownKeyFix(text)}`, { value: text, length: text.length });
 }
 
 /** As `resolveAddress`, for an argument that may be absent. */
@@ -27,8 +47,9 @@ export async function resolveOptionalAddress(
 
 /** As `resolveAddress`, with one request for all. */
 export async function resolveAddresses(texts: readonly string[], flags: TargetFlags): Promise<string[]> {
-  const prefix = await prefixFor(texts, flags);
-  return texts.map((text) => normalizeAddress(text, prefix));
+  const addresses = await Promise.all(texts.map((text) => addressText(text, flags)));
+  const prefix = await prefixFor(addresses, flags);
+  return addresses.map((text) => normalizeAddress(text, prefix));
 }
 
 /** The prefix with which to read these addresses, or lists of them. */

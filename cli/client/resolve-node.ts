@@ -11,9 +11,10 @@ import {
   normalizeAddress,
 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { type KeyInfo, type LoadedKey, listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
+import { type KeyInfo, type KeyListing, type LoadedKey, listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
-import { localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
+import { ACCOUNT_NAMES, listAccounts } from '../../local-network/account-names.ts';
+import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
 import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
 import { shellWord } from '../../runtime/formats/shell.ts';
 import { httpUrl } from '../../runtime/io/http/listen.ts';
@@ -23,11 +24,13 @@ import type { Command } from '../command.ts';
 import { readPublishedUrl } from '../process/run-files.ts';
 import { parseHex32 } from '../terminal/arguments.ts';
 import { type Unlocked, unlockWithPassword } from '../terminal/password.ts';
-import { usageError } from '../terminal/terminal.ts';
+import { noteOnce, usageError } from '../terminal/terminal.ts';
+import { runningStatus, servesAll } from './local-target.ts';
 
 /** The default RPC URL. */
 const DEFAULT_NODE = 'http://127.0.0.1:50832';
 const DEFAULT_LOCALNET = 'localnet';
+const USING_LOCALNET = `using the local network in ./${DEFAULT_LOCALNET}`;
 
 /**
  * The options that select a node. They mean the same in every command:
@@ -35,6 +38,7 @@ const DEFAULT_LOCALNET = 'localnet';
  * - `--node URL`: the node that answers there; `--node URL,URL`: the first that is up to date; `--node 2`: the second
  *   node of the local network in `--dir`.
  * - `--dir D` alone: the first running node of that local network.
+ * - No option and no default home: the local network that runs in `./localnet`, else the default URL.
  *
  * A home is resolved to a URL for commands that query a node, and a URL to a home for commands that need its files.
  * Keys are those of the home, or the accounts of the local network that was named; `--keys-dir` names others.
@@ -46,6 +50,7 @@ export interface TargetFlags {
   keysDir?: string;
   passwordFile?: string;
   addressPrefix?: string;
+  networkId?: string;
 }
 
 /** The options of a command that selects a node and has `--json`. */
@@ -135,10 +140,29 @@ export function resolveNode({ home, node, dir }: TargetFlags): { url: string; ho
     return { url: isNumber(node) ? nodeInNetwork(node, dir).rpc_url : checkedUrl(node), home: null };
   }
   if (home === undefined && dir !== undefined) return { url: runningNode(dir).rpc_url, home: null };
+  if (impliesLocalnet({ home })) {
+    noteOnce(USING_LOCALNET);
+    return { url: runningNode(DEFAULT_LOCALNET).rpc_url, home: null };
+  }
   // A user without a home talks to a node that someone else runs on this machine.
   if (home === undefined && !hasDefaultHome()) return { url: DEFAULT_NODE, home: null };
   const layout = resolveHome({ home });
   return { url: urlOfHome(layout), home: layout };
+}
+
+/** True if nothing selects a node, and a local network runs in the default directory. */
+export function impliesLocalnet({ home, node, dir }: TargetFlags): boolean {
+  const isSelected = (home ?? node ?? dir) !== undefined;
+  return !isSelected && runningStatus(localnetLayout(DEFAULT_LOCALNET)) !== null && !hasDefaultHome();
+}
+
+/** The local network that the command acts on. Null if it may be any other network. */
+function targetLocalnet(flags: TargetFlags): LocalnetLayout | null {
+  const { home, node, dir, networkId } = flags;
+  const layout = localnetLayout(dir ?? DEFAULT_LOCALNET);
+  if (networkId !== undefined && networkId !== runningStatus(layout)?.network_id) return null;
+  if (node !== undefined) return isNumber(node) || servesAll(layout, node) ? layout : null;
+  return (home === undefined && dir !== undefined) || impliesLocalnet(flags) ? layout : null;
 }
 
 /** The URL of a home's node, or the URL that it would have if it were running. @throws NODE_NOT_RUNNING, CONFIG_* */
@@ -242,20 +266,56 @@ export function keysDirectory({ keysDir, home, node, dir }: TargetFlags): string
   return homeLayout(home ?? defaultHome()).keys;
 }
 
+/** The keys of `keysDirectory`. A local network's accounts have their names only on that network. */
+export function listSelectedKeys(flags: TargetFlags): Promise<KeyListing> {
+  const [directory, local] = [keysDirectory(flags), targetLocalnet(flags)];
+  return directory === local?.accounts ? listAccounts(local) : listKeys(directory);
+}
+
 /** Finds a key by address or name. @throws KEY_UNKNOWN, ADDRESS_INVALID, or the error of the key file with that name */
 export async function findKey(wanted: string, flags: TargetFlags): Promise<KeyInfo> {
-  const directory = keysDirectory(flags);
-  const { keys, broken } = await listKeys(directory);
-  const hex = normalizeHex(await keyWithoutBech32(wanted, flags));
-  const key = keys.find(({ address, name }) => address === hex || name === wanted);
+  const key = await searchKeys(wanted, flags);
   if (key !== undefined) return key;
-  const damaged = broken.find(({ path }) => basename(path, '.json') === wanted);
-  if (damaged !== undefined) throw fromErrorRecord(damaged.error);
-  throw new CodedError(
-    'KEY_UNKNOWN',
-    `${directory} has no key ${wanted}. Run \`potoroo keys list\`, or pass another --keys-dir`,
-    { directory, wanted },
-  );
+  const directory = keysDirectory(flags);
+  throw new CodedError('KEY_UNKNOWN', `${directory} has no key ${wanted}. ${unknownKeyFix(wanted)}`, {
+    directory,
+    wanted,
+  });
+}
+
+export function unknownKeyFix(wanted: string): string {
+  const local = `. A local network's ${wanted} exists only on that network: start it, and select it with --dir alone`;
+  return `Run \`potoroo keys list\`, or pass another --keys-dir${ACCOUNT_NAMES.includes(wanted) ? local : ''}`;
+}
+
+/**
+ * The key whose name stands for an address. It is never a local network's on another network, where funds would go to a
+ * throwaway key.
+ */
+export function findNamedKey(name: string, flags: TargetFlags): Promise<KeyInfo | undefined> {
+  if (targetLocalnet(flags) !== null) return searchKeys(name, flags);
+  return searchKeys(name, { keysDir: keysDirectory({ keysDir: flags.keysDir, home: flags.home }) });
+}
+
+/** On a local network, both its accounts and the user's own keys are known. Those of `keysDirectory` come first. */
+async function searchKeys(wanted: string, flags: TargetFlags): Promise<KeyInfo | undefined> {
+  const hex = normalizeHex(await keyWithoutBech32(wanted, flags));
+  const pick = ({ keys, broken }: KeyListing): KeyInfo | undefined => {
+    const key = keys.find(({ address, name }) => address === hex || name === wanted);
+    const damaged = broken.find(({ path }) => basename(path, '.json') === wanted);
+    if (key === undefined && damaged !== undefined) throw fromErrorRecord(damaged.error);
+    return key;
+  };
+  const selected = pick(await listSelectedKeys(flags));
+  const local = flags.keysDir === undefined ? targetLocalnet(flags) : null;
+  if (local === null) return selected;
+  const own = keysDirectory({ home: flags.home });
+  if (keysDirectory(flags) !== own) return selected ?? pick(await listKeys(own));
+  const account = pick(await listAccounts(local));
+  if (selected === undefined && account !== undefined && flags.node === undefined) noteOnce(USING_LOCALNET);
+  if (selected !== undefined && account !== undefined && selected.address !== account.address)
+    noteOnce(`${wanted} is your key in ${own}. For the local network's ${wanted}, pass --dir ${DEFAULT_LOCALNET}`);
+  return selected ?? account;
 }
 
 /**

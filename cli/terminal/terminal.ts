@@ -43,9 +43,12 @@ export function shellPath(path: string): string {
 /** The value of `--field`, if it was given. */
 let outputField: string | undefined;
 
-/** Makes `printJson` print one field instead of the whole value. */
-export function setOutputField(path: string | undefined): void {
-  outputField = path;
+const noted = new Set<string>();
+
+/** Begins the output of a command. @param field makes `printJson` print this field instead of the whole value */
+export function beginOutput(field: string | undefined): void {
+  outputField = field;
+  noted.clear();
 }
 
 /** Prints the result of a command to standard output: one line, or a list of lines. */
@@ -56,6 +59,12 @@ export function print(lines: string | readonly string[]): void {
 /** Prints progress, hints and warnings to standard error. */
 export function note(lines: string | readonly string[]): void {
   process.stderr.write(terminalText(lines));
+}
+
+/** As `note`, for something that a command may find out several times. */
+export function noteOnce(line: string): void {
+  if (!noted.has(line)) note(line);
+  noted.add(line);
 }
 
 /** Returns a `note` for long work, which prints at most one line every few seconds. */

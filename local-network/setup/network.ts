@@ -18,6 +18,7 @@ import { loadNodeKey } from '../../runtime/io/libp2p/node-key.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
+import { nameAccounts } from '../account-names.ts';
 import {
   type LocalnetLayout,
   type LocalnetStatus,
@@ -82,6 +83,7 @@ export interface NetworkOptions {
  */
 export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
   const made = existsSync(layout.status) ? existing(layout, options) : await create(layout, options);
+  await nameAccounts(layout);
   const relays = withSampled(made.relays, options.sampled);
   const ports = await choosePorts(
     made.nodes.length,

@@ -1,7 +1,7 @@
-import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
+import { parseAmountOf } from '../../client/amount.ts';
 import { withDenom } from '../../client/denom.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
@@ -36,7 +36,7 @@ function sendCommand(): Command {
 async function send(from: string, to: string, amount: string, flags: SubmitFlags & { denom?: string }): Promise<void> {
   const recipient = await resolveAddress(to, flags);
   const isVoucher = flags.denom !== undefined && flags.denom !== NATIVE_DENOM;
-  const tokens = { amount: parseAmount(amount), ...(isVoucher && { denom: flags.denom }) };
+  const tokens = { amount: parseAmountOf(amount, flags.denom), ...(isVoucher && { denom: flags.denom }) };
   await submitMessage(from, flags, (key) => ({
     message: messages.send({ from: key.address, to: recipient, ...tokens }),
     shown: { from: key.address, to: recipient, ...tokens },

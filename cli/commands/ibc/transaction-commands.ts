@@ -1,6 +1,5 @@
 import { create } from '@bufbuild/protobuf';
 import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
-import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { MsgRecoverClientSchema } from '../../../actors/pocket/chain/gen/ibc/client_pb.ts';
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
@@ -8,6 +7,7 @@ import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
+import { parseAmountOf } from '../../client/amount.ts';
 import { withDenom } from '../../client/denom.ts';
 import { queryNode } from '../../client/query-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
@@ -43,7 +43,7 @@ times out, a relayer brings the tokens back.
     )
     .action(async (from: string, channel: string, receiver: string, amountText: string, flags: TransferFlags) => {
       const { denom = NATIVE_DENOM, timeout = DEFAULT_TRANSFER_TIMEOUT_MS, memo = '' } = flags;
-      const fields = { channel, receiver, denom, amount: parseAmount(amountText) };
+      const fields = { channel, receiver, denom, amount: parseAmountOf(amountText, denom) };
       // The memo goes into the packet, and not into the transaction.
       await submitMessage(from, { ...flags, memo: undefined }, async ({ address }, client) => {
         if (!flags.generateOnly && flags.group === undefined) await requireWithinLimit(client, fields);

@@ -1,6 +1,13 @@
 import { deleteKey, protectKey, renameKey } from '../../../actors/pocket/keys/keystore.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { type CommonFlags, findKey, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import {
+  type CommonFlags,
+  findKey,
+  keysDirectory,
+  type TargetFlags,
+  unlockKey,
+  withKeys,
+} from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags } from '../../terminal/password.ts';
 import { confirm, print, printJson, usageError } from '../../terminal/terminal.ts';
@@ -27,7 +34,7 @@ export function passwdCommand(): Command {
       'potoroo keys passwd alice --password-file ./secret --new-password-file ./new-secret',
     )
     .action(async (wanted: string, flags: Flags) => {
-      const { value: key } = await unlockKey(wanted, flags);
+      const { value: key } = await unlockKey(wanted, inOwnDirectory(flags));
       // Drop the password file, or the current password would be reused as the new one.
       const { passwordFile: _, ...given } = flags;
       showKey(await protectKey(key, await chooseProtection(given)), flags.json);
@@ -46,7 +53,7 @@ export function renameCommand(): Command {
     .jsonOption()
     .examples('potoroo keys rename alice treasury')
     .action(async (wanted: string, name: string, flags: Flags) => {
-      const key = await findKey(wanted, flags);
+      const key = await findKey(wanted, inOwnDirectory(flags));
       const validator = await findValidatorHome(key);
       if (validator !== null) {
         const message = `${validator.home} signs with ${key.path}, and would not find it under another name. Rename a copy instead`;
@@ -68,7 +75,7 @@ A validator key is deleted only with --validator, and never while a node or \`po
 `)
     .examples('potoroo keys delete alice', 'potoroo keys delete validator --keys-dir ./old-home/keys --validator --yes')
     .action(async (wanted: string, flags: DeleteFlags) => {
-      const key = await findKey(wanted, flags);
+      const key = await findKey(wanted, inOwnDirectory(flags));
       const validator = await findValidatorHome(key);
       checkUnused(key, validator);
       if (validator !== null && !flags.validator) {
@@ -85,4 +92,9 @@ A validator key is deleted only with --validator, and never while a node or \`po
       if (flags.json) printJson({ name: key.name, address: key.address, deleted: true });
       else print(`${key.name} (${key.address}) deleted`);
     });
+}
+
+/** A key that is changed or deleted is never looked up in a local network that merely runs here. */
+function inOwnDirectory(flags: TargetFlags): TargetFlags {
+  return { ...flags, keysDir: keysDirectory(flags) };
 }

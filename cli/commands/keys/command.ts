@@ -1,5 +1,12 @@
-import { createKey, listKeys } from '../../../actors/pocket/keys/keystore.ts';
-import { type CommonFlags, findKey, keysDirectory, localAddressPrefix, withKeys } from '../../client/resolve-node.ts';
+import { createKey } from '../../../actors/pocket/keys/keystore.ts';
+import {
+  type CommonFlags,
+  findKey,
+  keysDirectory,
+  listSelectedKeys,
+  localAddressPrefix,
+  withKeys,
+} from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { checkNewKeyFlags, chooseProtection } from '../../terminal/password.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
@@ -62,7 +69,7 @@ function listCommand(): Command {
     .jsonOption()
     .examples('potoroo keys list --dir ./localnet')
     .action(async (flags: ShowFlags) => {
-      const { keys, broken } = await listKeys(keysDirectory(flags));
+      const { keys, broken } = await listSelectedKeys(flags);
       for (const { path, error } of broken) note(`warning ${error.code}: ${path}: ${error.message}`);
       const prefix = await shownPrefix(flags);
       const shown = keys.map((key) => keyToJson(key, prefix));

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
+import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { requiredDeposit } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -13,7 +13,7 @@ import { tryExecution, warnOfRivals } from './execution.ts';
 
 export function maxDepositOption(): Option {
   const description = 'the most to deposit for the referendum (default: the current deposit)';
-  return new Option('--max-deposit <upokt>', description).argParser(parseAmount);
+  return new Option('--max-deposit <upokt>', description).argParser(parseTokens);
 }
 
 export function forceOption(): Option {

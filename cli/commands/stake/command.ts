@@ -1,4 +1,4 @@
-import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
+import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
@@ -39,7 +39,7 @@ function positionCommand(name: string, description: string): Command {
 
 function delegateCommand(): Command {
   return positionCommand('delegate', 'Delegate tokens to a validator. They share its rewards and its slashes')
-    .argument('<amount>', 'uPOKT, a whole number', parseAmount)
+    .argument('<amount>', 'uPOKT, a whole number', parseTokens)
     .examples(`potoroo stake delegate alice ${EXAMPLE_ADDRESS} 1000000000 --wait`)
     .action(async (wanted: string, given: string, amount: bigint, flags: SubmitFlags) => {
       const validator = await resolveAddress(given, flags);
@@ -110,7 +110,7 @@ function withdrawCommand(): Command {
 }
 
 function parseAmountOrAll(text: string): bigint | 'all' {
-  return text === 'all' ? text : parseAmount(text);
+  return text === 'all' ? text : parseTokens(text);
 }
 
 /** Shows its terms. @throws ACTOR_UNKNOWN, DELEGATION_CLOSED */

@@ -1,4 +1,4 @@
-import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
+import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
 import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
@@ -178,7 +178,7 @@ async function stake(
   { amount, chains, url }: { amount: string; chains: string[]; url: string | undefined },
   flags: StakeFlags,
 ): Promise<void> {
-  const staked = parseAmount(amount);
+  const staked = parseTokens(amount);
   if (url !== undefined) checkUrl(url);
   const geoZone = parseGeoZone(flags.geoZone);
   const output = await resolveOptionalAddress(flags.output, flags);
@@ -224,7 +224,7 @@ function editCommand(kind: ActorType): Command {
     .examples(`potoroo ${name} edit alice 25000000000${chains}${url} --wait`)
     .action(async (...given: unknown[]) => {
       const [wanted, amount, ...rest] = given.slice(0, command.registeredArguments.length) as string[];
-      const staked = parseAmount(amount!);
+      const staked = parseTokens(amount!);
       const served = hasChains ? chainsIn(rest.shift()!) : [];
       const serviceUrl = rest[0] ?? '';
       if (urlHelp !== null) checkUrl(serviceUrl);

@@ -1,4 +1,3 @@
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChaosStats } from '../../../../local-network/chaos/recorder.ts';
 import type { LocalnetLayout, LocalnetStatus } from '../../../../local-network/files.ts';
@@ -9,6 +8,7 @@ import { exampleCall } from '../../../../local-network/setup/relays.ts';
 import { formatTopology, withRole } from '../../../../local-network/setup/topology.ts';
 import { shellWord } from '../../../../runtime/formats/shell.ts';
 import { formatDuration } from '../../../../runtime/logging/duration.ts';
+import { hasDefaultHome } from '../../../client/resolve-node.ts';
 import { displayPath, programName } from '../../../terminal/terminal.ts';
 import { formatEarnings, formatSamples } from './relay-lines.ts';
 import { formatSummary, formatTable, LiveTable } from './table.ts';
@@ -36,11 +36,8 @@ export class Screen {
     const program = programName();
     // `localnet` is the default directory, so commands need no --dir for it.
     const there = here === 'localnet' ? '' : ` --dir ${shellWord(here)}`;
-    const [from, to] = readdirSync(layout.accounts)
-      .filter((name) => /^[0-9a-f]{40}\.json$/.test(name))
-      .map((name) => name.slice(0, -'.json'.length));
-    const example =
-      from && to ? [`${program} account send ${from} \\`, `  ${to} 1000 --wait --dir ${shellWord(here)}`] : [];
+    const selected = there === '' && !hasDefaultHome() ? '' : ` --dir ${shellWord(here)}`;
+    const example = ['account send alice bob 1.5pokt --wait', 'query balance bob'];
     const { nodes } = status;
     // The network tolerates the loss of one sentry, as it does that of the last of four validators.
     const victim = withRole(nodes, 'sentry')[0]?.number ?? nodes.length;
@@ -51,7 +48,7 @@ export class Screen {
       `Open in a browser: ${status.nodes[0]?.rpc_url}/`,
       '',
       'Or try these commands in another terminal, in this directory:',
-      ...example.map((line) => `  ${line}`),
+      ...example.map((line) => `  ${program} ${line}${selected}`),
       `  ${program} status --node 1${there}`,
       ...(victim > 1
         ? [`  ${program} localnet node kill ${victim}${there}`, `  ${program} localnet node start ${victim}${there}`]

@@ -1,0 +1,16 @@
+import { parseTokens } from '../../actors/pocket/api/text/amounts.ts';
+import { NATIVE_DENOM } from '../../actors/pocket/chain/ibc/packet.ts';
+import { CodedError } from '../../runtime/errors.ts';
+
+export const AMOUNT_FORMS = 'such as 1.5pokt or 1000upokt; a bare number is uPOKT';
+
+/** An amount of any token. The chain does not know a voucher's decimals, so it has no unit. @throws AMOUNT_INVALID */
+export function parseAmountOf(text: string, denom: string = NATIVE_DENOM): bigint {
+  if (denom === NATIVE_DENOM || /^\d+$/.test(text)) return parseTokens(text);
+  throw new CodedError('AMOUNT_INVALID', `an amount of ${denom} is a whole number of its smallest unit, such as 1000`);
+}
+
+/** @throws AMOUNT_INVALID */
+export function parseAmountOrAll(text: string, denom?: string): bigint | 'all' {
+  return text.toLowerCase() === 'all' ? 'all' : parseAmountOf(text, denom);
+}
