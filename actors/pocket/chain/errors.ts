@@ -112,6 +112,8 @@ export const CHAIN_ERRORS = {
   NOT_OWNER: 'The signer does not own the parameter, or is not acl_owner. The built-in default owner can never govern.',
   KEY_PROOF_INVALID:
     "The key proof of a validator's stake is malformed, or is needed and is missing, expired or wrong.",
+  UTILITY_PARAM_INVALID:
+    'A parameter of the genesis file is out of range, or breaks a rule. The message names the parameters.',
   PARAM_UNKNOWN: 'The network has no parameter of this name.',
   PARAM_VALUE_INVALID: 'The value has the wrong type or is out of range. The message gives the range.',
   PARAM_CONFLICT:

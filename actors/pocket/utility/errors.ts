@@ -98,7 +98,6 @@ export const UTILITY_ERRORS = {
   BLOCK_INVALID: 'The block violates a ledger rule. The message names the rule.',
   PAGE_INVALID: 'The requested mempool page number or size is out of range.',
   PROPOSAL_INVALID: 'A proposal was requested with an invalid height, time or proposer.',
-  UTILITY_PARAM_INVALID: 'A ledger parameter in the genesis file is out of range.',
 } as const;
 
 export type UtilityErrorCode = keyof typeof UTILITY_ERRORS;

@@ -1,16 +1,12 @@
-import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { max } from '../encoding/bigint.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
-import { PARAM_SPECS } from '../governance/parameters.ts';
+import { explainRule, findBrokenRules, MAX_OPEN_SESSIONS, RELAY_ACTORS } from '../governance/param-rules.ts';
 import { listFeatures, type Params, pendingUpgrade } from '../governance/protocol-state.ts';
-import { type RelayRules, relayRules } from '../relays/relay-rules.ts';
+import { type RelayRules, readRelayRules } from '../relays/relay-rules.ts';
 import { sessionRules } from '../relays/session-rules.ts';
 import { sessionWindows } from '../relays/windows.ts';
 import { integerParam } from '../state/param-value.ts';
 import type { SessionStart } from '../state/session-start.ts';
-
-/** Every open session adds a term to the actors that change in it, and a state value has a size limit. */
-const MAX_OPEN_SESSIONS = 16n;
 
 /** A term with the largest price table, rounded up. */
 const SERVICE_TERM_BYTES = 5_000;
@@ -30,30 +26,16 @@ interface Condition {
   readonly fix: string;
 }
 
-const WINDOWS = [
-  'claim_window_open_offset',
-  'claim_window_close_offset',
-  'proof_window_open_offset',
-  'proof_window_close_offset',
-];
-/** The actors that are parties to claims. */
-const RELAY_ACTORS = ['app', 'servicer'];
-
 /**
- * Checks a changed parameter against the others, the open sessions and the pending upgrades. A network that began at
- * version 1 may already violate a condition, so only those that name the parameter are checked.
+ * Checks a changed parameter against the others, the open sessions and the pending upgrades. A network may have
+ * begun with values that violate a condition, so only those that name the parameter are checked.
  * @param params the parameters after the change
  * @returns how to fix the conflict, or null if there is none
  */
 export function findConflict(name: string, params: Params, moment: ChainMoment): string | null {
-  let next: RelayRules;
-  try {
-    next = relayRules(params, 0n);
-  } catch (error) {
-    if (hasCode(error, 'RELAY_PARAMS_INVALID')) return toErrorRecord(error).message;
-    throw error;
-  }
-  const conditions = [...staticConditions(params, next), ...sessionConditions(params, next, moment)];
+  const broken = findBrokenRules(params).filter(({ names }) => names.includes(name));
+  if (broken.length > 0) return broken.map((rule) => explainRule(rule, params)).join('; ');
+  const conditions = sessionConditions(params, readRelayRules(params, 0n), moment);
   return conditions.find(({ names, holds }) => !holds && names.includes(name))?.fix ?? null;
 }
 
@@ -69,30 +51,7 @@ export function findOversizedTerms({ params, blocksPerSession, offsets, maxGatew
   const most = Math.floor(MAX_VALUE_BYTES / Math.max(SERVICE_TERM_BYTES, actorBytes)) - 2;
   const { lastSettlement } = sessionWindows({ height: 0n, blocks: blocksPerSession }, offsets);
   if (lastSettlement / blocksPerSession < most) return null;
-  return `a session must be settled within ${most} sessions. Shorten the windows or lengthen the session`;
-}
-
-/** The conditions that the parameters alone decide. relay-rules.ts has those that also hold in version 1. */
-function staticConditions(params: Params, next: RelayRules): Condition[] {
-  const atMost = (lower: string, upper: string): Condition => ({
-    names: [lower, upper],
-    holds: integerParam(params, lower) <= integerParam(params, upper),
-    fix: `${lower} (${params.get(lower)}) must not exceed ${upper} (${params.get(upper)})`,
-  });
-  const actors = [...PARAM_SPECS.keys()].flatMap((name) => /^(.*)_unstaking_blocks$/.exec(name)?.[1] ?? []);
-  const { lastSettlement } = sessionWindows({ height: 0n, blocks: next.blocksPerSession }, next.offsets);
-  return [
-    ...actors.map((actor) => atMost(`${actor}_minimum_pause_blocks`, `${actor}_max_pause_blocks`)),
-    // An unstaking actor must stay slashable for as long as evidence is accepted.
-    ...['validator', ...RELAY_ACTORS].map((actor) =>
-      atMost('validator_max_evidence_age_in_blocks', `${actor}_unstaking_blocks`),
-    ),
-    {
-      names: ['blocks_per_session', ...WINDOWS],
-      holds: lastSettlement < MAX_OPEN_SESSIONS * next.blocksPerSession,
-      fix: `a session must be settled within ${MAX_OPEN_SESSIONS} sessions. Shorten the windows or lengthen the session`,
-    },
-  ];
+  return `a session must be settled within ${most} sessions. Lower proof_window_open_offset or proof_window_close_offset, or raise blocks_per_session`;
 }
 
 /** The conditions that protect what is already under way. */
@@ -108,7 +67,7 @@ function sessionConditions(params: Params, next: RelayRules, { height, sessions 
     {
       names: ['blocks_per_session'],
       holds: current.claimClose <= current.end + next.blocksPerSession,
-      fix: `the claim window of the current session closes at height ${current.claimClose}, after the next session would end. Shorten the claim window first, and retry in the next session`,
+      fix: `the claim window of the current session closes at height ${current.claimClose}, after the next session would end. Lower claim_window_close_offset first, and retry in the next session`,
     },
     {
       names: ['blocks_per_session'],

@@ -8,6 +8,8 @@ import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { hexSchema, userHexSchema } from '../encoding/schemas.ts';
 import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
 import { isStorableText, SERVICE_ID } from '../encoding/text.ts';
+import { findTypeFix } from '../governance/param-spec.ts';
+import { PARAM_SPECS } from '../governance/parameters.ts';
 import { FEATURES, LATEST_VERSION } from '../governance/versions.ts';
 import {
   ACTOR_APP,
@@ -19,7 +21,7 @@ import {
   NO_HEIGHT,
 } from '../state/actor.ts';
 import { actorOptions } from '../state/actor-options.ts';
-import { checkParamValue, MAX_PARAM_CHARACTERS, normalizeParamValue } from '../state/param-value.ts';
+import { MAX_PARAM_CHARACTERS, normalizeParamValue } from '../state/param-value.ts';
 import { isOwnerParam, paramSince, RELAY_PARAMS } from '../state/params.ts';
 import { IBC_POOLS } from '../state/pools.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
@@ -167,9 +169,10 @@ const params = z
 function paramFix(name: string, value: string): string | null {
   if (paramSince(name) === undefined) return 'remove it: unknown parameter';
   if (isOwnerParam(name)) return HEX_ADDRESS.test(value) ? null : 'expected an address: 40 hex digits';
-  // Existing networks may have older parameters outside the ranges that governance must keep to.
-  if (!RELAY_PARAMS.has(name)) return checkParamValue(name, value);
-  return AMOUNT.test(value) && BigInt(value) <= MAX_AMOUNT ? null : 'expected a non-negative whole number';
+  const { genesisType, unit } = PARAM_SPECS.get(name)!;
+  const fix = findTypeFix(genesisType, unit, value);
+  // Whether the range of an older parameter binds depends on the network, so `checkNetworkParams` decides.
+  return RELAY_PARAMS.has(name) && AMOUNT.test(value) && BigInt(value) <= MAX_AMOUNT ? null : fix;
 }
 
 const CHAIN_ID_FIX = 'expected the id of the network: 1 to 64 printable ASCII characters without spaces';

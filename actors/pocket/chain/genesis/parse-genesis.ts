@@ -12,6 +12,7 @@ import {
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
+import { checkNetworkParams } from '../governance/param-checks.ts';
 import {
   featureEntry,
   hasFeature,
@@ -21,7 +22,7 @@ import {
 } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
 import { findIbcObstacle } from '../ibc/ibc-feature.ts';
-import { relayRules } from '../relays/relay-rules.ts';
+import { readRelayRules } from '../relays/relay-rules.ts';
 import { type Account, sumAmounts } from '../state/account.ts';
 import { type Actor, isActive } from '../state/actor.ts';
 import { actorOptionsJson } from '../state/actor-options.ts';
@@ -61,7 +62,10 @@ import { type GenesisFile, genesisSchema, listsSchema } from './genesis-schema.t
 /** A genesis of a million accounts has about 100 MB. Larger states go into a state file. */
 const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;
 
-/** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, RELAY_PARAMS_INVALID: each names the entry and the fix. */
+/**
+ * Each error names the entry and the fix.
+ * @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, UTILITY_PARAM_INVALID, RELAY_PARAMS_INVALID
+ */
 export function parseGenesis(text: string): FullGenesis {
   const genesis = toGenesis(check(genesisSchema, parseJson(text)));
   const bonds = new GenesisBonds(genesis);
@@ -209,7 +213,8 @@ function checkWhole(genesis: FullGenesis): void {
       'set a stake above 0: with vote_weight "stake", no validator would have voting power',
     );
   }
-  if (genesis.hasRelays) checkRelayParams(genesis.params);
+  checkNetworkParams(genesis.params, genesis.hasRelays);
+  if (genesis.hasRelays) checkTermSizes(genesis.params);
   const obstacle = hasFeature(genesis.params, 'ibc') ? findIbcObstacle(genesis) : null;
   if (obstacle !== null) throw invalid('features', 'ibc', obstacle);
   checkOwners(genesis);
@@ -236,8 +241,8 @@ function checkOwners({ params, groups }: Genesis): void {
   }
 }
 
-function checkRelayParams(params: Params): void {
-  const rules = relayRules(params, 0n);
+function checkTermSizes(params: Params): void {
+  const rules = readRelayRules(params, 0n);
   const fix = hasRule(rules.version, 'services') ? findOversizedTerms(rules) : null;
   if (fix !== null) throw invalid('params.blocks_per_session', params.get('blocks_per_session'), fix);
 }

@@ -1,11 +1,10 @@
 import { HEX_ADDRESS } from '../encoding/address-text.ts';
 import { normalizeHex, toHex } from '../encoding/hex.ts';
+import { findTypeFix } from '../governance/param-spec.ts';
 import { PARAM_SPECS } from '../governance/parameters.ts';
 import type { Params } from '../governance/protocol-state.ts';
 import { DEFAULT_OWNER, isOwnerParam } from './params.ts';
 import { isPoolAddress } from './pools.ts';
-
-const INTEGER = /^(?:0|[1-9][0-9]{0,38})$/;
 
 /** Longer than any valid value. */
 export const MAX_PARAM_CHARACTERS = 4_096;
@@ -13,15 +12,8 @@ export const MAX_PARAM_CHARACTERS = 4_096;
 /** How to fix a value that has the wrong type or is out of range; null if it is valid. @param name a known parameter */
 export function checkParamValue(name: string, value: string): string | null {
   if (isOwnerParam(name)) return checkOwner(value);
-  const { type } = PARAM_SPECS.get(name)!;
-  if (type.kind === 'integer') {
-    const isValid = INTEGER.test(value) && BigInt(value) >= type.min && BigInt(value) <= type.max;
-    return isValid ? null : `expected a whole number from ${type.min} to ${type.max}`;
-  }
-  if (type.kind === 'choice') return type.values.includes(value) ? null : `expected ${type.values.join(' or ')}`;
-  const list = splitAddresses(value);
-  const isValid = list.length <= type.max && list.every((one, i) => HEX_ADDRESS.test(one) && one > (list[i - 1] ?? ''));
-  return isValid ? null : `expected at most ${type.max} different addresses, ascending and separated by commas`;
+  const { type, unit } = PARAM_SPECS.get(name)!;
+  return findTypeFix(type, unit, value);
 }
 
 /**

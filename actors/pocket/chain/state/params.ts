@@ -1,7 +1,8 @@
 import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint64 } from '../encoding/canonical.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { ParamSchema } from '../gen/state_pb.ts';
-import { PARAM_SPECS, type ParamSpec } from '../governance/parameters.ts';
+import type { ParamSpec } from '../governance/param-spec.ts';
+import { PARAM_SPECS } from '../governance/parameters.ts';
 import { isProtocolState, type Params } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
 

@@ -1,4 +1,4 @@
-import { type RelayRules, relayRules } from '../../chain/relays/relay-rules.ts';
+import { type RelayRules, readRelayRules } from '../../chain/relays/relay-rules.ts';
 import { type SessionWindows, sessionWindows } from '../../chain/relays/windows.ts';
 
 /** The chain's current height and parameters. */
@@ -16,7 +16,7 @@ export interface SessionTerms {
 
 /** Returns a function that gives the rules and the windows of the session that starts at a height. */
 export function termsFinder(tip: ChainTip): (height: bigint) => SessionTerms {
-  const current = relayRules(tip.params, 0n);
+  const current = readRelayRules(tip.params, 0n);
   return (height) => {
     const rules = tip.sessionRules?.(height) ?? current;
     return { rules, windows: sessionWindows({ height, blocks: rules.blocksPerSession }, rules.offsets) };

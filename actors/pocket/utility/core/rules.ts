@@ -6,6 +6,8 @@ import { min } from '../../chain/encoding/bigint.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
 import { missedBlocksLimit } from '../../chain/governance/downtime.ts';
+import { EVIDENCE_AGE } from '../../chain/governance/param-rules.ts';
+import { LARGEST } from '../../chain/governance/parameters.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import { isIbcEnabled } from '../../chain/ibc/ibc-feature.ts';
@@ -124,7 +126,7 @@ export interface LedgerRules {
 
 /**
  * The rules at genesis. `rulesAt` derives those of a block from them.
- * @throws CodedError UTILITY_PARAM_INVALID, RELAY_PARAMS_INVALID
+ * @throws CodedError RELAY_PARAMS_INVALID
  */
 export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom: null }): LedgerRules {
   const relays = relayRulesOf(genesis, schedule.relaysFrom);
@@ -183,28 +185,27 @@ function ibcRules(params: Params, network: Pick<Genesis, 'networkId' | 'maxBlock
   return isIbcEnabled(params, network) ? { bytesPerBlock: Number(integerParam(params, 'ibc_bytes_per_block')) } : null;
 }
 
-/** The rules that depend on parameters. */
+/** The rules that depend on parameters. Those are checked at genesis and when they change. */
 function governedRules(params: Params, relays: RelayRules | null) {
   const stakedTypes = relays === null ? [VALIDATORS] : STAKED_TYPES;
-  const maxEvidenceAge = whole(params, 'validator_max_evidence_age_in_blocks');
   return {
     version: protocolVersion(params),
     params,
     fees: fees(params),
-    proposerPercentage: whole(params, 'proposer_percentage_of_fees', { max: 100n }),
+    proposerPercentage: integerParam(params, 'proposer_percentage_of_fees'),
     staking: new Map([
-      ...stakedTypes.map((row) => [row.type, stakingRulesOf(params, row, maxEvidenceAge)] as const),
+      ...stakedTypes.map((row) => [row.type, stakingRulesOf(params, row)] as const),
       ...LATER_TYPES.filter(({ rule }) => hasRule(protocolVersion(params), rule)).map(
         (row) => [row.type, laterStakingRulesOf(params, row)] as const,
       ),
     ]),
     maximumMissedBlocks: missedBlocksLimit(
       protocolVersion(params),
-      whole(params, 'validator_maximum_missed_blocks', { min: 1n }),
+      integerParam(params, 'validator_maximum_missed_blocks'),
     ),
-    missedBlocksBurnPercentage: whole(params, 'missed_blocks_burn_percentage', { max: 100n }),
-    doubleSignBurnPercentage: whole(params, 'double_sign_burn_percentage', { max: 100n }),
-    maxEvidenceAge,
+    missedBlocksBurnPercentage: integerParam(params, 'missed_blocks_burn_percentage'),
+    doubleSignBurnPercentage: integerParam(params, 'double_sign_burn_percentage'),
+    maxEvidenceAge: integerParam(params, EVIDENCE_AGE),
     relays,
   };
 }
@@ -254,22 +255,17 @@ export function transferFee(rules: LedgerRules): bigint {
 
 function fees(params: Params): ReadonlyMap<string, bigint> {
   const names = [...params.keys()].filter((name) => /^message_.*_fee$/.test(name) || name === IBC_BYTE_FEE_PARAM);
-  return new Map(names.map((name) => [name, whole(params, name)]));
+  return new Map(names.map((name) => [name, integerParam(params, name)]));
 }
 
-function stakingRulesOf(
-  params: Params,
-  { type, name, pool, maxActors }: (typeof STAKED_TYPES)[number],
-  maxEvidenceAge: bigint,
-): StakingRules {
+function stakingRulesOf(params: Params, { type, name, pool, maxActors }: (typeof STAKED_TYPES)[number]): StakingRules {
   return {
     pool: toHex(pool),
-    minimumStake: whole(params, `${name}_minimum_stake`, { min: 1n, max: 2n ** 128n - 1n }),
-    // An unstaking actor must stay slashable for as long as evidence is accepted.
-    unstakingBlocks: whole(params, `${name}_unstaking_blocks`, { min: maxEvidenceAge > 0n ? maxEvidenceAge : 1n }),
-    minimumPauseBlocks: whole(params, `${name}_minimum_pause_blocks`),
-    maxPauseBlocks: whole(params, `${name}_max_pause_blocks`),
-    maxChains: type === ACTOR_VALIDATOR ? 0 : Number(whole(params, `${name}_max_chains`, { max: 1_000n })),
+    minimumStake: integerParam(params, `${name}_minimum_stake`),
+    unstakingBlocks: integerParam(params, `${name}_unstaking_blocks`),
+    minimumPauseBlocks: integerParam(params, `${name}_minimum_pause_blocks`),
+    maxPauseBlocks: integerParam(params, `${name}_max_pause_blocks`),
+    maxChains: type === ACTOR_VALIDATOR ? 0 : Number(integerParam(params, `${name}_max_chains`)),
     maxActors,
   };
 }
@@ -286,18 +282,4 @@ function laterStakingRulesOf(params: Params, { name, pool }: (typeof LATER_TYPES
     maxChains: Number(min(integerParam(params, `${name}_max_chains`), 1_000n)),
     maxActors: MAX_STAKED_ACTORS,
   };
-}
-
-/** Far above any sensible height or fee, yet sums still fit the formats. */
-const LARGEST = 2n ** 62n;
-
-function whole(params: Params, name: string, { min = 0n, max = LARGEST }: { min?: bigint; max?: bigint } = {}): bigint {
-  const text = params.get(name) ?? '';
-  const value = /^[0-9]{1,39}$/.test(text) ? BigInt(text) : -1n;
-  if (value >= min && value <= max) return value;
-  throw new CodedError(
-    'UTILITY_PARAM_INVALID',
-    `The genesis parameter ${name} is "${text.slice(0, 40)}"; expected a whole number from ${min} to ${max}.`,
-    { name },
-  );
 }
