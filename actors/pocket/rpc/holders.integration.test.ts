@@ -153,7 +153,12 @@ test('a referendum has a running tally, and a metric until the validator has vot
   assert.deepEqual([submitted!.created, submitted!.payments], [['referendum-1'], []]);
   await succeed(
     messages.voteOnReferendum({ signer: A.hex, validator: A.hex, id: 1n, option: 'yes' }),
-    messages.voteOnReferendum({ signer: BOB.hex, id: 1n, option: 'no' }),
+    messages.batch({
+      signer: BOB.hex,
+      messages: (['yes', 'no'] as const).map((option) =>
+        messages.voteOnReferendum({ signer: BOB.hex, id: 1n, option }),
+      ),
+    }),
     messages.voteOnReferendum({ signer: BOB.hex, id: 2n, option: 'abstain' }),
   );
   const { tally, validatorVotes, ...referendum } = (await client.referendum(1))!;
@@ -250,6 +255,23 @@ test('referenda keep their results, and are filtered by their status at a height
   assert.deepEqual((await delegationsOf({ delegator: BOB.hex }))[0]!.votes, []);
 });
 
+test('an ended referendum keeps its votes, and names the block that closed it', async () => {
+  const { votes, ...rest } = await post('query/referendum_votes', { id: 1 });
+  assert.deepEqual(rest, {});
+  assert.deepEqual(votes, [
+    { height: 5, voter: BOB.hex, validator: '', option: 'no', replaced: false },
+    { height: 5, voter: BOB.hex, validator: '', option: 'yes', replaced: true },
+    { height: 5, voter: A.hex, validator: A.hex, option: 'yes', replaced: false },
+  ]);
+  const first = await post('query/referendum_votes', { id: 1, per_page: 1 });
+  const second = await post('query/referendum_votes', { id: 1, per_page: 2, cursor: first.next_cursor });
+  assert.deepEqual([first.votes, second], [votes.slice(0, 1), { votes: votes.slice(1) }]);
+  refused(await node.post('/v1/query/referendum_votes', { id: 1, cursor: '5' }), 400, 'INVALID_REQUEST');
+  refused(await node.post('/v1/query/referendum_votes', { id: 3 }), 404, 'REFERENDUM_UNKNOWN');
+  assertHas(await post('query/referendum', { id: 1 }), { closed_height: 27 });
+  assertHas(await post('query/referendum', { id: 2 }), { closed_height: 24 });
+});
+
 test("a payee's subscription and history have the same payments, of referenda, batches and groups", async () => {
   const policy = { signer: ALICE.hex, members: [ALICE.hex, BOB.hex], threshold: 2, delayBlocks: 0n };
   const group = messages.groupAddress(policy);
@@ -322,6 +344,7 @@ test('no route answers for a height or a referendum that the node lacks', async 
   const before = await latest();
   await api.restart(0n, async () => assert.ok((await pruneAll(api.databaseUrl, 'potoroo', GENESIS)) > 5n));
   assert.deepEqual(await latest(), before);
+  assert.ok((await post('query/referendum_votes', { id: 1 })).pruned_below > 5);
   for (const [path, body] of requests) {
     refused(await node.post(`/v1/${path}`, { ...body, height: tip + 1 }), 404, 'BLOCK_NOT_FOUND');
     refused(

@@ -144,6 +144,9 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['balance_changes', { address: addressOf(7) }, 20 * LOOKUP],
   ['delegations', { validator: addressOf(1) }, LOOKUP],
   ['referendum', { id: 1 }, LOOKUP],
+  ['referendum_votes', { id: 1 }, LOOKUP],
+  ['holding', { address: addressOf(7) }, 2 * LOOKUP],
+  ['validator_performance', null, 2 * LOOKUP + counting(5 * 29)],
   ['referenda', {}, LOOKUP],
   ['supply', {}, 2 * counting(1_000)],
   ['validator', { address: addressOf(1) }, 2 * LOOKUP],
@@ -187,14 +190,14 @@ const BUDGETS: readonly [string, object | null, number][] = [
 ];
 
 /** Only their first request is sure to reach the database. */
-const CACHED = ['voting_powers', 'validator_stake', 'activity'];
+const CACHED = ['voting_powers', 'validator_stake', 'validator_performance', 'activity'];
 
 async function pagesTouched(route: string, body: object | null): Promise<number> {
   return pagesTouchedBy(async () => {
     const answer = await (body === null ? node.get(`/v1/query/${route}`) : node.post(`/v1/query/${route}`, body));
     assert.equal(
       answer.status,
-      ['fisherman', 'gateway', 'referendum'].includes(route) ? 404 : 200,
+      ['fisherman', 'gateway', 'referendum', 'referendum_votes'].includes(route) ? 404 : 200,
       `${route}: ${answer.text}`,
     );
   });

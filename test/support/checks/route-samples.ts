@@ -86,7 +86,10 @@ function each(area: string, names: string, variants: Variants): Record<string, V
 function stateRequests({ validator }: Chain): Record<string, Variants> {
   return {
     ...each('query', 'supply epoch supported_chains governance services', { '': {} }),
-    ...each('query', 'account balance token_balances', { '': { address: HOLDER }, absent: { address: NOBODY } }),
+    ...each('query', 'account balance holding token_balances', {
+      '': { address: HOLDER },
+      absent: { address: NOBODY },
+    }),
     ...each('query', 'address app servicer fisherman validator gateway group', { '': { address: validator } }),
     ...each('query', 'apps servicers fishermen validators gateways', { '': {}, ascending: { sort: 'asc' } }),
     ...each('query', 'param param_history', { '': { param_name: 'message_send_fee' } }),
@@ -98,6 +101,7 @@ function stateRequests({ validator }: Chain): Record<string, Variants> {
       'deep page': { validator, cursor: 'c'.repeat(40) + validator },
     },
     'query/referendum': { '': { id: 1 } },
+    'query/referendum_votes': { '': { id: 1 } },
     'query/referenda': { '': {}, open: { status: 'open' }, rejected: { status: 'rejected' } },
     'query/groups': { '': {}, 'of a member': { member: HOLDER } },
     'query/group_summaries': { '': {}, 'with proposals': { has_proposals: true, cursor: HOLDER } },

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { addressField, amount, heightField, hex, integer, nextCursor } from './fields.ts';
+import { addressField, addressHeightRequest, amount, heightField, hex, integer, nextCursor } from './fields.ts';
 import { defineRoute } from './route.ts';
 
 /** Summaries of the whole chain, for explorers. */
@@ -48,6 +48,80 @@ export const getValidatorStake = defineRoute({
       active: amount.describe('The uPOKT of those that are neither paused nor unstaking.'),
     })
     .describe('Sums of stake. Nodes up to version 0.7.0 respond with 404.'),
+});
+
+export const PERFORMANCE_DAYS = 7;
+
+const validatorPerformance = z.object({
+  address: hex('20 bytes.'),
+  uptime: z
+    .number()
+    .nullable()
+    .describe(
+      'From 0 to 1: the share of the blocks in which it was neither paused nor counted as missing. Blocks before its stake and during its unstaking are left out. Null without other blocks, or while it waits for a place in a full validator set.',
+    ),
+  uptime_estimated: z
+    .boolean()
+    .describe('True if it missed so many blocks that `uptime` is from a sample of 100 to 2,000 blocks.'),
+  annual_yield: z
+    .number()
+    .nullable()
+    .describe(
+      'The growth of a delegation after commission and before slashes, scaled to 365 days without compounding: 0.05 is 5 %. The period has 28 parts, and those with a slash or without delegations are left out. Null if none remains.',
+    ),
+  yield_duration_ms: integer('The length of the parts that `annual_yield` covers.'),
+  slashes: z.int().describe("How often it was slashed in the period, among the chain's latest 10,000 slashes."),
+});
+export type ValidatorPerformance = z.infer<typeof validatorPerformance>;
+
+export const listValidatorPerformance = defineRoute({
+  method: 'GET',
+  path: '/v1/query/validator_performance',
+  summary: 'List the recent uptime and yield of the validators. Extension of V1.',
+  response: z
+    .object({
+      height: cachedHeight,
+      after_height: integer('The period begins after this block.'),
+      duration_ms: integer(`The length of the period: ${PERFORMANCE_DAYS} days, or as much of them as this node has.`),
+      validators: z.array(validatorPerformance),
+    })
+    .describe('Up to 1,000 validators, sorted by address: the validator set, and the largest of the others.'),
+});
+
+/** The most balance changes that are read for a sum of rewards. */
+export const REWARD_CHANGES = 2_000;
+
+const rewards = z.object({
+  amount: z.string().describe('uPOKT, base 10. Negative for a loss.'),
+  after_height: integer(
+    `It covers the blocks after this one; 0 is the whole chain. It is higher if the node lacks earlier blocks, or if the sum would need more than ${REWARD_CHANGES} of the account's balance changes. Request this height for the period before.`,
+  ),
+  after_time_ms: integer('Time of that block, ms since the epoch.'),
+});
+export type Rewards = z.infer<typeof rewards>;
+
+export const getHolding = defineRoute({
+  method: 'POST',
+  path: '/v1/query/holding',
+  summary: "Get an account's total holding and its rewards at a height. Extension of V1.",
+  request: addressHeightRequest,
+  response: z
+    .object({
+      height: integer('Height of the state that was read.'),
+      total: amount.describe('The sum of the next five fields. All are uPOKT, base 10.'),
+      balance: amount,
+      delegated: amount.describe('The value of its delegations, rewards included.'),
+      unbonding: amount.describe('What its unbonding entries will pay, or can pay already.'),
+      staked: amount.describe(
+        'The stakes that have it as their output address: of any validator, and of other actors at this same address.',
+      ),
+      deposits: amount.describe('Its deposits for referenda that are not tallied yet.'),
+      delegation_rewards: rewards.describe(
+        'What its delegations have gained, after commission and slashes, whether withdrawn or not.',
+      ),
+      proposer_rewards: rewards.describe("What its balance has received for validators' blocks, commission included."),
+    })
+    .describe('What an account owns in uPOKT, and what staking has earned it.'),
 });
 
 const period = z.object({

@@ -1,6 +1,16 @@
 import * as z from 'zod';
 import { referendumSchema, tallySchema } from '../../chain/state/referenda/referendum-schema.ts';
-import { heightRequest, hex, listRequest, openEnum, paged, prunedBelow } from './fields.ts';
+import {
+  heightRequest,
+  hex,
+  integer,
+  listRequest,
+  nextCursor,
+  openEnum,
+  paged,
+  pageFields,
+  prunedBelow,
+} from './fields.ts';
 import { nestedMessage, voteOption } from './messages.ts';
 import { defineRoute } from './route.ts';
 
@@ -16,6 +26,9 @@ const referendum = z.object({
   status: openEnum(STATUSES).describe('A passed one awaits its execution, unless it is a poll.'),
   submit_height: height,
   last_height: expiry_height,
+  closed_height: integer(
+    'The block of its execution or expiry, or of a tally that left nothing to execute. Absent while it is open.',
+  ).optional(),
   messages: z.array(z.object({ ...messages.element.shape, ...nestedMessage.shape })).describe(messages.description!),
   tally: z
     .object({ ...tallySchema.shape, has_quorum: z.boolean(), passes: z.boolean() })
@@ -40,7 +53,9 @@ export const getReferendum = defineRoute({
       validator_votes: z
         .array(validatorVote)
         .optional()
-        .describe('The validators that have voted, by address. Absent after the tally.'),
+        .describe(
+          'The validators that have voted, by address. Absent after the tally: request the height before `end_height`.',
+        ),
     })
     .describe('A referendum.'),
 });
@@ -59,4 +74,31 @@ export const listReferenda = defineRoute({
   response: z
     .object({ referenda: z.array(referendum), total_referenda: z.int(), pruned_below: prunedBelow, ...paged })
     .describe('Referenda, newest first.'),
+});
+
+const castVote = z.object({
+  height: integer('Height of its block.'),
+  voter: hex('The signer.'),
+  validator: hex("The validator for which it voted. Empty for a delegator's vote."),
+  option: voteOption,
+  replaced: z.boolean().describe('True if a later vote has replaced it.'),
+});
+export type CastVote = z.infer<typeof castVote>;
+
+export const listReferendumVotes = defineRoute({
+  method: 'POST',
+  path: '/v1/query/referendum_votes',
+  summary: 'List the votes on an open or ended referendum. Extension of V1.',
+  request: z.strictObject({
+    id: z.int().min(1).describe('Referendum ID.'),
+    per_page: pageFields.per_page,
+    cursor: z
+      .string()
+      .regex(/^\d{1,18}-\d{1,9}$/, 'must be the next_cursor of an earlier response')
+      .optional()
+      .describe('The `next_cursor` of the previous page.'),
+  }),
+  response: z
+    .object({ votes: z.array(castVote), next_cursor: nextCursor, pruned_below: prunedBelow })
+    .describe('The votes of validators and delegators, newest first.'),
 });

@@ -10,11 +10,12 @@ import { decodeMessage, messageJson } from '../../chain/transactions/message-cod
 /** A referendum as read from the database, with its running or final tally. */
 export interface ReferendumRow extends TallyJson {
   readonly status: string;
+  readonly closed_height: bigint | null;
   /** The canonical bytes of its value in the state. */
   readonly record: Uint8Array;
 }
 
-export function renderReferendum({ status, record, ...tally }: ReferendumRow): Referendum {
+export function renderReferendum({ status, closed_height, record, ...tally }: ReferendumRow): Referendum {
   const referendum = decodeReferendumRecord(record);
   invariant(referendum.kind === 'referendum', 'referenda_at does not list the index');
   const { height, expiry_height, messages, result: _, ...terms } = referendumJson(referendum);
@@ -24,6 +25,7 @@ export function renderReferendum({ status, record, ...tally }: ReferendumRow): R
     status,
     submit_height: height,
     last_height: expiry_height,
+    ...(closed_height !== null && { closed_height: Number(closed_height) }),
     messages: messages.map((one) => ({
       ...one,
       message: messageJson(decodeMessage(one.message_type, fromHex(one.message_bytes))),

@@ -50,3 +50,10 @@ export const READY_SEGMENTS = `(
 /** The heights `h` above one of the columns of `sql_rows`. */
 export const heightsAbove = (column: string): string =>
   `heights_between((select ${column} + 1 from ${ROW_PROGRESS}), (select max(height) from block)) h`;
+
+/**
+ * Leaves the planner only the index that is already in order, whatever the statistics say. The
+ * penalties would otherwise trigger compilation.
+ */
+export const IN_INDEX_ORDER =
+  'set enable_sort = off set enable_seqscan = off set enable_bitmapscan = off set jit = off';

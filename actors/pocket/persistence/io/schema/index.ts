@@ -9,6 +9,7 @@ import { GOVERNANCE } from './governance.ts';
 import { GROUPS } from './groups.ts';
 import { DELEGATIONS } from './holders/delegations.ts';
 import { REFERENDA } from './holders/referenda.ts';
+import { HOLDER_SCANS } from './holders/scans.ts';
 import { IBC } from './ibc.ts';
 import { LOOKUPS } from './lookups.ts';
 import { MESSAGES } from './messages.ts';
@@ -38,6 +39,7 @@ export const DEFINITIONS_SQL: string = [
   VALIDATORS,
   DELEGATIONS,
   REFERENDA,
+  HOLDER_SCANS,
   RELAYS,
   GROUPS,
   IBC,

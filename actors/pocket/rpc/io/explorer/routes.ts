@@ -2,9 +2,11 @@ import type { FastifyInstance } from 'fastify';
 import {
   ACTIVITY_MINUTES,
   getActivity,
+  getHolding,
   getValidatorStake,
   listGroupSummaries,
   listTopAccounts,
+  listValidatorPerformance,
   listVotingPowers,
   TOP_ACCOUNTS,
 } from '../../../api/routes/explorer.ts';
@@ -13,6 +15,8 @@ import { unpackBalances } from '../../../chain/state/balance-list.ts';
 import { cached } from '../../core/cached.ts';
 import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
+import { readHolding } from './holding.ts';
+import { readPerformance } from './performance.ts';
 import { readActivity, readGroupSummaries, readValidatorStake, readVotingPowers } from './queries.ts';
 
 /** However many clients ask, the node spends at most 2 % of its time on a large summary. */
@@ -24,7 +28,7 @@ const keepBrieflyMs = (tookMs: number): number => Math.min(KEEP_FACTOR * tookMs,
 const keepMs = (tookMs: number, hasFailed: boolean): number =>
   hasFailed ? keepBrieflyMs(tookMs) : KEEP_FACTOR * tookMs;
 
-/** Routes that summarize the whole chain. */
+/** Routes that summarize the whole chain, or an account. */
 export function registerExplorerRoutes(
   app: FastifyInstance,
   { clock, database, persistence, queries }: ApiContext,
@@ -41,9 +45,14 @@ export function registerExplorerRoutes(
   const stake = cached(clock, keepBrieflyMs, async () => readValidatorStake(database, await queries.tip()));
   const votingPowers = cached(clock, keepBrieflyMs, async () => readVotingPowers(database, await queries.tip()));
   const activity = new Map(ACTIVITY_MINUTES.map((minutes) => [minutes, shared(() => readActivity(database, minutes))]));
+  const performance = shared(async () => readPerformance(database, await queries.tip()));
   register(app, listTopAccounts, topAccounts);
   register(app, listVotingPowers, votingPowers);
   register(app, getValidatorStake, stake);
+  register(app, listValidatorPerformance, performance);
+  register(app, getHolding, async ({ address, height }) =>
+    readHolding(database, address, await queries.resolve(height)),
+  );
   register(app, getActivity, async ({ minutes }) => ({ periods: await activity.get(minutes)!() }));
   register(app, listGroupSummaries, async (request) =>
     readGroupSummaries(database, { ...request, height: await queries.resolve(request.height) }),

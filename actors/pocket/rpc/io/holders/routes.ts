@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { listDelegations } from '../../../api/routes/delegations.ts';
-import { getReferendum, listReferenda } from '../../../api/routes/referenda.ts';
+import { getReferendum, listReferenda, listReferendumVotes } from '../../../api/routes/referenda.ts';
+import { cursorRangeOf, cutPage } from '../../core/cursor.ts';
 import { pageOf, rangeOf } from '../../core/paging.ts';
 import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';
@@ -16,6 +17,15 @@ export function registerHolderRoutes(app: FastifyInstance, queries: Queries): vo
     const referendum = await queries.referendum(request.id, height);
     if (referendum.status !== 'voting') return referendum;
     return { ...referendum, validator_votes: await queries.validatorVotes(request.id, height) };
+  });
+  register(app, listReferendumVotes, async ({ id, ...request }) => {
+    const tip = await queries.tip();
+    const { submit_height } = await queries.referendum(id, tip);
+    const { cursor = { height: tip + 1n, index: 0 }, limit } = cursorRangeOf({ ...request, page: 1 });
+    const { items, ...next } = cutPage(await queries.referendumVotes(id, cursor, limit), request.per_page);
+    const votes = items.map(({ index: _, ...vote }) => vote);
+    const { pruned_below = 0n } = await queries.prunedBelow();
+    return { votes, ...next, ...(pruned_below > submit_height && { pruned_below }) };
   });
   register(app, listReferenda, async (request) => {
     const height = await queries.resolve(request.height);

@@ -1,7 +1,8 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import type { Referendum, ValidatorVote } from '../../../api/routes/referenda.ts';
+import type { CastVote, Referendum, ValidatorVote } from '../../../api/routes/referenda.ts';
 import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
 import type { ReferendumIndexJson } from '../../../chain/state/referenda/referendum-json.ts';
+import type { Position } from '../../core/cursor.ts';
 import { type ReferendumRow, renderReferendum } from '../../core/referenda.ts';
 import type { Database, Sql } from '../database.ts';
 import type { Listed, PageRange } from './list-rows.ts';
@@ -58,6 +59,15 @@ export function referendumQueries(database: Database) {
       return { items: rows.map(renderReferendum), total: counts!.total, isComplete };
     },
 
+    /** The votes before a position, newest first. `index` counts the votes of a block. */
+    referendumVotes: (id: number, before: Position, limit: number) =>
+      database.query(
+        'referendum_votes',
+        (sql) => sql<(Omit<CastVote, 'height'> & Position)[]>`
+        select height, ordinal as index, voter, validator, option, not is_latest as replaced
+        from scan_votes(${id}::bigint, ${before.height}, ${before.index}, ${limit})`,
+      ),
+
     validatorVotes: (id: number, height: bigint): Promise<ValidatorVote[]> =>
       database.query(
         'validator_votes',
@@ -70,5 +80,5 @@ export function referendumQueries(database: Database) {
 }
 
 function columns(sql: Sql) {
-  return sql`status, record, yes::text, no::text, abstain::text, total::text`;
+  return sql`status, closed_height, record, yes::text, no::text, abstain::text, total::text`;
 }

@@ -1,12 +1,6 @@
-import { addressKey, hex, READY_SEGMENTS, SEND } from '../fragments.ts';
+import { addressKey, hex, IN_INDEX_ORDER, READY_SEGMENTS, SEND } from '../fragments.ts';
 import { ITEM_POSITION, LAST_PAGE } from '../lookups.ts';
 import { columns, unpacked } from '../transaction-pages.ts';
-
-/**
- * Leaves the planner only the index that is already in order, whatever the statistics say. The
- * penalties would otherwise trigger compilation.
- */
-const IN_INDEX_ORDER = 'set enable_sort = off set enable_seqscan = off set enable_bitmapscan = off set jit = off';
 
 const DIRECTIONS = [
   { isChosen: 'is_ascending', order: 'asc', from: '>=', to: '<=' },

@@ -1,7 +1,7 @@
 import { toHex } from '../../../../chain/encoding/hex.ts';
 import { VOTE_OPTIONS } from '../../../../chain/state/delegation/vote-option.ts';
 import { REFERENDUM_INDEX_KEY } from '../../../../chain/state/referenda/referendum.ts';
-import { TIP, timeAt, unlessPruned } from '../fragments.ts';
+import { IN_INDEX_ORDER, TIP, timeAt, unlessPruned } from '../fragments.ts';
 import { shareValue } from './delegations.ts';
 
 const COUNTS = [...VOTE_OPTIONS, 'total'];
@@ -39,6 +39,8 @@ const referenda = (at: string): string => `
 const laterVote = (sameVoter: string): string => `(select true from referendum_vote n
       where ${sameVoter} and n.validator = v.validator and n.id = v.id and (n.height, n.ordinal) > (v.height, v.ordinal) limit 1)`;
 
+const IS_LATEST = `case when v.validator = '' then ${laterVote('n.voter = v.voter')} else ${laterVote(`n.validator <> ''`)} end is null`;
+
 /** Referenda, their tallies and their votes. */
 export const REFERENDA = `
 create or replace function referendum_validators(referendum_id bigint, at bigint)
@@ -61,6 +63,15 @@ end;
 create or replace view v_referendum_votes as
   select v.id, v.voter, v.validator, v.option, v.height, v.index, ${timeAt('v.height')} as time,
     case when v.height >= (select blocks_from from v_extent) then (select t.hash from transaction_at(v.height, v.index) t) end as hash,
-    case when v.validator = '' then ${laterVote('n.voter = v.voter')} else ${laterVote(`n.validator <> ''`)} end is null as is_latest
+    ${IS_LATEST} as is_latest
   from referendum_vote v;
+
+-- The votes before a position, newest first.
+create or replace function scan_votes(referendum_id bigint, before_height bigint, before_ordinal integer, most bigint)
+  returns table (height bigint, ordinal integer, voter text, validator text, option text, is_latest boolean)
+  language sql stable ${IN_INDEX_ORDER} begin atomic
+  select v.height, v.ordinal, v.voter, v.validator, v.option, ${IS_LATEST} from referendum_vote v
+  where v.id = referendum_id and (v.height, v.ordinal) < (before_height, before_ordinal)
+  order by v.height desc, v.ordinal desc limit most;
+end;
 `;
