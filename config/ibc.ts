@@ -11,7 +11,7 @@ import { checkConfig, parseConfigText, readConfigText } from './load.ts';
 import { logSchema, section, supervisionSchema } from './schema.ts';
 
 /** The IBC relayer's ibc.json. */
-const ibcConfigSchema = ibcRelayerConfigSchema
+export const ibcConfigSchema = ibcRelayerConfigSchema
   .extend({
     log: section(logSchema),
     supervision: section(supervisionSchema),

@@ -31,12 +31,27 @@ const SWITCHES = {
 } as const satisfies Record<TraceName, string>;
 const TRACES = Object.keys(SWITCHES) as TraceName[];
 
+const EVENTS: Readonly<Record<TraceName, string>> = {
+  ChainDB: 'each new tip',
+  Mempool: 'items added, rejected and removed, with the mempool size',
+  'TxSubmission.TxInbound': 'transactions from peers, with the result',
+  'TxSubmission.TxOutbound': 'transactions sent to peers',
+  'TxSubmission.LocalServer': 'transactions from local clients, with the result',
+  'ChainSync.Client': 'headers and rollbacks from peers',
+  'ChainSync.ServerHeader': 'responses to peers',
+  'ChainSync.ServerBlock': 'responses to local clients',
+  'BlockFetch.Decision': 'missing blocks assigned to a peer',
+  'BlockFetch.Client': 'ranges fetched',
+  'BlockFetch.Server': 'ranges served',
+};
+
 const PROMETHEUS_BACKEND = /^PrometheusSimple(?:\s+(?:no)?suffix)?(?:\s+(\S+))?\s+(\d{1,5})\s*$/;
 
 /** cardano-node's YAML parser also reads yes, no, on and off as booleans. */
 export const onOff = z.union([z.boolean(), z.stringbool()]);
 const severity = z.enum(Object.keys(LEVELS) as Severity[]);
-const traceSwitch = onOff.optional().describe('Log these events: true or false');
+const traceSwitch = (name: TraceName) =>
+  onOff.optional().describe(`Log ${EVENTS[name]} (the trace ${name}): true or false`);
 const backend = z
   .string()
   .refine(
@@ -49,12 +64,18 @@ export const loggingKeys = {
   minSeverity: severity.default('Info').describe('Minimum severity to log, unless TraceOptions is in use'),
   UseTraceDispatcher: onOff.optional().describe('Use TraceOptions. The default is true if that key is present'),
   TraceOptions: z
-    .record(z.string(), z.object({ severity: severity.optional(), backends: z.array(backend).optional() }))
+    .record(
+      z.string(),
+      z.object({
+        severity: severity.optional().describe('Info or Debug turns on the traces of this namespace'),
+        backends: z.array(backend).optional().describe('Only PrometheusSimple has an effect'),
+      }),
+    )
     .optional()
     .describe('Severity by namespace. The namespace "" sets the log level'),
-  ...(Object.fromEntries(Object.values(SWITCHES).map((key) => [key, traceSwitch])) as Record<
+  ...(Object.fromEntries(TRACES.map((name) => [SWITCHES[name], traceSwitch(name)])) as Record<
     (typeof SWITCHES)[TraceName],
-    typeof traceSwitch
+    ReturnType<typeof traceSwitch>
   >),
 };
 type LoggingKeys = z.output<z.ZodObject<typeof loggingKeys>>;

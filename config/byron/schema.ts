@@ -7,7 +7,6 @@ import { loggingKeys, onOff } from './logging.ts';
 const file = (meaning: string) =>
   z.string().min(1).optional().describe(`${meaning}. Relative to the configuration file`);
 const number = (standard: number, meaning: string) => z.int().min(0).max(65_535).default(standard).describe(meaning);
-const target = (most: number) => z.int().min(0).max(most).optional();
 const hash = z
   .string()
   .regex(/^[0-9a-f]{64}$/i)
@@ -21,6 +20,15 @@ const endpoint = z
   )
   .optional();
 
+/** A setting that cardano-node also has a key for. Its default applies only if both keys are missing. */
+function withoutDefault<Value extends z.ZodType>(setting: z.ZodDefault<Value>): z.ZodOptional<Value> {
+  return setting
+    .unwrap()
+    .optional()
+    .describe(`${setting.description} (default: ${setting.parse(undefined)})`);
+}
+const network = networkConfigSchema.shape;
+
 /** The settings that keep cardano-node's key names. */
 export const cardanoKeys = {
   Protocol: z
@@ -31,7 +39,9 @@ export const cardanoKeys = {
     .int()
     .min(1)
     .optional()
-    .describe('Epoch in which the Byron era ends. With 0 the network has no Byron era, so this node cannot join it'),
+    .describe(
+      'Epoch in which the Byron era ends, and forging stops. With 0 the network has no Byron era, so this node cannot join it',
+    ),
   ByronGenesisFile: file('Genesis file (default: genesis.json)'),
   GenesisFile: file('Older name of ByronGenesisFile'),
   ByronGenesisHash: hash.describe('Expected hash of the genesis file, if set'),
@@ -40,13 +50,15 @@ export const cardanoKeys = {
     .enum(['RequiresMagic', 'RequiresNoMagic', 'NMMustBeJust', 'NMMustBeNothing'])
     .transform((value) => value === 'RequiresMagic' || value === 'NMMustBeJust')
     .optional()
-    .describe('Whether addresses carry the network magic. By default they do on every network except mainnet'),
+    .describe(
+      'Whether addresses carry the network magic. By default they do on every network except mainnet. It must be the same on all nodes',
+    ),
   PBftSignatureThreshold: z
     .number()
     .gt(0)
     .default(0.22)
     .describe(
-      'Fraction of the last k blocks that one genesis key may sign. With n keys it must be at least 1/n + 1/k, or the chain halts',
+      'Fraction of the last k blocks that one genesis key may sign. With n keys forging it must be at least 1/n + 1/k, or the chain halts',
     ),
   'LastKnownBlockVersion-Major': number(0, 'Major protocol version that this node declares in its blocks'),
   'LastKnownBlockVersion-Minor': number(0, 'Minor part of that protocol version'),
@@ -63,8 +75,8 @@ export const cardanoKeys = {
     .default(1)
     .describe('Software version that this node declares in its blocks'),
   NodeId: z.int().min(0).optional().describe("This node's entry in a topology file that lists several nodes"),
-  DatabasePath: file('Database directory; one directory holds all parts of the database'),
-  SocketPath: file('Unix socket for local clients'),
+  DatabasePath: file('Database directory (default: db); one directory holds all parts of the database'),
+  SocketPath: file('Unix socket for local clients (default: node.socket)'),
   PeerSharing: z
     .union([
       onOff,
@@ -74,13 +86,17 @@ export const cardanoKeys = {
       }),
     ])
     .optional()
-    .describe('Enable the peer-sharing mini-protocol: true or false'),
-  TargetNumberOfKnownPeers: target(10_000),
-  TargetNumberOfEstablishedPeers: target(1_000),
-  TargetNumberOfActivePeers: target(1_000),
-  AcceptedConnectionsLimit: z.object({ hardLimit: z.int().min(1).max(10_000).optional() }).optional(),
-  hasPrometheus: endpoint.describe('Address of /metrics: a port, or ["HOST", PORT]. Port 0 picks a free port'),
-  hasEKG: endpoint.describe('Address of the EKG endpoint: a port, or ["HOST", PORT]. Port 0 picks a free port'),
+    .describe('Enable the peer-sharing mini-protocol: true (the default) or false'),
+  TargetNumberOfKnownPeers: withoutDefault(network.known_peers),
+  TargetNumberOfEstablishedPeers: withoutDefault(network.established_peers),
+  TargetNumberOfActivePeers: withoutDefault(network.active_peers),
+  AcceptedConnectionsLimit: z.object({ hardLimit: withoutDefault(network.max_connections) }).optional(),
+  hasPrometheus: endpoint.describe(
+    'Address of /metrics: a port on 127.0.0.1, or ["HOST", PORT]. Port 0 picks a free port. The default is the PrometheusSimple backend of TraceOptions, or else 12798',
+  ),
+  hasEKG: endpoint.describe(
+    'Address of the EKG endpoint, which is off by default: a port on 127.0.0.1, or ["HOST", PORT]. Port 0 picks a free port',
+  ),
   ...loggingKeys,
 };
 
@@ -108,11 +124,11 @@ export const byronConfigSchema = z.object({
         .string()
         .optional()
         .describe('Topology file (default: topology.json). If empty, no peers are dialled'),
-      peer_sharing: networkConfigSchema.shape.peer_sharing.unwrap().optional(),
-      max_connections: networkConfigSchema.shape.max_connections.unwrap().optional(),
-      known_peers: target(10_000),
-      established_peers: target(1_000),
-      active_peers: target(1_000),
+      peer_sharing: withoutDefault(network.peer_sharing),
+      max_connections: withoutDefault(network.max_connections),
+      known_peers: withoutDefault(network.known_peers),
+      established_peers: withoutDefault(network.established_peers),
+      active_peers: withoutDefault(network.active_peers),
     }),
   ),
   forge: z

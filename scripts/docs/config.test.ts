@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { configJsonSchema } from '../../config/schema.ts';
 import { listDirectory } from '../../runtime/util/list-directory.ts';
 import { ROOT, readPage } from '../../test/support/pages.ts';
-import { configReference } from './config.ts';
+import { byronConfigReference, configReference, ibcConfigReference } from './config.ts';
 
 /** The names of all properties in a JSON Schema, however they are nested. */
 function propertyNames(schema: unknown): string[] {
@@ -20,6 +20,13 @@ test('the configuration reference lists every key, including those inside maps a
   );
   assert.deepEqual(missing, []);
   assert.match(reference, /^\| `servicer\.\w+\.<name>\.url` \| string \| required \|/m);
+});
+
+test('every key of ibc.json and of a Byron node has a description', () => {
+  const references = ibcConfigReference() + byronConfigReference();
+  assert.match(references, /^\| `chains\.<name>\.gas_price` \| string \| required \|/m);
+  assert.match(references, /^\| `TargetNumberOfKnownPeers` .*default: 150/m);
+  assert.deepEqual(references.match(/^\| `.*\| +\|$/gm), null);
 });
 
 test('every configuration key is named by a test', () => {

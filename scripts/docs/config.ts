@@ -1,3 +1,6 @@
+import * as z from 'zod';
+import { byronConfigSchema, cardanoKeys } from '../../config/byron/schema.ts';
+import { ibcConfigSchema } from '../../config/ibc.ts';
 import { configJsonSchema, type JsonSchema } from '../../config/schema.ts';
 import { GENERATED, markdownTable } from './modules.ts';
 
@@ -25,6 +28,77 @@ ${sections.join('\n')}`;
 /** JSON Schema of the configuration file, for editors. */
 export async function configSchemaReference(): Promise<string> {
   return `${JSON.stringify(configJsonSchema(), null, 2)}\n`;
+}
+
+/** Lists the keys of ibc.json. The two kinds of chain share most keys, which are listed once. */
+export function ibcConfigReference(): string {
+  const { chains, log, supervision, telemetry, ...others } = propertiesOf(ibcConfigSchema);
+  const [potoroo, cosmos] = alternatives(chains!.additionalProperties as JsonSchema).map((kind) =>
+    nestedRows('chains.<name>', kind),
+  );
+  const shared = new Set(potoroo!.map(String));
+  const onlyCosmos = cosmos!.filter((row) => !shared.has(String(row)));
+  return `${GENERATED}# IBC relayer configuration
+
+These are the keys of \`ibc.json\`, which [the relayer](../ibc/relayer.md) reads. Paths are relative to the file, and the relayer writes
+\`run/\` and \`crashes/\` beside it. Restart the relayer after you change any key but \`substitutes\`.
+
+## Chains
+
+${chains!.description}. A Potoroo network has these keys:
+
+${markdownTable(HEAD, potoroo!)}
+
+A Cosmos chain has the same keys, with these changes and additions:
+
+${markdownTable(HEAD, onlyCosmos)}
+
+## Links and packets
+
+${keyTable(Object.entries(others))}
+
+## Logs and metrics
+
+\`log\`, \`supervision\` and \`telemetry\` are as in [a node's configuration](config.md), except for this default:
+
+${keyTable([['telemetry.port', telemetry!.properties!.port!]])}
+`;
+}
+
+export function byronConfigReference(): string {
+  const { log, supervision, ...others } = propertiesOf(byronConfigSchema);
+  const keys = Object.entries(others);
+  return `${GENERATED}# Byron node configuration
+
+These are the keys of a [Byron node](../byron.md)'s \`config.json\` or \`config.yaml\`, or of the file given with \`--config\`. \`{}\` is enough
+for a node that does not forge. Paths are relative to the file.
+
+## Keys of cardano-node
+
+They may be in any letter case. Other keys have no effect, and the node logs their names on start. A file of another kind, such as a
+topology or the configuration of cardano-sl, is refused.
+
+${keyTable(keys.filter(([name]) => name in cardanoKeys))}
+
+## Keys of Potoroo
+
+These take precedence over the keys above. The section \`forge\` enables forging, even if it is empty. \`log\` and \`supervision\` are as in
+[a node's configuration](config.md), but the [log level](byron.md#log-level) comes from cardano-node's keys.
+
+${keyTable(keys.filter(([name]) => !(name in cardanoKeys)))}
+`;
+}
+
+function propertiesOf(schema: z.ZodType): NonNullable<JsonSchema['properties']> {
+  return (z.toJSONSchema(schema, { io: 'input' }) as JsonSchema).properties!;
+}
+
+/** A table of optional keys, and of everything below them. */
+function keyTable(keys: readonly [string, JsonSchema][]): string {
+  return markdownTable(
+    HEAD,
+    keys.flatMap(([name, part]) => rows(name, part, false)),
+  );
 }
 
 /** The rows for a key and everything below it. A plain section gets no row of its own. */
@@ -59,5 +133,5 @@ function typeText(part: JsonSchema): string {
   const { minimum, maximum } = part;
   const from = minimum === undefined || minimum === Number.MIN_SAFE_INTEGER ? '' : `from ${minimum}`;
   const to = maximum === undefined || maximum === Number.MAX_SAFE_INTEGER ? '' : `to ${maximum}`;
-  return [part.type ?? 'any', from, to].filter((word) => word !== '').join(' ');
+  return [[part.type ?? 'any'].flat().join(' or '), from, to].filter((word) => word !== '').join(' ');
 }

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cliReference } from './cli.ts';
-import { configReference, configSchemaReference } from './config.ts';
+import { byronConfigReference, configReference, configSchemaReference, ibcConfigReference } from './config.ts';
 import { CHAIN_DASHBOARD } from './dashboards/chain.ts';
 import { DASHBOARDS } from './dashboards/dashboards.ts';
 import { grafanaJson } from './dashboards/panels.ts';
@@ -28,6 +28,8 @@ const GENERATED: Readonly<Record<string, Generator>> = {
   'docs/reference/errors.md': errorsReference,
   'docs/reference/metrics.md': metricsReference,
   'docs/reference/config.md': configReference,
+  'docs/reference/ibc-config.md': ibcConfigReference,
+  'docs/reference/byron-config.md': byronConfigReference,
   'docs/reference/config.schema.json': configSchemaReference,
   'docs/reference/cli.md': cliReference,
   'docs/reference/sql.md': sqlReference,

@@ -24,26 +24,43 @@ const gasPrice = z.string().regex(GAS_PRICE, 'must be an amount and a denominati
 const clientId = z.string().regex(ID_FORMATS.client, 'must be an ID like 07-tendermint-0');
 
 const credentialFields = {
-  login_file: z.string().optional().describe('File with user:password, for this URL only. Relative to ibc.json'),
-  headers_file: z.string().optional().describe('File with a "Name: value" on each line, for this URL only'),
+  login_file: z.string().optional().describe('File with user:password for basic authentication, for this URL only'),
+  headers_file: z
+    .string()
+    .optional()
+    .describe('File with a "Name: value" on each line, for this URL only. A line that begins with # is a comment'),
 };
-const endpointSchema = z.strictObject({ url: cosmosUrl, ...credentialFields });
+const endpointSchema = z.strictObject({
+  url: cosmosUrl.describe('A fallback that has credentials of its own'),
+  ...credentialFields,
+});
 
 const endpointFields = <Fallback extends z.ZodType>(url: z.ZodURL, fallback: Fallback) => ({
-  url: url.describe("A Potoroo node's HTTP API, or a Cosmos node's CometBFT RPC"),
-  fallback_urls: z.array(fallback).max(MAX_FALLBACK_URLS).default([]).describe('Other nodes of the same chain'),
+  url: url.describe(
+    "A Potoroo node's HTTP API, or a Cosmos node's CometBFT RPC. It may have a path. Only a Potoroo node's may have a login or a query",
+  ),
+  fallback_urls: z
+    .array(fallback)
+    .max(MAX_FALLBACK_URLS)
+    .default([])
+    .describe(`Up to ${MAX_FALLBACK_URLS} other nodes of the same chain`),
   min_balance: z
     .union([z.int().min(0), z.string().regex(/^\d{1,40}$/)])
     .optional()
-    .describe("A lower balance raises the alert. In the fee token's smallest unit"),
+    .describe(
+      "A lower balance raises the alert. In the fee token's smallest unit. The default is the fees of ten full transactions",
+    ),
   key_file: z.string().min(1).describe('Key of the account that pays the fees. Relative to ibc.json'),
   password_file: z.string().default('').describe('File with the password of the key. Empty if the key is unencrypted'),
 });
 
-const potorooChainSchema = z.strictObject({ type: z.literal('potoroo'), ...endpointFields(httpUrl, httpUrl) });
+const potorooChainSchema = z.strictObject({
+  type: z.literal('potoroo').describe('The kind of chain'),
+  ...endpointFields(httpUrl, httpUrl),
+});
 
 const cosmosChainSchema = z.strictObject({
-  type: z.literal('cosmos'),
+  type: z.literal('cosmos').describe('The kind of chain'),
   ...endpointFields(cosmosUrl, z.union([cosmosUrl, endpointSchema])),
   ...credentialFields,
   address_prefix: z
@@ -51,7 +68,7 @@ const cosmosChainSchema = z.strictObject({
     .regex(ADDRESS_PREFIX, 'must be lower-case letters and digits, such as cosmos')
     .default('cosmos')
     .describe('Bech32 prefix of account addresses'),
-  gas_price: gasPrice.describe('Fee per unit of gas'),
+  gas_price: gasPrice.describe('Fee per unit of gas, such as 0.025uatom'),
   max_gas_price: gasPrice.optional().describe('The price follows the chain up to this. The default is gas_price'),
   gas_multiplier: z.number().min(1).max(10).default(1.5).describe('Gas limit as a multiple of the simulated gas'),
   max_gas: z.int().min(100_000).default(10_000_000).describe('Most gas that one transaction may pay for'),
@@ -59,10 +76,18 @@ const cosmosChainSchema = z.strictObject({
 });
 
 const linkEndSchema = z.strictObject({
-  chain: z.string(),
-  client: clientId.optional(),
-  connection: z.string().regex(ID_FORMATS.connection, 'must be an ID like connection-0').optional(),
-  channel: z.string().regex(ID_FORMATS.channel, 'must be an ID like channel-0').optional(),
+  chain: z.string().describe('Name of the chain at this end'),
+  client: clientId.optional().describe('ID of its client of the other chain'),
+  connection: z
+    .string()
+    .regex(ID_FORMATS.connection, 'must be an ID like connection-0')
+    .optional()
+    .describe('ID of the connection on this chain'),
+  channel: z
+    .string()
+    .regex(ID_FORMATS.channel, 'must be an ID like channel-0')
+    .optional()
+    .describe('ID of the channel on this chain'),
   pending_tx: z
     .string()
     .regex(/^[0-9a-fA-F]{64}$/, 'must be the hash of a transaction')
@@ -74,7 +99,13 @@ const linkEndSchema = z.strictObject({
 const MAX_LINKS = 100;
 
 export const substitutesSchema = z
-  .array(z.strictObject({ chain: z.string(), client: clientId, follows: z.string() }))
+  .array(
+    z.strictObject({
+      chain: z.string().describe('Name of the chain that has the client'),
+      client: clientId.describe('ID of the client'),
+      follows: z.string().describe('Name of the chain that the client follows'),
+    }),
+  )
   .max(MAX_LINKS)
   .default([])
   .describe('Further clients to keep alive. `potoroo ibc create-client` writes them');
@@ -87,10 +118,19 @@ export const ibcRelayerConfigSchema = z.strictObject({
     .array(z.strictObject({ a: linkEndSchema, b: linkEndSchema }))
     .max(MAX_LINKS)
     .default([])
-    .describe('The channels to relay. `potoroo ibc link` writes them'),
+    .describe(`Up to ${MAX_LINKS} channels to relay. \`potoroo ibc link\` writes them`),
   substitutes: substitutesSchema,
-  max_packet_bytes: z.int().min(1).optional().describe('A packet with more data is not delivered, only refunded'),
-  poll_interval_ms: z.int().min(50).max(600_000).default(1_000).describe('Pause after a round that found no work'),
+  max_packet_bytes: z
+    .int()
+    .min(1)
+    .optional()
+    .describe('A packet with more data is not delivered, only refunded after its timeout'),
+  poll_interval_ms: z
+    .int()
+    .min(50)
+    .max(600_000)
+    .default(1_000)
+    .describe('Pause after a round that found no work. Raise it for a public node with a rate limit'),
 });
 
 export type IbcRelayerConfig = z.infer<typeof ibcRelayerConfigSchema>;
