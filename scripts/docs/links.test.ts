@@ -56,8 +56,7 @@ test('the index lists every page', () => {
 });
 
 test('the source paths in the manual exist', () => {
-  // The comparison cites the files of other projects.
-  const pages = [...manual, 'CONTRIBUTING.md'].filter((page) => page !== 'docs/relays/comparison.md');
+  const pages = [...manual, 'CONTRIBUTING.md'];
   const missing = pages.flatMap((page) =>
     [...readProse(ROOT, page).matchAll(SOURCE_PATH)].flatMap(([, path]) =>
       repository.has(path!) || /NAME|\/build\b/.test(path!) ? [] : `${page}: ${path}`,

@@ -9,16 +9,16 @@ import { loadByronConfig } from '../../config/byron.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { outputOf, potoroo } from '../support/command.ts';
-import { PATH_WITH_POTOROO, shellBlocks } from '../support/pages.ts';
+import { codeBlocks, PATH_WITH_POTOROO } from '../support/pages.ts';
 
 /** Three nodes start, which takes tens of seconds on a loaded machine. */
 const LIMIT_MS = 200_000;
 
 const directory = temporaryDirectory();
 
-it('docs/byron/proxy.md works as printed, apart from a free port in place of 13000', async () => {
+it('the proxy of docs/byron.md works as printed, apart from a free port in place of 13000', async () => {
   const [port] = await chooseAdditionalPorts([], 1);
-  const commands = shellBlocks('docs/byron/proxy.md').join('').replaceAll(':13000', `:${port}`);
+  const commands = codeBlocks('docs/byron.md', 'sh').get('Run a proxy')!.replaceAll(':13000', `:${port}`);
   const script = `set -eu
 trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
 ${commands}

@@ -32,7 +32,7 @@ it("a Byron node forges with cardano-node's files and flags, as the manual shows
     'delegation-cert.000.json': JSON.stringify(Object.values(genesis.heavyDelegation)[0]),
   };
   for (const [name, content] of Object.entries(files)) writeFileSync(join(directory, name), content);
-  const command = commandLines('docs/byron/cardano-node.md').find((line) => line.includes('--signing-key'))!;
+  const command = commandLines('docs/byron.md').find((line) => line.includes('--signing-key'))!;
   const parameters = [BIN, ...command.split(/\s+/).slice(1), '--port', '0'];
   const node = new RunningProcess([process.execPath, ...parameters], { cwd: directory });
   try {

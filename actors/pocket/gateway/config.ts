@@ -34,7 +34,13 @@ const applicationSchema = z.strictObject({
     .min(0)
     .default(0)
     .describe('Rate limit for each API key of this application. Each call of a batch counts. 0 means no limit.'),
-  burst: z.int().min(0).default(0).describe('The most calls that an API key can make at once. 0 means requests_per_s.'),
+  burst: z
+    .int()
+    .min(0)
+    .default(0)
+    .describe(
+      'The most calls that an API key can make at once. 0 means requests_per_s. A larger batch is always rejected, so raise it for clients that send large batches at a low rate.',
+    ),
   budget_units: z
     .int()
     .min(0)
@@ -47,7 +53,11 @@ const applicationSchema = z.strictObject({
   max_in_flight: keyLimitSchema('requests and WebSocket messages in progress'),
   max_sockets: keyLimitSchema('WebSockets'),
   max_streams: keyLimitSchema('streamed responses'),
-  max_filters: z.int().min(0).default(1_024).describe('Maximum number of Ethereum filters for each API key.'),
+  max_filters: z
+    .int()
+    .min(0)
+    .default(1_024)
+    .describe('Maximum number of Ethereum filters for each API key. One more gets the JSON-RPC error -32005.'),
   allowed_methods: namePatternsSchema.describe(
     "If not empty, this application's keys may call only these methods and paths.",
   ),
@@ -90,7 +100,9 @@ export const gatewayConfigSchema = z.strictObject({
     .min(65_536)
     .max(2 ** 30)
     .default(64 * 2 ** 20)
-    .describe('Memory for the cached answers of all services.'),
+    .describe(
+      'Memory for the cached answers of all services. The least recently used are dropped first, and an answer larger than an eighth of this is not kept.',
+    ),
   cache_valkey_url: valkeyUrlSchema.describe(
     'Valkey or Redis server or cluster on which several gateways share cached answers. Give it maxmemory and an eviction policy.',
   ),
@@ -120,11 +132,13 @@ export const gatewayConfigSchema = z.strictObject({
     .max(600_000)
     .default(15_000)
     .describe('How long a gateway that is shutting down waits for the requests in progress.'),
-  max_batch_calls: batchCallsSchema.default(1_000).describe('Maximum number of calls in a JSON-RPC batch.'),
+  max_batch_calls: batchCallsSchema
+    .default(1_000)
+    .describe('Maximum number of calls in a JSON-RPC batch. Any JSON array counts as a batch.'),
   max_compute_units: computeUnitsSchema
     .default(10_000)
     .describe(
-      "The most compute units that the gateway pays for one request. A service's owner can raise its prices at any session.",
+      "The most compute units that the gateway pays for one request. A service's owner can raise its prices at any session. The limit also applies to each WebSocket message, and to each interval of a stream, which then ends.",
     ),
   batch_wait_ms: z
     .int()

@@ -38,7 +38,7 @@ export const serviceConfigSchema = z.strictObject({
   allowed_servicers: servicersSchema.describe('If not empty, only these servicers (or output addresses) are used.'),
   denied_servicers: servicersSchema.describe('Servicers (or output addresses) that are never used.'),
   preferred_servicers: servicersSchema.describe(
-    'Servicers (or output addresses) that are used first, in this order, while they are healthy.',
+    'Servicers (or output addresses) that are used first, in this order, while they are healthy. The first healthy one in the session gets all requests.',
   ),
   fallback_url: z
     .string()

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { runCommand } from '../../../cli/testing/in-process.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { shellBlocks } from '../../../test/support/pages.ts';
+import { codeBlocks } from '../../../test/support/pages.ts';
 import { checkAndRollBack, type RealLedger } from '../../../test/support/real-ledger.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
@@ -187,14 +187,21 @@ test('the dated cards of version 4 are in snapshots and rollbacks, and SQL shows
   for (const block of blocks.slice(-6)) await again.follow(block);
 });
 
-test('the commands of docs/relays/services.md do what the page says', async (t) => {
+test('the commands for services, zones and staked gateways do what the manual says', async (t) => {
   const { node, post, stop } = await startLedgerApi(GENESIS);
   t.after(stop);
   const { path } = await createKey(join(temporaryDirectory(), 'keys'), { unencrypted: true, seed: OWNER.seed });
   const run = (line: string) =>
     runCommand(...line.split(' ').map((word) => (word === 'alice' ? path : word)), '--node', node.url);
   const outputs = new Map<string, string>();
-  for (const line of shellBlocks('docs/relays/services.md').join('').trim().split('\n')) {
+  const servicerPage = codeBlocks('docs/relays/servicer.md', 'sh');
+  const blocks = [
+    ...['Read report cards', 'Add and price a service', 'Set a zone or revenue shares'].map(
+      (heading) => servicerPage.get(heading) ?? assert.fail(heading),
+    ),
+    codeBlocks('docs/relays/gateway.md', 'sh').get('List a gateway on chain'),
+  ];
+  for (const line of blocks.join('').replaceAll(' --dir localnet', '').trim().split('\n')) {
     const { code, stdout, stderr } = await run(line.slice('potoroo '.length));
     assert.equal(code, 0, `${line}: ${stderr}`);
     outputs.set(line, stdout);

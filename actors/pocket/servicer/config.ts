@@ -19,9 +19,13 @@ const socketUrl = z
 
 const backendSchema = z.strictObject({
   url: httpUrl.describe(
-    "URL of the backend. A relay's path is appended to its path and cannot leave it. Its query and login are sent with every request.",
+    "URL of the backend. A relay's path is appended to its path and cannot leave it. Its query and login are sent with every request. A client cannot override that query. The login becomes basic authentication, unless `headers` has an authorization.",
   ),
-  ws_url: socketUrl.default('').describe("URL of the backend's WebSocket. If empty, `url` is used."),
+  ws_url: socketUrl
+    .default('')
+    .describe(
+      "URL of the backend's WebSocket. If empty, `url` is used. `headers` and `ca_file` apply to it too, and on the same host it inherits the login of `url`.",
+    ),
   ca_file: z
     .string()
     .default('')
@@ -65,7 +69,7 @@ const backendSchema = z.strictObject({
     .max(256)
     .default(32)
     .describe(
-      'Maximum number of cheap JSON-RPC reads that are joined into one backend request. 0 or 1 turns joining off.',
+      'Maximum number of cheap JSON-RPC reads that are joined into one backend request. 0 or 1 turns joining off. Do that if a load balancer in front of the backend mishandles batches.',
     ),
   allowed_methods: namePatternsSchema.describe(
     'If not empty, only these methods and paths are served, for example ["eth_*", "net_version"].',

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../runtime/errors.ts';
 
-/** Reasons for rejecting a whole batch. Single relays are rejected with a number: see docs/relays/serve.md. */
+/** Reasons for rejecting a whole batch. Single relays are rejected with a number: see docs/reference/servicer.md. */
 export const SERVICER_ERRORS = {
   RELAY_TOO_LARGE: 'The batch exceeds servicer.max_body_bytes (413). Send fewer relays per batch.',
   RELAY_MALFORMED: 'The request body is not a valid batch of relays (400).',

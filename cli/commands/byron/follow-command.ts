@@ -23,7 +23,7 @@ export function followCommand(): Command {
     .option('--count <n>', 'exit after this many blocks', countOf, Number.POSITIVE_INFINITY)
     .jsonOption('print one JSON line per event')
     .notes(`
-Works with any Cardano node whose chain is in the Byron era. To write your own client, see docs/byron/follow.md.
+Works with any Cardano node whose chain is in the Byron era. To write your own client, see docs/reference/byron.md.
 `)
     .examples(
       'potoroo byron follow node.socket --genesis genesis.json',

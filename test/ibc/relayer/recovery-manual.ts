@@ -18,7 +18,7 @@ import { advancePast } from '../cosmos/time.ts';
 import type { World } from '../cosmos/world.ts';
 import { withShortTrust } from '../support/short-trust.ts';
 
-const PAGE = 'docs/ibc/recovery.md';
+const PAGE = 'docs/ibc/relayer.md';
 /** Five days, instead of four. */
 const UNSTAKING_BLOCKS = String(5 * DAY_BLOCKS);
 
@@ -97,7 +97,7 @@ async function follow(there: Leg, heading: string, { substitute = '', options = 
 
 /** The test chain has no governance module. Its user signs as the authority instead. */
 async function executeProposal({ chain, address }: CosmosPeer, there: Leg, substitute: string): Promise<void> {
-  const { messages } = JSON.parse(readBlock(there, 'json', 'On a Cosmos chain', substitute));
+  const { messages } = JSON.parse(readBlock(there, 'json', 'Replace it on a Cosmos chain', substitute));
   const {
     '@type': typeUrl,
     subject_client_id: subjectClientId,

@@ -13,6 +13,7 @@ export async function testLocalnet({ directory, defer }: ScenarioContext): Promi
   const layout = ibcLocalnetLayout(join(directory, 'localnet-ibc'));
   const [start, ...blocks] = shellBlocks('docs/ibc/transfer.md').filter((block) => block.includes('localnet-ibc'));
   assert.equal(start, 'potoroo localnet --ibc --dir localnet-ibc\n');
+  const limitsStart = blocks.findIndex((block) => block.includes('set-rate-limit'));
   const network = new LocalNetwork(layout.directory, '--ibc');
   defer(() => network.end());
 
@@ -34,7 +35,10 @@ export async function testLocalnet({ directory, defer }: ScenarioContext): Promi
 
   await step('localnet --ibc runs the commands of docs/ibc/transfer.md', async () => {
     const outputs: string[] = [];
-    for (const block of blocks) outputs.push(await paste(block));
+    for (const block of blocks.slice(0, limitsStart)) outputs.push(await paste(block));
+    // The other chain refuses this receiver, so the transfer is refunded.
+    await paste('potoroo ibc transfer alice channel-0 nobody 50 --dir localnet-ibc/a --wait');
+    outputs.push(await paste(SIDES.map((side) => `potoroo ibc status --dir localnet-ibc/${side}`).join('\n')));
     assert.match(outputs[1]!, /^ *1000 +ibc\/43D77F2F\w+ +transfer\/channel-0\/upokt$/m);
     assert.match(outputs[1]!, /^channel-0 +upokt +1000$/m);
     assert.match(outputs.at(-1)!, /^channel-0 +upokt +700$/m);
@@ -53,10 +57,10 @@ export async function testLocalnet({ directory, defer }: ScenarioContext): Promi
   );
 
   await step(
-    'localnet --ibc runs the commands of docs/ibc/rate-limits.md, and refunds the transfer beyond the limit',
+    'localnet --ibc sets the rate limit of docs/ibc/transfer.md, and refunds the transfer beyond the limit',
     async () => {
       const outputs: string[] = [];
-      for (const block of shellBlocks('docs/ibc/rate-limits.md')) outputs.push(await paste(block));
+      for (const block of blocks.slice(limitsStart)) outputs.push(await paste(block));
       assert.match(
         outputs[2]!,
         /^channel-0 +transfer\/channel-0\/upokt +inflow +60 min +500 +400 +- +100 +400 in 6\d min$/m,

@@ -8,7 +8,7 @@ import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
 import { retryUntil } from '../../support/command.ts';
 import { fetchText } from '../../support/http.ts';
 import { STALL_MS } from '../../support/networks/heights.ts';
-import { PATH_WITH_POTOROO, shellBlocks } from '../../support/pages.ts';
+import { codeBlocks, PATH_WITH_POTOROO } from '../../support/pages.ts';
 import type { Fixture } from '../../support/relays/fixture.ts';
 import { RunningProcess } from '../../support/running-command.ts';
 import type { RelayChain } from '../relay-chain.ts';
@@ -16,10 +16,9 @@ import { gatewayUrl } from './node.ts';
 
 /** The blocks of a page in docs/relays that set up and start a relay role. */
 function readRecipe(page: string, metricsPort: number): { variables: string; commands: string } {
-  const blocks = shellBlocks(join('docs', 'relays', page));
-  const index = blocks.findIndex((block) => block.startsWith('mkdir '));
-  const commands = blocks[index]!.replace('"node_url"', `"metrics_port": ${metricsPort}, $&`);
-  return { variables: blocks[index - 1]!, commands: commands.replace(/^potoroo \w+ start/m, 'exec $&') };
+  const blocks = codeBlocks(join('docs', 'relays', page), 'sh');
+  const commands = blocks.get('Set up')!.replace('"node_url"', `"metrics_port": ${metricsPort}, $&`);
+  return { variables: blocks.get('Before you start')!, commands: commands.replace(/^potoroo \w+ start/m, 'exec $&') };
 }
 
 function startShell({ directory, defer }: Fixture, script: string, variables = {}): RunningProcess {
@@ -32,7 +31,7 @@ function startShell({ directory, defer }: Fixture, script: string, variables = {
 async function checkServicerAndGateway(fixture: Fixture, chain: RelayChain): Promise<void> {
   const { network } = chain;
   const [servicerPort, gatewayPort, ...metricsPorts] = await chooseAdditionalPorts([], 4);
-  const shells = ['serve.md', 'gateway.md'].map((page, i) => {
+  const shells = ['servicer.md', 'gateway.md'].map((page, i) => {
     const { variables, commands } = readRecipe(page, metricsPorts[i]!);
     // No other servicer has this service.
     const script = `${variables}SERVICE=0021\n${commands}`
@@ -57,9 +56,13 @@ async function checkServicerAndGateway(fixture: Fixture, chain: RelayChain): Pro
   gatewayShell.child.kill('SIGHUP');
   await gatewayShell.waitForOutput(/gateway.cors_origins is 5.*keeping the previous/);
   assert.ok(await isServed());
-  writeFileSync(file, JSON.stringify({ gateway: { ...gateway, applications: [] } }));
+  const examples = codeBlocks('docs/relays/gateway.md', 'json');
+  const application = { ...JSON.parse(examples.get('Add API keys')!), ...gateway.applications[0] };
+  writeFileSync(file, JSON.stringify({ gateway: { ...gateway, applications: [application] } }));
   gatewayShell.child.kill('SIGHUP');
   await network.until('the reload', async () => (await fetch(url)).status === 401);
+  const isServedWithKey = async () => (await fetch(url, { headers: { 'x-api-key': application.api_keys[0] } })).ok;
+  await network.until('a relay with the API key', isServedWithKey);
   await Promise.all(shells.map((shell) => shell.end()));
 }
 
@@ -68,7 +71,6 @@ async function checkFisherman(fixture: Fixture, chain: RelayChain): Promise<void
   const [metricsPort] = await chooseAdditionalPorts([], 1);
   const shell = startShell(fixture, readRecipe('fisherman.md', metricsPort!).commands, {
     NODE: nodes[0]!.rpc_url,
-    ACCOUNT: governance!.owner,
     OWNER: governance!.owner,
     APPLICATION: relays!.gateway.address,
     GATEWAY: gatewayUrl(chain),

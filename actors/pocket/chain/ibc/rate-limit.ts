@@ -2,7 +2,7 @@ import { fromBinary } from '@bufbuild/protobuf';
 import { encodeCanonical } from '../encoding/canonical.ts';
 import { type RateLimit_Quota, RateLimitSchema } from '../gen/ibc/transfer_pb.ts';
 
-/** The rate limit of one token on one channel, as the state holds it. See docs/ibc/rate-limits.md. */
+/** The rate limit of one token on one channel, as the state holds it. See docs/protocol/ibc.md. */
 
 const MIN_WINDOW_MS = 1_000n;
 const MAX_WINDOW_MS = 366n * 86_400_000n;

@@ -102,5 +102,5 @@ async function describeChannel(node: NodeClient, id: string): Promise<string> {
   const client = summary?.clients.find(({ client_id }) => client_id === channel?.client_id);
   if (channel === undefined || client === undefined) return 'node 1 is not responding';
   if (client.status === 'active') return `${channel.open_packets} open packets`;
-  return `client ${client.status} (see docs/ibc/transfer.md)`;
+  return `client ${client.status} (see docs/reference/ibc.md)`;
 }

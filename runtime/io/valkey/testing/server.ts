@@ -13,7 +13,7 @@ const PROGRAM = ['valkey-server', 'redis-server']
   .find((path) => existsSync(path));
 
 /** The user of the manual. Tests log in as it, so a command that the manual omits fails them. */
-const USER = `--${codeBlocks('docs/relays/scale.md', 'conf').get('Restrict the user')}`.trim().split(' ');
+const USER = `--${codeBlocks('docs/reference/servicer.md', 'conf').get('Restrict the user')}`.trim().split(' ');
 
 /** The `skip` option of tests that need a server. */
 export const NO_VALKEY = PROGRAM === undefined && 'neither valkey-server nor redis-server is installed';

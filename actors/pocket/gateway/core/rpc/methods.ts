@@ -3,7 +3,7 @@ import { isObject } from '../../../relay/wire/json-text.ts';
 import { NamePatterns, words } from '../../../relay/wire/name-patterns.ts';
 import { parseBlockNumber, parseHash } from './block-number.ts';
 
-/** The method table. docs/relays/consistency.md describes the classes. A method that is not here is a write. */
+/** The method table. docs/internals/gateway.md describes the classes. A method that is not here is a write. */
 export interface Method {
   readonly kind: 'constant' | 'head' | 'block' | 'transaction' | 'state' | 'range' | 'local' | 'opaque' | 'write';
   /** The position of the block parameter, or of a range's filter. */

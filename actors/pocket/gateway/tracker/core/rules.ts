@@ -8,7 +8,7 @@
 export const VERDICTS = ['store', 'deliver', 'confirm', 'retry', 'reject'] as const;
 export type Verdict = (typeof VERDICTS)[number];
 
-/** The rules by which `verify` decides. docs/relays/consistency.md explains them under the same numbers. */
+/** The rules by which `verify` decides. docs/internals/gateway.md explains them under the same numbers. */
 export const RULES = {
   R1: { verdict: 'deliver', summary: 'the response to a write' },
   R2: { verdict: 'deliver', summary: 'a head that reaches the announced height, or can be raised to it' },
