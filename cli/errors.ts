@@ -6,7 +6,8 @@ export const CLI_ERRORS = {
     'A default node cannot run on this platform. The message and docs/operate/install.md say what to use instead.',
   WASM_UNAVAILABLE: 'Node.js was started without WebAssembly. Remove `--jitless`.',
   INSTALLATION_BROKEN: 'Potoroo is not built, or its files are missing or unreadable. Build or install it again.',
-  HOME_IN_USE: 'Another process is using this home, or is running a local network in this directory.',
+  HOME_IN_USE:
+    'Another process is using this home, or is running a local network in this directory. The message identifies it. After a power failure, or a kill in another container, a start waits 8 s for the lease in run/node.lock to expire.',
   HOME_LOST:
     'The process was unresponsive for so long that a process in another container or machine took over its home. It was killed.',
   FILE_UNUSABLE:
@@ -42,7 +43,7 @@ export const CLI_ERRORS = {
   KEY_UNKNOWN: 'The key directory has no key with this name or address.',
   KEY_OF_VALIDATOR: 'The key is the validator key of its home. The message says what to do first.',
   SIGNER_RISK:
-    'The operation could let two signers use one key, which can fork the chain. The message says what to check.',
+    'The operation could let two signers use one key, which can fork the chain. The message says what to check. `signer accept` refuses a height below the last signature or at which the key is known to have voted, and a record that is not copied, stale or new.',
   RESTORE_SIGNER_UNSAFE:
     'The key of this home is a validator in the backup, and the home has no safety record that shows how far it has signed.',
   ROLLBACK_SOLE_VALIDATOR: 'The only validator of a network cannot be rolled back.',

@@ -5,7 +5,7 @@ export const CONFIG_ERRORS = {
   CONFIG_UNREADABLE:
     'config.json or the file of a POTOROO_ variable cannot be read, or is not JSON (or YAML, for a Byron node).',
   MEMORY_TOO_SMALL:
-    'The caches or buffers of the configuration are larger than the memory of the machine or container.',
+    'The caches or buffers of the configuration are larger than the memory of the machine or container. That is the sum of gateway.cache_bytes, three times utility.max_bytes and database.proof_memory_mb, or one max_buffered_bytes by itself. Only the actors of the process count.',
   HOME_MISSING: 'The directory is not a node home: it has no config.json.',
   HOME_EXISTS: 'The directory is already a node home and will not be overwritten.',
   IBC_CONFIG_MISSING: "The IBC relayer's ibc.json does not exist. Create it with `potoroo ibc add-chain`.",

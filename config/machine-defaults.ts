@@ -1,4 +1,4 @@
-/** The defaults of configuration keys that depend on the machine. docs/operate/machine.md lists them. */
+/** The defaults of configuration keys that depend on the machine. docs/reference/config.md lists them. */
 import type { Machine } from '../runtime/io/process/machine.ts';
 import { NODE_ADDRESS_SPACE_GB } from '../wasm/address-space.ts';
 

@@ -27,11 +27,15 @@ export const logSchema = z.strictObject({
   file: z
     .string()
     .default('')
-    .describe('Log file that all threads append to. If empty, the log goes to standard error'),
+    .describe(
+      'Log file that all threads append to. If empty, the log goes to standard error. While the disk is full or the reader has paused, each thread buffers up to 1 MB and drops newer lines. It then writes the buffer, unless it has ended, and reports the loss',
+    ),
   format: z
     .enum(['auto', 'text', 'json'])
     .default('auto')
-    .describe('Log format. `auto` selects `text` on a terminal and `json` (one object per line) elsewhere'),
+    .describe(
+      'Log format. `auto` selects `text` on a terminal and `json` (one object per line) elsewhere. Only terminals get colours, and NO_COLOR=1 disables them',
+    ),
 });
 
 /** The references show the usual default, whatever machine generates them. */
@@ -51,10 +55,10 @@ export const supervisionSchema = z.strictObject({
     .default(5_000)
     .describe('An actor whose event loop is blocked for this long is restarted'),
   max_heap_mb: memoryLimit('max_heap_mb').describe(
-    'JavaScript heap limit per actor. An actor that exceeds it is restarted. Typical use is tens of MB. The default is at most a quarter of the memory. An actor gets more if its caches or the state need it',
+    'JavaScript heap limit per actor. An actor that exceeds it is restarted. Typical use is tens of MB. The default is a quarter of the memory, from 64 to 1,024 MiB. An actor gets more if its caches or the state need it',
   ),
   max_external_mb: memoryLimit('max_external_mb').describe(
-    'Limit per actor for buffers and WebAssembly memory, which are outside the heap. An actor that exceeds it is restarted. The default is at most half of the memory. An actor gets more if its buffers or the state need it',
+    'Limit per actor for buffers and WebAssembly memory, which are outside the heap. An actor that exceeds it is restarted. The default is half of the memory, from 64 to 1,024 MiB. An actor gets more if its buffers or the state need it',
   ),
   max_restarts: z
     .int()

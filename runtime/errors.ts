@@ -133,7 +133,8 @@ export const RUNTIME_ERRORS = {
     'An actor, its protocol or its supervision is declared incorrectly. The message says what to change.',
   ACTOR_STALLED:
     'An actor was restarted because its event loop was blocked for supervision.stall_timeout_ms, or it waited five minutes longer for a disk or a CPU core.',
-  ADDRESS_SPACE_LIMIT: 'The process cannot reserve enough virtual memory. Remove the limit (`ulimit -v`, `LimitAS=`).',
+  ADDRESS_SPACE_LIMIT:
+    'The process cannot reserve enough virtual memory. WebAssembly reserves 128 GB, and uses little of it. Remove the limit (`ulimit -v`, `LimitAS=`).',
   BIND_TIMEOUT: 'A thread did not acknowledge a new connection from another thread.',
   CONTROL_TIMEOUT: 'An actor did not load, start, connect or become ready in time.',
   ERR_WORKER_OUT_OF_MEMORY: 'An actor was restarted because its heap exceeded supervision.max_heap_mb.',

@@ -39,7 +39,9 @@ export const telemetryConfigSchema = z.strictObject({
     .min(0)
     .max(1)
     .default(0)
-    .describe('Fraction of blocks and transactions to trace. 0 disables tracing.'),
+    .describe(
+      'Fraction of blocks and transactions to trace. 0 disables tracing. Nodes with the same value sample the same ones. A node keeps the latest 50,000 spans.',
+    ),
   otlp_url: z
     .union([z.literal(''), z.url({ protocol: /^https?$/ })])
     .default('')

@@ -130,7 +130,7 @@ tests:
           - exp_labels: { severity: warning, instance: a, group: api }
             exp_annotations:
               summary: The group api of a crashed too often and is backing off
-              page: docs/operate/supervision.md
+              page: docs/operate/troubleshooting.md#an-actor-keeps-restarting
 
   - name: a validator whose signer is unavailable, and one whose key is used twice
     interval: 1m

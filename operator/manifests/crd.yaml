@@ -59,7 +59,7 @@ spec:
                 image:
                   type: string
                   maxLength: 512
-                  description: Image of the node, with a tag or digest. Changing it starts a rollout.
+                  description: Image of the node, with a digest or a tag other than `latest`. Changing it starts a rollout.
                   x-kubernetes-validations:
                     - rule: self.matches('^[a-z0-9][A-Za-z0-9._:/-]*(:[A-Za-z0-9_][A-Za-z0-9._-]*|@sha256:[0-9a-f]{64})$') && !self.endsWith(':latest')
                       message: name a version or digest, such as potoroo:0.7.0. With `latest` or no tag, any restart could change a validator's version
@@ -121,7 +121,7 @@ spec:
                     accounts:
                       type: array
                       maxItems: 1000
-                      description: Other funded accounts.
+                      description: Other funded accounts, each with `address` and `amount`.
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys: [address]
                       items:
@@ -154,6 +154,7 @@ spec:
                     size:
                       type: string
                       default: 20Gi
+                      description: Size of the volume, at least 1Gi.
                       maxLength: 64
                       x-kubernetes-validations:
                         - rule: isQuantity(self) && !quantity(self).isLessThan(quantity('1Gi'))
@@ -169,7 +170,7 @@ spec:
                 env:
                   type: object
                   maxProperties: 100
-                  description: Environment of the nodes, such as POTOROO_LOG__LEVEL. Changing it starts a rollout.
+                  description: Environment of the nodes, such as POTOROO_LOG__LEVEL. For archives, set POTOROO_DATABASE__RETENTION to `archive`. Changing it starts a rollout.
                   additionalProperties:
                     type: string
                     maxLength: 4096
@@ -201,10 +202,12 @@ spec:
                   maxLength: 253
                   description: PriorityClass of the pods. Changing it starts a rollout.
                 imagePullPolicy:
+                  description: As in a pod. Changing it starts a rollout.
                   type: string
                   default: IfNotPresent
                   enum: [Always, IfNotPresent, Never]
                 imagePullSecrets:
+                  description: As in a pod. Changing it starts a rollout.
                   type: array
                   items:
                     type: object
@@ -213,7 +216,7 @@ spec:
                       name: { type: string }
                 resources:
                   type: object
-                  description: CPU and memory of each node.
+                  description: Requests and limits of each node. Changing them starts a rollout.
                   default:
                     requests: { cpu: 250m, memory: 512Mi }
                   properties:
@@ -228,10 +231,12 @@ spec:
                             message: give a quantity, such as 500m for CPU or 1Gi for memory
                     limits: *quantities
                 nodeSelector:
+                  description: As in a pod. Changing it starts a rollout.
                   type: object
                   additionalProperties:
                     type: string
                 tolerations:
+                  description: As in a pod. Changing it starts a rollout.
                   type: array
                   items:
                     type: object
@@ -254,9 +259,34 @@ spec:
                     type: object
                     required: [type, status, reason, message, observedGeneration, lastTransitionTime]
                     properties:
-                      type: { type: string }
+                      type:
+                        type: string
+                        description: |-
+                          A condition is true in these cases:
+
+                          - `Ready`: Every validator runs the desired version, is active and signs blocks.
+                          - `Progressing`: The operator is working, or waits for something that needs no help.
+                          - `Stalled`: You must intervene. The message says how.
+                          - `Available`: A ready node serves the chain.
                       status: { type: string, enum: ["True", "False"] }
-                      reason: { type: string }
+                      reason:
+                        type: string
+                        description: |-
+                          The reason says what the operator is doing or waiting for:
+
+                          - `UpToDate`, `Suspended`: There is nothing to do, or `suspend` is true.
+                          - `Creating`, `Adopting`, `Repairing`, `Replacing`, `Removing`: The operator is changing Kubernetes objects.
+                          - `Staking`, `Unstaking`, `Pausing`, `Unpausing`: A transaction is on its way.
+                          - `WaitingForChain`, `WaitingForSync`, `WaitingForReadiness`: A node is not ready. The message has its pod's status or its health reasons.
+                          - `WaitingToLeaveSet`, `WaitingForMinimumPause`, `WaitingForSignatures`: The chain must make a few more blocks.
+                          - `Maintenance`: A pod that should be replaced is in maintenance.
+                          - `WaitingForQuorum`: Removing a validator would halt the chain, because another is unhealthy.
+                          - `InvalidSpec`, `StakeTooLow`, `InsufficientFunds`, `PauseTooShort`: Correct the field, fund the treasury, or change the parameter that the message names.
+                          - `KeyMissing`, `GenesisMissing`, `GenesisMismatch`, `VolumesMissing`: Data of the network is gone or belongs to another one. The operator changes nothing until it is back.
+                          - `Refused`: The cluster refuses a pod or another object. The message quotes it.
+                          - `DoubleSigned`: The validator stays paused. Replace it, or stop the second signer and unpause it with the treasury key.
+                          - `TransactionFailed`: It failed or expired. Retries back off from 4 blocks to 1,024.
+                          - `Error`: A request failed. Retries back off to 30 s.
                       message: { type: string }
                       observedGeneration: { type: integer }
                       lastTransitionTime: { type: string, format: date-time }
@@ -271,6 +301,7 @@ spec:
                 updated: { type: integer, description: Validators with the desired pod template. }
                 validators:
                   type: array
+                  description: The name, address, state, readiness and image of each validator.
                   items:
                     type: object
                     properties:

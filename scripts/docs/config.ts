@@ -5,24 +5,37 @@ import { configJsonSchema, type JsonSchema } from '../../config/schema.ts';
 import { GENERATED, markdownTable } from './modules.ts';
 
 const HEAD = ['key', 'type', 'default', 'meaning'];
+/** A new network never needs these. */
+const OLD_NETWORK_KEYS = ['relays_from_height', 'upgrade_v2'];
+/** The schema has only the usual value of these defaults, or none. Their descriptions give the rule. */
+const MACHINE_DEFAULTS = ['supervision.max_heap_mb', 'supervision.max_external_mb', 'utility.verify_threads'];
 
 /** Lists every configuration key, from the schema that validates the file. */
 export async function configReference(): Promise<string> {
   const schema = configJsonSchema();
   const sections: string[] = [];
   const single: string[][] = [];
+  const old: string[][] = [];
   for (const [name, part] of Object.entries(schema.properties ?? {})) {
-    if (part.properties === undefined) single.push(...rows(name, part, false));
+    if (OLD_NETWORK_KEYS.includes(name)) old.push(...rows(name, part, false));
+    else if (part.properties === undefined) single.push(...rows(name, part, false));
     else sections.push(`## ${name}\n\n${markdownTable(HEAD, nestedRows(name, part))}\n`);
   }
   return `${GENERATED}# Configuration
 
 These are the keys of \`config.json\`. Unknown keys are rejected. A key can be omitted unless it is marked as required.
 In a key, \`<name>\` stands for an entry of a map and \`[]\` for an element of a list.
+[Configure a node](../operate/configure.md) shows how to set and check them.
 
 ${markdownTable(HEAD, single)}
 
-${sections.join('\n')}`;
+${sections.join('\n')}
+## Keys for old networks
+
+Only a network that began at protocol version 1 needs these.
+
+${markdownTable(HEAD, old)}
+`;
 }
 
 /** JSON Schema of the configuration file, for editors. */
@@ -104,8 +117,7 @@ function keyTable(keys: readonly [string, JsonSchema][]): string {
 /** The rows for a key and everything below it. A plain section gets no row of its own. */
 function rows(key: string, part: JsonSchema, isRequired: boolean): string[][] {
   if (part.properties !== undefined) return nestedRows(key, part);
-  const standard = part.default === undefined ? '' : `\`${JSON.stringify(part.default)}\``;
-  const own = [`\`${key}\``, typeText(part), isRequired ? 'required' : standard, part.description ?? ''];
+  const own = [`\`${key}\``, typeText(part), isRequired ? 'required' : defaultText(key, part), part.description ?? ''];
   return [own, ...nestedRows(key, part)];
 }
 
@@ -124,7 +136,12 @@ function alternatives({ anyOf, oneOf }: JsonSchema): JsonSchema[] {
   return anyOf ?? oneOf ?? [];
 }
 
-function typeText(part: JsonSchema): string {
+function defaultText(key: string, part: JsonSchema): string {
+  if (MACHINE_DEFAULTS.includes(key)) return '[by machine](node.md#the-machine)';
+  return part.default === undefined ? '' : `\`${JSON.stringify(part.default)}\``;
+}
+
+export function typeText(part: JsonSchema): string {
   if (part.const !== undefined) return JSON.stringify(part.const);
   if (part.enum !== undefined) return part.enum.map((one) => JSON.stringify(one)).join(', ');
   if (part.type === 'array') return `list of ${typeText(part.items ?? {})}`;

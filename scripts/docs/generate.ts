@@ -10,6 +10,9 @@ import { errorsReference } from './errors.ts';
 import { chartRules, chartValuesSchema, chartYaml } from './helm-chart.ts';
 import { metricsReference } from './metrics.ts';
 import { openapiReference } from './openapi.ts';
+import { alertsReference } from './operations/alerts.ts';
+import { chartReference } from './operations/chart.ts';
+import { healthReference } from './operations/health.ts';
 import { sqlReference } from './sql.ts';
 
 /**
@@ -33,6 +36,9 @@ const GENERATED: Readonly<Record<string, Generator>> = {
   'docs/reference/config.schema.json': configSchemaReference,
   'docs/reference/cli.md': cliReference,
   'docs/reference/sql.md': sqlReference,
+  'docs/reference/alerts.md': () => alertsReference(ROOT),
+  'docs/reference/health.md': healthReference,
+  'docs/reference/chart.md': () => chartReference(ROOT),
   // Not in the chart, which sets up no PostgreSQL data source.
   'deploy/grafana/chain.json': () => grafanaJson('chain', CHAIN_DASHBOARD),
   'deploy/helm/potoroo/Chart.yaml': chartYaml,

@@ -67,7 +67,9 @@ test('the source paths in the manual exist', () => {
 
 test('the pages that messages, alerts and comments name exist', () => {
   const missing = files
-    .filter((file) => /\.(ts|tsx|mjs|ya?ml|service|tpl|txt)$/.test(file))
+    .filter((file) =>
+      /\.(tsx?|m?js|py|sql|proto|ya?ml|service|tpl|txt)$|^(deploy|bin|\.ci)\/|^docs\/.*\.json$/.test(file),
+    )
     .flatMap((file) =>
       [...read(file).matchAll(/\bdocs\/[\w/-]+\.md(?:#[\w-]+)?/g)].flatMap(([page]) =>
         repository.has(page) ? [] : `${file}: ${page}`,

@@ -56,7 +56,9 @@ export const p2pConfigSchema = z.strictObject({
   discover: z
     .boolean()
     .default(true)
-    .describe('Enable peer exchange. If false, the node dials only the configured peers and shares none'),
+    .describe(
+      'Enable peer exchange. If false, the node dials only the configured peers and shares none. Its peers still share its address',
+    ),
   peers_file: z
     .string()
     .default('')

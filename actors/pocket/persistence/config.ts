@@ -72,7 +72,8 @@ export const databaseConfigSchema = z
       .default('archive')
       .describe(
         'History to keep: `archive` for every block that the node has had, or the number of latest blocks. Older blocks, transactions and states are deleted ' +
-          'permanently while the node runs',
+          'permanently while the node runs, whenever the history exceeds the retention by a tenth (16 to 10,000 blocks). ' +
+          'A pass writes all balances, so passes are also at least four blocks apart for each MiB of state, up to the same limit',
       ),
     sql_rows: z
       .boolean()

@@ -7,7 +7,8 @@ export const PERSISTENCE_ERRORS = {
   BLOCK_NOT_STAGED: 'The decided block is not staged. Execute it again before committing it.',
   COMMIT_CONFLICT:
     'The database has a different block at this height. Either two nodes share a schema, or the chain forked.',
-  GENESIS_MISMATCH: 'The database was created from a different genesis file.',
+  GENESIS_MISMATCH:
+    'The database was created from a different genesis file. Correct genesis_file, or use another home.',
   BLOCK_NOT_FOUND: 'No block is committed at this height yet.',
   PROOF_PRUNED:
     'The state at this height was pruned or predates the last restart. Request a later height, or use another node.',

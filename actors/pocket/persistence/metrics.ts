@@ -33,7 +33,7 @@ export function persistenceMetrics(registry: Registry) {
     ),
     unindexed: gauge(
       'unindexed_transactions',
-      'Committed transactions above the indexed height. Commits wait at 200,000',
+      'Committed transactions above the indexed height, normally those of the last 10 s at most. Commits wait at 200,000',
     ),
     indexSegments: gauge(
       'index_segments',

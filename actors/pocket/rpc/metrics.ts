@@ -44,7 +44,7 @@ export function rpcMetrics(registry: Registry) {
     standbyQueries: counter('standby_queries', 'SQL queries that a standby answered.', 'standby'),
     standbyFallbacks: counter(
       'standby_fallbacks',
-      'SQL queries that went to the primary instead of a standby, by reason: no_standby, lagging, ahead, diverged, conflict, error.',
+      'SQL queries that went to the primary instead of a standby, by reason: no_standby (none is usable), lagging (it still lacked the latest block after database.read_wait_ms), ahead (it has a block that the primary has not confirmed), diverged (it holds another chain), conflict (recovery cancelled the query), error (it is down, or hung for about 3 s).',
       'reason',
     ),
   };
@@ -86,7 +86,7 @@ export function validatorMetrics(registry: Registry, collect: () => Promise<void
     ),
     missedBlocksLimit: collected(
       'missed_blocks_limit',
-      'Consecutive missed blocks at which the validator is slashed and paused; 0 if it is not staked.',
+      'Consecutive missed blocks at which the validator is slashed and paused; 0 if it is not staked. It is validator_maximum_missed_blocks, but at least 500.',
       [],
       collect,
     ),

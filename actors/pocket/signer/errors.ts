@@ -10,7 +10,8 @@ export const SIGNER_ERRORS = {
     'The safety record was created, imported or accepted at this height, so it does not show what the key signed there. Signing resumes at a later height.',
   SIGNER_RECORD_CORRUPT:
     'Both copies inside the safety record are damaged. Restore a backup from this machine or retire the key. Never delete the record of a key that may have signed.',
-  SIGNER_RECORD_FOREIGN: 'The safety record belongs to another validator address or network.',
+  SIGNER_RECORD_FOREIGN:
+    'The safety record belongs to another validator address or network. Configure a matching key and record.',
   SIGNER_RECORD_COPIED:
     'The safety record was copied, restored from a backup, or moved from another machine or file system. Export and import it, or accept it.',
   SIGNER_RECORD_STALE:
@@ -19,9 +20,9 @@ export const SIGNER_ERRORS = {
   SIGNER_RECORDS_CONTRADICT:
     'Two records of one key contain different messages for the same step. Two signers used the key at the same time.',
   SIGNER_EXPORT_INVALID: 'The file is damaged or was not written by `potoroo signer export`.',
-  SIGNER_RECORD_LOCKED: 'Another running process uses this safety record.',
+  SIGNER_RECORD_LOCKED: 'Another running process uses this safety record. Stop it.',
   SIGNER_RECORD_CHANGED:
-    'Another process modified the safety record while this one held it. Two nodes may be sharing one key.',
+    'Another process modified the safety record while this one held it. Two nodes may be sharing one key. Stop one of them.',
   SIGNER_RECORD_TOO_LARGE: 'The quorum certificates do not fit the fixed size of the safety record.',
   SIGNER_RECORD_IO:
     'The safety record could not be read or synced to disk. Nothing is signed until the signer restarts.',

@@ -41,7 +41,7 @@ export const utilityConfigSchema = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      'Worker threads for hashing and verifying large batches of transactions; 0 disables them. Default: the number of cores minus 4, up to 8, within the limits of a container',
+      'Worker threads for hashing and verifying large batches of transactions; 0 disables them. Default: the number of cores minus 4, up to 8, and at most one for each 128 MiB of memory and for each 22 GB of address space above 128 GB. A thread starts when a batch needs it, and ends after 30 idle seconds',
     ),
 });
 

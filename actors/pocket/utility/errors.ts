@@ -23,7 +23,7 @@ export const UTILITY_ERRORS = {
   TX_CHAINS_TOO_MANY: 'The actor lists more relay chains than its type allows. Validators cannot list any.',
   STAKE_BELOW_MINIMUM: 'The stake is below the minimum for this actor type.',
   VALIDATOR_SLASHED:
-    'A stake cannot be raised or delegated to for 100,000 blocks after a slash for evidence. Wait, or use another validator.',
+    'A stake cannot be raised or delegated to for 100,000 blocks after a slash for evidence. Wait, or use another validator. That slash covers further offences in those blocks. `potoroo validator status` shows the height at which they end.',
   STAKE_LOWERED: 'A stake cannot be lowered. Unstake to withdraw it.',
   ACTOR_EXISTS: 'An actor of this type is already staked with this key.',
   ACTOR_UNKNOWN:

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Health } from '../../../actors/pocket/api/routes/node.ts';
-import { SECTIONS as ROLE_SECTIONS } from '../../../actors/pocket/relay/status/core/problems.ts';
-import { getAdvice, SECTIONS } from '../../../actors/pocket/rpc/core/advice.ts';
+import { getAdvice } from '../../../actors/pocket/rpc/core/advice.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
 import type { NodeProbe } from './probe.ts';
 import { buildStatusReport, formatStatusReport } from './report.ts';
@@ -117,14 +115,6 @@ test('scripts can distinguish a healthy node from one that is not ready yet and 
   assert.deepEqual(verdict(sick('telemetry: RESTING ACTOR_EXITED')), ['voting', 1, 1]);
 });
 
-test('advice links to existing sections of the manual, and every reason has advice', () => {
-  const text = readFileSync(new URL('../../../../docs/operate/troubleshooting.md', import.meta.url), 'utf8');
-  const headings = [...text.matchAll(/^## (.+)$/gm)].map(([, title]) =>
-    title!
-      .toLowerCase()
-      .replaceAll(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  );
-  for (const section of [...SECTIONS, ...Object.values(ROLE_SECTIONS)]) assert.ok(headings.includes(section), section);
+test('every reason has advice', () => {
   assert.match(getAdvice('utility: MAILBOX_FULL').page, /#an-actor-does-not-respond$/);
 });

@@ -1,5 +1,5 @@
 # The defaults create a DevNet: four validators, a full node, a servicer and a gateway.
-# docs/operate/kubernetes.md has examples.
+# docs/operate/kubernetes.md has examples. The comments below become docs/reference/chart.md.
 
 # If false, nothing is rendered. A parent chart can use it as the condition of this one.
 enabled: true
@@ -8,26 +8,34 @@ enabled: true
 fullnameOverride: ""
 
 image:
+  # The image of all pods. None is published, so build it with `npm run release`.
   repository: potoroo
   # Default: the chart's appVersion.
   tag: ""
+  # As in a pod.
   pullPolicy: IfNotPresent
+# As in a pod.
 imagePullSecrets: []
 
 # A new network, whose keys and genesis a Job creates. Disable it to join an existing network.
 devnet:
+  # If false, set `network`.
   enabled: true
-  # Validators and servicers that are added after the first installation must be staked by hand.
+  # The number of validators. Those that you add later follow the chain until you stake them. Unstake validators before
+  # you lower it, or the chain may lose its quorum.
   validators: 4
+  # The number of servicers. They and their services are staked only by the first installation.
   servicers: 1
   # The numbers of the validators that are hidden behind sentries, such as [4].
   hiddenValidators: []
-  # The remaining settings apply only to the first installation.
-  # Default: devnet- and 8 random hex digits.
+  # The ID of the network. Default: devnet- and 8 random hex digits.
+  # Applies only to the first installation.
   chainId: ""
   # Addresses that get 100 million POKT each.
+  # Applies only to the first installation.
   accounts: []
   # Entries of the genesis file, such as {block_interval_ms: 1000, params: {blocks_per_session: 20}}.
+  # Applies only to the first installation.
   genesis: {}
 
 # An existing network. Set exactly one of genesis, genesisConfigMap and genesisFrom.
@@ -37,22 +45,29 @@ network:
   # A ConfigMap with the entry genesis.json.
   genesisConfigMap: ""
   # The URL of a node's API, for a genesis file above 1 MB. Needs genesisHash.
+  # Each node downloads the file once.
   genesisFrom: ""
   # The SHA-256 of the genesis file.
   genesisHash: ""
-  # host:port or multiaddrs.
+  # Peers to dial, as host:port or multiaddrs.
   peers: []
 
 # Keys of config.json for all pods (docs/reference/config.md). The `config` of a role overrides them.
 # A node on a new volume prunes old blocks, unless database.retention is set. An existing archive is never pruned.
 # The supervisor's memory limits follow resources.limits.memory.
+# The keys are stored in a ConfigMap, so pass secrets through `env`. Except on a DevNet, the web page and the
+# diagnostics are off unless you set `rpc.page`. To open the page under a name with dots, add its origin to
+# `rpc.cors_origins`.
 config: {}
 
 # The names of StatefulSets whose pods start with their node stopped, such as [alice].
-# To stop the node of a running pod: kubectl annotate pod alice-0 potoroo.dev/maintenance=true
+# To stop the node of a running pod: `kubectl annotate pod alice-0 potoroo.dev/maintenance=true`.
+# Unlike that annotation, this value survives the deletion or eviction of a pod. It takes effect when the pod is
+# replaced, so upgrade without `--wait`, and delete a pod that the upgrade leaves running.
 maintenance: []
 
 validator:
+  # If false, this role is left out.
   enabled: true
   # Your own validators, on an existing network. Each gets a StatefulSet with the name of its Secret.
   # - secret: alice                    # has the entry key.json
@@ -72,28 +87,45 @@ validator:
   # Default: RollingUpdate on a DevNet, otherwise OnDelete.
   updateStrategy: ""
   # A Secret whose entry `url` is the URL of an external PostgreSQL. Default: an embedded server on the volume.
+  # Each pod gets a schema, such as `alice_0` for `alice-0`, so pods of the same name in different namespaces need
+  # different databases. A node still needs its volume.
   databaseSecret: ""
+  # The size of each volume. An upgrade cannot change it: to grow a volume, edit its claim.
   storage: 10Gi
   # Default: persistence.storageClass.
+  # An upgrade cannot change it.
   storageClass: ""
+  # Keys of config.json for this role.
   config: {}
   # Environment variables, such as POTOROO_… settings that come from a Secret.
+  # If you set a proxy here, add `svc` to `NO_PROXY`.
   env: []
-  # For certificates, and for secrets that POTOROO_…__FILE variables name.
+  # For certificates, and for secrets that `POTOROO_…__FILE` variables name.
   extraVolumes: []
+  # Where the main container mounts them.
   extraVolumeMounts: []
-  # Further containers of each pod. The init containers run before that of the chart. The volume `home` has the data and the keys.
+  # Further containers of each pod. The volume `home` has the data and the keys.
   extraContainers: []
+  # Further init containers. They run before that of the chart.
   extraInitContainers: []
   # Overrides fields of the top-level image, such as the tag.
+  # Use it to try a release on full nodes first.
   image: {}
+  # Raise the memory limit as the state grows. Each actor may use a quarter of it for its heap and half for buffers,
+  # both at most 1,024 MiB, so that one that leaks is restarted before the kernel kills the pod. `max_buffered_bytes` of
+  # a servicer or gateway is a fifth of the latter. `config` overrides these.
   resources:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 2Gi }
+  # As in a pod.
   podAnnotations: {}
+  # As in a pod.
   podLabels: {}
+  # As in a pod. Give validators a high priority, so that they are evicted last.
   priorityClassName: ""
+  # As in a pod.
   nodeSelector: {}
+  # As in a pod.
   tolerations: []
   # Default: prefer a different machine for each pod of the role.
   affinity: {}
@@ -127,14 +159,19 @@ sentry:
 
 fullNode:
   enabled: true
+  # The number of full nodes.
   replicas: 1
   # Where peers outside the cluster reach each pod, such as "node-{index}.example.org:42069". {index} is 0 for the first.
   announce: ""
   # Creates a Service for the peer port of each pod, with any field of rpc.service, such as {type: LoadBalancer}.
+  # They are named `potoroo-full-node-0-p2p` and so on, and get consecutive node ports. Without them, a full node only
+  # dials out of the cluster.
   service: {}
   # Fills new volumes from another full node's, so that they need not sync from the start. Each pod gets its own identity.
-  # {kind: PersistentVolumeClaim, name: home-potoroo-full-node-0}
-  # {kind: VolumeSnapshot, apiGroup: snapshot.storage.k8s.io, name: nightly}
+  # Either `{kind: PersistentVolumeClaim, name: home-potoroo-full-node-0}`
+  # or `{kind: VolumeSnapshot, apiGroup: snapshot.storage.k8s.io, name: nightly}`.
+  # `storage` must be at least the size of the source. If the storage driver cannot clone, copy the files of a stopped
+  # full node to the volume `home`, for example in one of `extraInitContainers`.
   dataSource: {}
   # The first pod that gets such a volume. When you add pods, set it to the number of those that already have a volume.
   dataSourceStartIndex: 0
@@ -167,6 +204,7 @@ servicer:
   storage: 2Gi
   storageClass: ""
   # The pod is ready while this service can be relayed. Default: all of them.
+  # Name the most important one, or a single dead backend takes the pod out of its Service.
   readinessService: ""
   # Backends go here: {servicer: {services: {"0021": {url: "http://geth:8545"}}}}. A DevNet also serves its own API as 0001.
   config: {}
@@ -192,12 +230,16 @@ gateway:
   # On an existing network, a gateway runs only if key.secret is set.
   replicas: 1
   key:
+    # A Secret with the entry key.json.
     secret: ""
+    # Whether that Secret also has the entry password.
     encrypted: false
   # The pod is ready while this service can be relayed. Default: all of them.
   readinessService: ""
   service:
+    # The type of the Service.
     type: ClusterIP
+    # As in a Service.
     annotations: {}
     # For NodePort and LoadBalancer. Default: a free port.
     nodePort: 0
@@ -207,6 +249,8 @@ gateway:
     loadBalancerSourceRanges: []
     # For LoadBalancer: the controller that provides it. Default: that of the cloud.
     loadBalancerClass: ""
+  # Keys of config.json. Except on a DevNet, servicers inside the cluster must be in
+  # `gateway.allowed_private_addresses`.
   config: {}
   env: []
   extraVolumes: []
@@ -228,27 +272,41 @@ gateway:
 # The HTTP API of the full nodes; without any, of the sentries, or else of the validators. It has no authentication and no TLS.
 rpc:
   # Keeps these pods ready, and so the API reachable, while no blocks arrive. A pod that is syncing stays unready.
+  # So does one in maintenance or without its database. A node cannot tell a halt from being cut off, so clients may get
+  # old data. Changing this value replaces the pods.
   readyWhileHalted: false
   service:
+    # The type of the Service. Run a full node before you expose it: no value exposes the API of a validator while there
+    # is one.
     type: ClusterIP
+    # As in a Service. For sentries and full nodes, `{index}` is the number of the pod, as in `azure-pip-name:
+    # "node-{index}"`.
     annotations: {}
     # For NodePort and LoadBalancer. Default: a free port.
     nodePort: 0
     # Local keeps the addresses of clients. Default: Cluster.
     externalTrafficPolicy: ""
     # For LoadBalancer: the networks that may connect, such as [203.0.113.0/24]. Default: all.
+    # Azure refuses it together with the annotation `azure-allowed-ip-ranges`, and so does the chart.
     loadBalancerSourceRanges: []
     # For LoadBalancer: the controller that provides it. Default: that of the cloud.
+    # To change it, delete the Service first.
     loadBalancerClass: ""
     # ClientIP or None. Default: ClientIP, but None for a LoadBalancer, because AWS refuses anything else.
+    # With None, a client that reconnects may reach a node that is a block behind. On Google Cloud and Azure, set
+    # ClientIP, and `externalTrafficPolicy: Local`.
     sessionAffinity: ""
     # Sends clients to every pod, even one that is starting, syncing or in maintenance.
+    # Setting it restarts nothing, so it suits a halt that has already begun.
     publishNotReadyAddresses: false
 
+# The volumes of all roles. An upgrade cannot change these values.
 persistence:
   # Default: the cluster's default class.
+  # A validator's file system must keep inode numbers, as block storage and local disks do.
   storageClass: ""
   # Use ReadWriteOnce only if the storage class lacks ReadWriteOncePod.
+  # Claims that stay pending are a sign of that.
   accessMode: ReadWriteOncePod
 
 # The embedded database needs a user that the image knows. Another runAsUser needs databaseSecret.
@@ -263,16 +321,21 @@ podSecurityContext:
 
 # Lets a drain evict one pod of each role at a time.
 podDisruptionBudget:
+  # Creates the budgets.
   enabled: true
 
 monitoring:
   # Needs the Prometheus Operator.
   serviceMonitor:
+    # Each target is named after its pod, and the label `service` is left to the relay services.
     enabled: false
+    # The time between scrapes.
     interval: 15s
+    # The labels by which your Prometheus selects it.
     labels: {}
-  # A PrometheusRule with the alerts of docs/operate/monitoring.md. It is rendered only with the ServiceMonitor.
+  # A PrometheusRule with the alerts of docs/reference/alerts.md. It is rendered only with the ServiceMonitor.
   alerts:
+    # They are limited to the namespace of the release. Turn them off if you load `potoroo.rules.yml` yourself.
     enabled: true
     # Default: those of the ServiceMonitor.
     labels: {}
@@ -280,6 +343,8 @@ monitoring:
     disabled: []
   # ConfigMaps for the dashboard sidecar of Grafana's chart.
   dashboards:
+    # Creates them.
     enabled: false
+    # The labels that the sidecar looks for.
     labels:
       grafana_dashboard: "1"

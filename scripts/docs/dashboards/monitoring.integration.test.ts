@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { listDirectory } from '../../../runtime/util/list-directory.ts';
@@ -52,24 +52,13 @@ test('every dashboard panel shows metrics that a node exports', () => {
   assert.equal(faults('sum by (colour) (potoroo_persistence_height)').length, 1);
 });
 
-test('every alert uses metrics that a node exports, and links to an existing page', () => {
+test('every alert uses metrics that a node exports', () => {
   const alerts = RULES.split('- alert: ').slice(1);
   assert.ok(alerts.length > 10);
   for (const alert of alerts) {
     const expr = /expr: (?:>-\n)?([\s\S]*?)\n {8}(?:for|labels):/.exec(alert)![1]!.replaceAll(/\s+/g, ' ');
     assert.deepEqual(faults(expr), []);
-    const [, page = '', section] = /page: (docs\/operate\/[\w-]+\.md)(?:#(.+))?/.exec(alert) ?? [];
-    assert.ok(existsSync(join(ROOT, page)), alert);
-    const headings = [...readFileSync(join(ROOT, page), 'utf8').matchAll(/^## (.+)$/gm)].map(([, title]) =>
-      title!
-        .toLowerCase()
-        .replaceAll(/[^\w -]/g, '')
-        .replaceAll(' ', '-'),
-    );
-    if (section !== undefined) assert.ok(headings.includes(section), `${page}#${section}`);
   }
-  const monitoring = readFileSync(join(ROOT, 'docs', 'operate', 'monitoring.md'), 'utf8');
-  for (const alert of alerts) assert.ok(monitoring.includes(`\`${alert.split('\n', 1)[0]}\``), 'the manual lists it');
 });
 
 test('Prometheus accepts the alerts, and they fire when they should', (context) => {

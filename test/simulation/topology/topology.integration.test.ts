@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { MESSAGE_VOTE, STEP_COMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { HALT_CAUSES } from '../../../actors/pocket/rpc/core/halt-causes.ts';
@@ -145,14 +144,6 @@ test('the simulator produces every cause of a halt, and status names it', () => 
   early.start().run(STALL_MS);
   named.push(...checkStatus(early, () => ['halt: BEFORE_GENESIS']));
   assert.deepEqual(new Set(named), new Set(Object.keys(HALT_CAUSES)));
-});
-
-test('the troubleshooting page has the table of causes', () => {
-  const page = readFileSync('docs/operate/troubleshooting.md', 'utf8').replace(/ +/g, ' ');
-  for (const [cause, { meaning, todo, section }] of Object.entries(HALT_CAUSES)) {
-    const row = `| [\`${cause}\`](#${section}) | ${meaning} | ${todo} |`;
-    assert.ok(page.includes(row), `add this row: ${row}`);
-  }
 });
 
 test('a seed with a topology gives the same run twice', () => {

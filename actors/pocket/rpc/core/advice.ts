@@ -10,7 +10,7 @@ export interface Advice {
 const PAGE = 'docs/operate/troubleshooting.md';
 
 /** Pattern of the reason (`part: CODE …`), fix, and section. The first match applies. */
-const ADVICE: readonly (readonly [RegExp, string, string])[] = [
+export const ADVICE: readonly (readonly [RegExp, string, string])[] = [
   [
     /^(database|persistence): (53100|DISK_FULL)/,
     'free space on the database disk; the node resumes automatically',
@@ -70,11 +70,6 @@ const ADVICE: readonly (readonly [RegExp, string, string])[] = [
   [/: RESTING/, 'run `potoroo actor report`; the actor restarts automatically', 'an-actor-keeps-restarting'],
   [/: (RESTARTING|STARTING|ENDED)/, 'wait a few seconds, then run `potoroo actor report`', 'an-actor-keeps-restarting'],
   [/./, 'wait a few seconds; the actor is busy or restarting', 'an-actor-does-not-respond'],
-];
-
-/** The sections of the manual that advice links to. */
-export const SECTIONS: readonly string[] = [
-  ...new Set([...ADVICE.map(([, , section]) => section), 'the-node-is-not-running']),
 ];
 
 export function getAdvice(reason: string): Advice {

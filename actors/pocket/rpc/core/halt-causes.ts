@@ -1,6 +1,6 @@
 /**
  * Why a chain stands still, by the start of the health reason. `potoroo status` and the browser page show `todo`, the
- * troubleshooting page lists these rows, and the simulator produces each of them.
+ * health reference lists these rows, and the simulator produces each of them.
  */
 export const HALT_CAUSES = {
   'p2p: NO_PEERS_FOR': {

@@ -39,7 +39,7 @@
   {{- if $rules }}{{ $groups = append $groups (dict "name" .name "rules" $rules) }}{{ end }}
 {{- end }}
 {{- range $disabled }}
-  {{- if not (has . $known) }}{{ fail (printf "monitoring.alerts.disabled has %q: use a name from docs/operate/monitoring.md, such as PotorooNoPeers" .) }}{{ end }}
+  {{- if not (has . $known) }}{{ fail (printf "monitoring.alerts.disabled has %q: use a name from docs/reference/alerts.md, such as PotorooNoPeers" .) }}{{ end }}
 {{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

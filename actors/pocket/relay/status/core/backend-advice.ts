@@ -1,4 +1,5 @@
-const ADVICE: readonly (readonly [RegExp, string])[] = [
+/** Pattern of the cause, and fix. The first match applies. */
+export const BACKEND_ADVICE: readonly (readonly [RegExp, string])[] = [
   [/ALTNAME/, 'Use a host name in the URL that the certificate lists.'],
   [/CERT_HAS_EXPIRED|CERT_NOT_YET_VALID/, "Renew the backend's certificate, or correct this machine's clock."],
   [/CERT|UNABLE_TO_VERIFY/, 'If a private authority signed the certificate, set ca_file for this service.'],
@@ -13,5 +14,5 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
 
 /** The fix for a cause of a backend failure, such as ECONNREFUSED or STATUS_401. */
 export function getBackendAdvice(cause: string): string | undefined {
-  return ADVICE.find(([pattern]) => pattern.test(cause))?.[1];
+  return BACKEND_ADVICE.find(([pattern]) => pattern.test(cause))?.[1];
 }
