@@ -60,8 +60,8 @@ describe('potoroo', () => {
     }
     const { code, stderr } = await potoroo('start', '--home', join(directory, 'absent'));
     assert.equal(code, 1);
-    assert.match(stderr, /^error HOME_MISSING: .*docs\/operate\/home\.md/);
-    assert.ok(existsSync(join(ROOT, 'docs/operate/home.md')));
+    assert.match(stderr, /^error HOME_MISSING: .*docs\/operate\/configure\.md/);
+    assert.ok(existsSync(join(ROOT, 'docs/operate/configure.md')));
     assert.match((await potoroo('localnet', 'node', 'stop', '1', '--dir', directory)).stderr, /LOCALNET_MISSING/);
     const file = join(directory, 'file');
     writeFileSync(file, '');

@@ -1,4 +1,4 @@
-/** Configuration keys from `POTOROO_…` environment variables. The rules are in docs/operate/configuration.md. */
+/** Configuration keys from `POTOROO_…` environment variables. The rules are in docs/reference/node.md. */
 import { CodedError, toErrorRecord } from '../runtime/errors.ts';
 import { parseJson } from '../runtime/formats/text.ts';
 import { readText } from '../runtime/io/files/file.ts';

@@ -40,7 +40,7 @@ export function traceConfig(home: string, environment: Environment): TracedConfi
     if (!hasCode(error, 'ENOENT')) throw error;
     throw new CodedError(
       'HOME_MISSING',
-      `${layout.home} has no config.json: create a home with \`potoroo init\` (docs/operate/home.md), or select another with --home`,
+      `${layout.home} has no config.json: create a home with \`potoroo init\` (docs/operate/configure.md), or select another with --home`,
       { home: layout.home },
     );
   }

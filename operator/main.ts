@@ -80,7 +80,7 @@ try {
       'after',
       `
 The cluster is that of $KUBECONFIG or ~/.kube/config, or else the one that the pod runs in. The operator must be able to
-reach the IP addresses of pods. See docs/operate/operator.md.
+reach the IP addresses of pods. See docs/operate/kubernetes.md.
 
 Example:
   $ potoroo-operator --namespace potoroo --log-level debug

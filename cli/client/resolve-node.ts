@@ -103,7 +103,7 @@ export function resolveHome(flags: TargetFlags): HomeLayout {
   if (isHome(layout)) return layout;
   throw new CodedError(
     'HOME_MISSING',
-    `${layout.home} has no config.json. Select a node with --home (or --node 1 in a local network), or create a home with \`potoroo init\` (docs/operate/home.md)`,
+    `${layout.home} has no config.json. Select a node with --home (or --node 1 in a local network), or create a home with \`potoroo init\` (docs/operate/configure.md)`,
     { home: layout.home },
   );
 }

@@ -6,7 +6,7 @@ import { outputOf, until } from './command.ts';
 import { serverProcesses } from './networks/database-processes.ts';
 import { codeBlocks } from './pages.ts';
 
-const PAGE = 'docs/operate/replication.md';
+const PAGE = 'docs/operate/database.md';
 /** The bundled PostgreSQL has no pg_basebackup and no psql. */
 export const POSTGRES_PROGRAMS = [18, 17, 16, 15, 14]
   .map((version) => `/usr/lib/postgresql/${version}/bin`)

@@ -33,6 +33,8 @@ ${Object.entries(HEALTH_REASONS)
 - \`NO_QUORUM\` gives a new validator 10 s, or three block intervals, to find the others.
 - \`clock\` needs a difference of more than \`consensus.max_clock_drift_ms\`, and of at least 2 s. A validator rejects a proposal that is further ahead than that
   key allows (\`time_ahead\` in the log). While IBC is on, it also rejects one that is more than a minute behind (\`time_behind\`).
+- The [warning](../operate/troubleshooting.md#warnings) about short epochs needs a validator whose service URL has a public IP address, or a name that can be
+  public. Names are not resolved.
 
 ## Servicers, gateways and fishermen
 

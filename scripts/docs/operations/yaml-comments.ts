@@ -14,7 +14,7 @@ export function commentedEntries(node: unknown): CommentedEntry[] {
     // The parser gives the comment above the first key of a nested map to the map.
     const comment = key.commentBefore ?? (index === 0 ? node.commentBefore : undefined);
     // A comment above a blank line is the header of the file.
-    const lines = comment?.split('\n\n').at(-1)!.split('\n') ?? [];
+    const lines = comment?.split('\n\n').at(-1)?.split('\n') ?? [];
     return { key: key.value, value, comment: lines.map((line) => line.slice(1)) };
   });
 }

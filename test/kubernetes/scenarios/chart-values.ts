@@ -160,9 +160,9 @@ export function valuesOption({ directory }: Cluster, values: object): string {
   return `--values=${file}`;
 }
 
-/** The examples in the manual. Each builds on those before it. */
+/** The chart's examples in the manual. Each builds on those before it. */
 function documentedValues(): object[] {
-  const page = readPage('docs/operate/kubernetes.md');
+  const page = readPage('docs/operate/kubernetes.md').split('\n## The operator\n')[0]!;
   const examples = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text]) => parse(text!));
   assert.ok(examples.length > 0);
   return examples.map((_, index) => Object.assign({}, ...examples.slice(0, index + 1)));

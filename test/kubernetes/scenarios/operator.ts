@@ -102,7 +102,7 @@ async function install(cluster: Cluster): Promise<void> {
 
 /** The first resource in the manual. */
 function documentedNetwork(): string {
-  return /```yaml\n(apiVersion: potoroo[^`]+)```/.exec(readPage('docs/operate/operator.md'))![1]!;
+  return /```yaml\n(apiVersion: potoroo[^`]+)```/.exec(readPage('docs/operate/kubernetes.md'))![1]!;
 }
 
 async function checkWrongParameter(cluster: Cluster): Promise<void> {
@@ -210,7 +210,7 @@ async function checkMaintenance(cluster: Cluster): Promise<void> {
 
 async function checkFullNode(cluster: Cluster): Promise<void> {
   const values = parse(
-    codeBlocks('docs/operate/operator.md', 'yaml')
+    codeBlocks('docs/operate/kubernetes.md', 'yaml')
       .get('Serve public clients')!
       .replaceAll('.networks.', `.${NAMESPACE}.`),
   );

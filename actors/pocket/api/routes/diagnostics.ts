@@ -90,7 +90,7 @@ export const getCrash = defineRoute({
       actor: z.string(),
       reason: z.looseObject({ code: z.string(), message: z.string() }),
     })
-    .describe('A crash report without secrets: see docs/operate/supervision.md. Extension of V1.'),
+    .describe('A crash report without secrets: see docs/reference/node.md. Extension of V1.'),
   errors: [403, 404, 503],
 });
 
