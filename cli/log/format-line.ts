@@ -38,7 +38,7 @@ const SENTENCES: Readonly<Record<string, (line: LogLine) => string>> = {
     child === undefined ? 'exited with an error' : `${child} died (${code}: ${reason}): ${decision}`,
   'actor was terminated': ({ child, code, reason, decision }) =>
     `${child} was terminated (${code}: ${reason}): ${decision}`,
-  'actor is running again': ({ child, recovery_ms }) => `${child} is running again after ${recovery_ms} ms`,
+  'actor is running again': ({ child, recovery_ms }) => `${child} is running again after ${valueText(recovery_ms)} ms`,
   'authenticated peers changed': ({ validators, others }) =>
     `connected to ${validators} validators and ${others} other nodes`,
 };
@@ -79,6 +79,8 @@ function localTime(time: string): string {
 
 function valueText(value: unknown): string {
   if (value === null || value === undefined) return '';
+  // Durations come from a clock with thirteen decimals.
+  if (typeof value === 'number' && value > 1) return String(Number(value.toFixed(1)));
   if (Array.isArray(value)) return value.map(valueText).join(',');
   if (typeof value !== 'object') return abbreviate(printable(String(value)));
   // Errors, as pino or `toErrorRecord` write them.

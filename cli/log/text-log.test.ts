@@ -48,12 +48,14 @@ test('a line states the key fields in words, and the other fields once', () => {
     report: 'r.json',
   };
   log('error', 'main', 'actor died', death);
+  log('info', 'main', 'actor is running again', { child: 'rpc', recovery_ms: 365.023 });
   log('info', 'consensus', 'syncing: 12 of 90', { height: 12, target: 90, fact: 'progress', rate: 3 });
   log('warn', 'utility', 'request failed', { error: { code: 'MAILBOX_FULL', message: 'too much', data: {} } });
   assert.deepEqual(
     lines.map((line) => line.slice('12-18 03:05:09 '.length)),
     [
       'ERROR rpc died (ACTOR_STALLED: it hangs): replaced at once  report=r.json\n',
+      'rpc is running again after 365 ms\n',
       'consensus: syncing: 12 of 90  rate=3\n',
       'WARN  utility: request failed  error=MAILBOX_FULL: too much\n',
     ],
