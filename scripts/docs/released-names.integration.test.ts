@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { hasCommit } from '../../test/e2e/git.ts';
 import { ROOT } from '../../test/support/pages.ts';
 
-const LAST_RELEASE = '10af3116';
+const LAST_RELEASE = '5cf04651';
 const skip = !hasCommit(ROOT, LAST_RELEASE) && `it needs commit ${LAST_RELEASE} in the Git history`;
 
 const captures = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map((match) => match[1]!);
