@@ -22,6 +22,7 @@ import type { PackedReceipts, ReceiptRow } from '../chain/transactions/receipts.
 import { CHECKPOINT_REQUESTS } from './checkpoint-protocol.ts';
 import { READER_REQUESTS } from './reader-protocol.ts';
 
+export { PAGE_TRANSACTIONS } from './core/history/layout.ts';
 export type { BlockResults, TipBalances } from './reader-protocol.ts';
 
 /** The most transactions in the mempool journal, and the most that a rollback returns to it. */

@@ -3,14 +3,9 @@ import { copyBytes, copyWords, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { AMOUNT_BYTES, BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
 import { HEIGHT_BYTES } from '../../../chain/transactions/receipts.ts';
+import { PAGE_BALANCES } from './layout.ts';
 import { sortRowsInSteps } from './sort-rows.ts';
 import type { Page } from './transaction-pages.ts';
-
-/**
- * A page holds balances that one block changed: rows of an address (20) and a big-endian amount. All its amounts have
- * the width that the largest needs. The SQL views read the layouts in this file too (migration 15).
- */
-const PAGE_BALANCES = 1_024;
 
 /** Concatenated rows of an address (20), its amount (16) and the height of its last change (8), as in a checkpoint. */
 export type DatedBalances = Uint8Array;
@@ -24,6 +19,10 @@ export interface CommittedBalances {
   readonly sorting: Generator<void, DatedBalances>;
 }
 
+/**
+ * A page holds balances that one block changed: rows of an address (20) and a big-endian amount. All its amounts have
+ * the width that the largest needs. The SQL views read the layouts in this file too (migration 15).
+ */
 export function encodeBalancePages(balances: BalanceList): Page[] {
   const pages: Page[] = [];
   for (let at = 0; at < balances.length; at += PAGE_BALANCES * BALANCE_BYTES) {

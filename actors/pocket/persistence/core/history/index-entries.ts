@@ -4,6 +4,22 @@ import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
 import { PARTIES_BYTES, thirdPartiesOf } from '../../../chain/transactions/receipts.ts';
+import {
+  ADDRESS_KEY,
+  BALANCE_KIND,
+  HASH_KEY,
+  HEIGHT_SHIFT,
+  KIND_SHIFT,
+  PAIR_BALANCES,
+  PAIR_HEIGHT_SHIFT,
+  PAIR_HEIGHTS,
+  PAIR_KIND,
+  PAIR_TRANSACTION_SHIFT,
+  PAIR_TRANSACTIONS,
+  POSITION_AT,
+  POSITION_BYTES,
+  TRANSACTION_KIND,
+} from './layout.ts';
 import { compareRows } from './sort-rows.ts';
 import type { StoredReceipts } from './transaction-pages.ts';
 
@@ -18,19 +34,16 @@ import type { StoredReceipts } from './transaction-pages.ts';
  * - 3, a pair, which stands for one of each: the height (33), the transaction's slot (14) and the balance's (15).
  */
 export type Entries = Uint8Array;
-export const ENTRY_BYTES = 32;
-export const POSITION_AT = 24;
+export const ENTRY_BYTES = POSITION_AT + POSITION_BYTES;
 
-export const HASH_KEY = 0;
-export const ADDRESS_KEY = 1;
-export const HASH_PREFIX_BYTES = 6;
-
-const TRANSACTION = 0;
-const BALANCE = 1 << 30;
-const PAIR = 3 << 30;
-const PAIR_HEIGHTS = 2 ** 33;
-const PAIR_TRANSACTIONS = 1 << 14;
-const PAIR_BALANCES = 1 << 15;
+// A position is handled as two words, because a bigint is slow. The high word has the kind and most of the height.
+const WORD_BITS = 32;
+const TRANSACTION = TRANSACTION_KIND << (KIND_SHIFT - WORD_BITS);
+const BALANCE = BALANCE_KIND << (KIND_SHIFT - WORD_BITS);
+const PAIR = PAIR_KIND << (KIND_SHIFT - WORD_BITS);
+/** The number of heights that the low word tells apart. */
+const LOW_HEIGHTS = 1 << (WORD_BITS - HEIGHT_SHIFT);
+const LOW_PAIR_HEIGHTS = 1 << (WORD_BITS - PAIR_HEIGHT_SHIFT);
 
 /** What the index covers of a block. */
 export interface IndexedBlock {
@@ -99,17 +112,20 @@ export class EntryList {
   }
 
   addTransaction(height: number, slot: number): void {
-    this.add(TRANSACTION | (height / 256), (height << 24) | slot);
+    this.add(TRANSACTION | (height / LOW_HEIGHTS), (height << HEIGHT_SHIFT) | slot);
   }
 
   addBalance(height: number, slot: number): void {
-    this.add(BALANCE | (height / 256), (height << 24) | slot);
+    this.add(BALANCE | (height / LOW_HEIGHTS), (height << HEIGHT_SHIFT) | slot);
   }
 
   /** Adds one entry for both slots, or two if they do not fit. */
   addPair(height: number, transaction: number, balance: number): void {
     if (height < PAIR_HEIGHTS && transaction < PAIR_TRANSACTIONS && balance < PAIR_BALANCES) {
-      this.add(PAIR | (height / 8), (height << 29) | (transaction << 15) | balance);
+      this.add(
+        PAIR | (height / LOW_PAIR_HEIGHTS),
+        (height << PAIR_HEIGHT_SHIFT) | (transaction << PAIR_TRANSACTION_SHIFT) | balance,
+      );
     } else {
       this.addTransaction(height, transaction);
       this.addBalance(height, balance);
@@ -142,7 +158,7 @@ export class EntryList {
       const slots = this.#view.getInt32(at + POSITION_AT + 4);
       this.#keyAt = at;
       this.addBalance(height, slots & (PAIR_BALANCES - 1));
-      this.addTransaction(height, (slots >> 15) & (PAIR_TRANSACTIONS - 1));
+      this.addTransaction(height, (slots >> PAIR_TRANSACTION_SHIFT) & (PAIR_TRANSACTIONS - 1));
       this.#length -= ENTRY_BYTES;
       copyWords(this.#view, this.#length, this.#view, at, ENTRY_BYTES);
     }
@@ -190,6 +206,8 @@ export function isPairAt(view: DataView, at: number): boolean {
 /** The height of the entry at a byte offset. */
 export function heightAt(view: DataView, at: number): number {
   const high = view.getInt32(at + POSITION_AT) & ~PAIR;
-  const low = view.getUint8(at + POSITION_AT + 4);
-  return isPairAt(view, at) ? high * 8 + (low >> 5) : high * 256 + low;
+  const low = view.getInt32(at + POSITION_AT + 4);
+  return isPairAt(view, at)
+    ? high * LOW_PAIR_HEIGHTS + (low >>> PAIR_HEIGHT_SHIFT)
+    : high * LOW_HEIGHTS + (low >>> HEIGHT_SHIFT);
 }

@@ -1,15 +1,16 @@
 import { fitted } from '../../../../../wasm/key-table.ts';
 import { copyWords, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { ENTRY_BYTES, type Entries, EntryList, isPairAt } from './index-entries.ts';
 import {
-  ENTRY_BYTES,
-  type Entries,
-  EntryList,
+  COUNT_BYTES,
+  HAS_PAIRS,
   HASH_KEY,
   HASH_PREFIX_BYTES,
-  isPairAt,
+  HEAD_BYTES,
   POSITION_AT,
-} from './index-entries.ts';
+  POSITION_BYTES,
+} from './layout.ts';
 import { compareRows, RowSorter } from './sort-rows.ts';
 
 /**
@@ -18,14 +19,6 @@ import { compareRows, RowSorter } from './sort-rows.ts';
  * Two rows of this size fill a PostgreSQL page.
  */
 const PAGE_BYTES = 4_000;
-const HEAD_BYTES = 3;
-const COUNT_BYTES = 2;
-const POSITION_BYTES = 8;
-/**
- * Set in the key count of a page that has pairs. `db prune` of version 0.6.0 can run beside a later node. It fails on
- * such a page, and would otherwise merge it without its pairs.
- */
-const HAS_PAIRS = 0x8000;
 /** About a millisecond of encoding. */
 const STEP_PAGES = 100;
 

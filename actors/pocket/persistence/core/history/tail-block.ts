@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { sha256Batch } from '../../../../../wasm/hash/sha256-batch.ts';
 import { KeyTable } from '../../../../../wasm/key-table.ts';
 import { copyBytes, copyWords, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
@@ -5,14 +6,8 @@ import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
 import { thirdPartiesOf } from '../../../chain/transactions/receipts.ts';
-import {
-  ADDRESS_KEY,
-  type EntryList,
-  forEachParty,
-  HASH_KEY,
-  HASH_PREFIX_BYTES,
-  type IndexedBlock,
-} from './index-entries.ts';
+import { type EntryList, forEachParty, type IndexedBlock } from './index-entries.ts';
+import { ADDRESS_KEY, HASH_KEY, HASH_PREFIX_BYTES, NUMBER_BYTES, SLOTS, TAG_BYTES } from './layout.ts';
 
 /**
  * What makes a block searchable until a segment covers it: a row of table `index_tail`, and the block's balances.
@@ -35,8 +30,8 @@ export interface TailBlock {
   readonly data: Uint8Array;
 }
 
-const TAG_BYTES = 4;
-const NUMBER_BYTES = 3;
+/** Far more than the transactions or parties of the largest block. */
+const MAX_NUMBER = 2 ** (8 * NUMBER_BYTES) - 1;
 
 /** The offsets of parts 2 to 5. */
 function layoutOf({ transactions, addresses, balances }: Omit<TailBlock, 'data'>) {
@@ -51,6 +46,9 @@ export function encodeTailBlock(source: IndexedBlock, hash: Uint8Array): TailBlo
   const { others, numbers, slots } = numberParties(source);
   const transactions = receipts.hashes.length / HASH_BYTES;
   const addresses = balances.length / BALANCE_BYTES + others.length;
+  invariant(Number.isInteger(transactions) && Number.isInteger(addresses), 'a block has whole hashes and balances');
+  invariant(hash.length === HASH_BYTES, 'tags are salted with a whole block hash');
+  invariant(transactions <= SLOTS && addresses <= SLOTS, 'every slot of a block fits in an index position');
   const head = { height, hash, transactions, addresses, balances };
   const { tagsAt, othersAt, startsAt, slotsAt } = layoutOf(head);
   const data = new Uint8Array(slotsAt + numbers.length * NUMBER_BYTES);
@@ -154,6 +152,7 @@ function getNumber(view: DataView, start: number, index: number): number {
 }
 
 function setNumber(view: DataView, start: number, index: number, value: number): void {
+  invariant(value <= MAX_NUMBER, 'a number of a tail row fits in its bytes');
   const at = start + index * NUMBER_BYTES;
   view.setUint8(at, value >> 16);
   view.setUint16(at + 1, value);

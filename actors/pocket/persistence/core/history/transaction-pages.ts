@@ -11,28 +11,17 @@ import {
   storedError,
 } from '../../../chain/transactions/receipts.ts';
 import { signedPart } from '../../../chain/transactions/transaction.ts';
+import {
+  IS_DETAILED,
+  IS_LONG,
+  LENGTH_AT,
+  LONG_LENGTH_BYTES,
+  PAGE_TRANSACTIONS,
+  RECORD_BYTES,
+  START_AT,
+  VALID_UNTIL_AT,
+} from './layout.ts';
 
-/**
- * A page holds consecutive transactions of one block. The SQL views read this layout too (migration 16), so it changes
- * only with a migration. Integers are big-endian.
- *
- * - One record per transaction: hash (32), last valid height (8), offset of its content in the page (4), length of the
- *   transaction (2). The top bit of the length is set if the content is detailed.
- *   A length that does not fit is written as 32,767, and stands in the 4 bytes before the content.
- * - Plain content, for a successful transfer: its bytes without the type URL. The signer and recipient are read
- *   from them.
- * - Detailed content: its bytes; code (4); the lengths of the error (4), signer (1), recipient (1) and message
- *   type (1); then the signer, recipient, message type and error.
- */
-const PAGE_TRANSACTIONS = 128;
-
-const VALID_UNTIL_AT = HASH_BYTES;
-const START_AT = VALID_UNTIL_AT + HEIGHT_BYTES;
-const LENGTH_AT = START_AT + 4;
-const RECORD_BYTES = LENGTH_AT + 2;
-const IS_DETAILED = 0x8000;
-const IS_LONG = 0x7fff;
-const LONG_LENGTH_BYTES = 4;
 const DETAIL_HEAD_BYTES = 11;
 
 const TRANSFER = 'utility.MessageSend';
@@ -59,6 +48,18 @@ export interface StoredTransaction extends Omit<ReceiptRow, 'replayKey'> {
 /** The receipt columns that are stored. A replay key follows from the transaction's bytes. */
 export type StoredReceipts = Omit<PackedReceipts, 'replayKeys'>;
 
+/**
+ * A page holds consecutive transactions of one block. The SQL views read this layout too (migration 16), so it changes
+ * only with a migration. Integers are big-endian.
+ *
+ * - One record per transaction: hash (32), last valid height (8), offset of its content in the page (4), length of the
+ *   transaction (2). The top bit of the length is set if the content is detailed.
+ *   A length that does not fit is written as 32,767, and stands in the 4 bytes before the content.
+ * - Plain content, for a successful transfer: its bytes without the type URL. The signer and recipient are read
+ *   from them.
+ * - Detailed content: its bytes; code (4); the lengths of the error (4), signer (1), recipient (1) and message
+ *   type (1); then the signer, recipient, message type and error.
+ */
 export function encodeTransactionPages(transactions: Slices, receipts: StoredReceipts): Page[] {
   const details = new Map(receipts.details.map((detail) => [detail.index, detail]));
   const pages: Page[] = [];

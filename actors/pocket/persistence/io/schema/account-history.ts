@@ -1,4 +1,7 @@
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { ADDRESS_KEY_BYTES, COUNT_BYTES, HEAD_BYTES } from '../../core/history/layout.ts';
 import { ANY_HEIGHT, addressKey, SEND, timeAt } from './fragments.ts';
+import { FENCE, keyCount } from './layout.ts';
 import { switchedView } from './switched-views.ts';
 import { detailsOf } from './transaction-pages.ts';
 
@@ -22,9 +25,9 @@ const PARTIES = [
 ] as const;
 
 /** The addresses in the index segments `s`, with repetitions. */
-export const SEGMENT_ADDRESSES = `select encode(substr(p.data, i * 23 + 5, 20), 'hex')
-  from index_segment s cross join lateral (select data from index_page where segment = s.id and first >= '\\x01' offset 0) p,
-    generate_series(0, (get_byte(p.data, 1) & 127) * 256 + get_byte(p.data, 2) - 1) i`;
+export const SEGMENT_ADDRESSES = `select encode(substr(p.data, i * ${ADDRESS_KEY_BYTES + COUNT_BYTES} + ${HEAD_BYTES + 2}, ${ADDRESS_BYTES}), 'hex')
+  from index_segment s cross join lateral (select data from index_page where segment = s.id and first >= '\\x01' ${FENCE}) p,
+    generate_series(0, ${keyCount('p.data')} - 1) i`;
 
 const values = (rows: readonly (readonly string[])[]): string =>
   `(values ${rows.map((row) => `(${row.join(', ')})`).join(', ')})`;
@@ -38,7 +41,7 @@ const values = (rows: readonly (readonly string[])[]): string =>
 export const ACCOUNT_HISTORY = `
 create or replace function addresses_in(addresses bytea) returns setof text language sql stable begin atomic
   select encode(substr(d.data, i * 20 + 1, 20), 'hex')
-  from (select addresses || ''::bytea as data offset 0) d, generate_series(0, length(d.data) / 20 - 1) i
+  from (select addresses || ''::bytea as data ${FENCE}) d, generate_series(0, length(d.data) / 20 - 1) i
   union all
   select encode(substr(c.data, i * 44 + 1, 20), 'hex') from checkpoint_page c, generate_series(0, length(c.data) / 44 - 1) i
   where addresses is null and c.height = (select min(height) from checkpoint where is_ready)
@@ -58,7 +61,7 @@ create or replace view known_address as select address from address union all se
 create or replace view account_transaction_pages as
   select a.address, l.height, l.slot as index, ${detailsOf('t')}
   from known_address a cross join lateral index_positions(${addressKey('a.address')}, 0, ${ANY_HEIGHT}, null) l
-  cross join lateral (select * from transaction_at(l.height, l.slot) offset 0) t;
+  cross join lateral (select * from transaction_at(l.height, l.slot) ${FENCE}) t;
 
 create or replace view account_transaction_rows as
   select t.address, t.height, t.index, ${detailsOf('t')} from (

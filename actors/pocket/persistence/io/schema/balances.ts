@@ -1,9 +1,10 @@
 import { ANY_HEIGHT, addressKey, heightsAbove, hex, ROW_PROGRESS, unlessPruned } from './fragments.ts';
+import { balanceOffset, balancePage, FENCE } from './layout.ts';
 import { switchedView } from './switched-views.ts';
 
 /** The amount at position `l`. As a subquery, it is read only if the caller selects it. */
-const AMOUNT = `(select amount_of(substr(p.data, l.slot % 1024 * (length(p.data) / p.items) + 21, length(p.data) / p.items - 20))
-      from committed_page p where p.height = l.height and p.kind = 1 and p.page = l.slot / 1024)`;
+const AMOUNT = `(select amount_of(substr(p.data, ${balanceOffset('l.slot')} + 21, length(p.data) / p.items - 20))
+      from committed_page p where p.height = l.height and p.kind = 1 and p.page = ${balancePage('l.slot')})`;
 
 const BASE = '(select min(c.height) from checkpoint c where c.is_ready)';
 
@@ -54,7 +55,7 @@ create or replace function accounts_at(at bigint) returns table (address text, a
       union all
       select substr(d.data, i * d.width + 1, 20), substr(d.data, i * d.width + 21, d.width - 20), p.height
       from committed_page p
-      cross join lateral (select p.data || ''::bytea as data, length(p.data) / p.items as width offset 0) d
+      cross join lateral (select p.data || ''::bytea as data, length(p.data) / p.items as width ${FENCE}) d
       cross join lateral generate_series(0, p.items - 1) i
       where p.kind = 1 and p.height > (select s.height from start s) and p.height <= at) r
     order by r.address desc, r.height desc) l
@@ -64,7 +65,7 @@ end;
 create or replace view block_balance as
   select p.height, substr(d.data, i * d.width + 1, 20) as address, substr(d.data, i * d.width + 21, d.width - 20) as amount
   from committed_page p
-  cross join lateral (select p.data || ''::bytea as data, length(p.data) / p.items as width offset 0) d
+  cross join lateral (select p.data || ''::bytea as data, length(p.data) / p.items as width ${FENCE}) d
   cross join lateral generate_series(0, p.items - 1) i
   where p.kind = 1;
 
@@ -78,7 +79,7 @@ create or replace view block_balance_page as
 
 create or replace view unfilled_balance as
   select ${hex('b.address')} as address, b.amount, h as height
-  from ${heightsAbove('accounts_height')} cross join lateral (select * from block_balance where height = h offset 0) b;
+  from ${heightsAbove('accounts_height')} cross join lateral (select * from block_balance where height = h ${FENCE}) b;
 
 create or replace view account_pages as select * from accounts_at(${ANY_HEIGHT});
 

@@ -1,19 +1,52 @@
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import {
+  ADDRESS_KEY_BYTES,
+  BALANCE_KIND,
+  COUNT_BYTES,
+  HASH_KEY,
+  HASH_KEY_BYTES,
+  HASH_PREFIX_BYTES,
+  HEAD_BYTES,
+  NUMBER_BYTES,
+  POSITION_AT,
+  POSITION_BYTES,
+  SLOTS,
+  TAG_BYTES,
+} from '../../core/history/layout.ts';
 import { READY_SEGMENTS } from './fragments.ts';
+import {
+  balanceOffset,
+  balancePage,
+  clampedSlot,
+  FENCE,
+  ITEM_POSITION,
+  keyCount,
+  pairPosition,
+  singlePosition,
+  zeroBytes,
+} from './layout.ts';
 
 /** The number of 3 bytes at an offset of `bytes`. PL/pgSQL would look for `integer_at` in the caller's search path. */
-const numberAt = (offset: string): string =>
+const numberAt = (offset: string | number): string =>
   `(get_byte(bytes, ${offset}) << 16) + (get_byte(bytes, ${offset} + 1) << 8) + get_byte(bytes, ${offset} + 2)`;
 
-/** The columns `height` and `slot` of the index entry `e.item`, for a `kind`. */
-export const ITEM_POSITION = `case when e.item < 0 then (e.item >> 29) & 8589934591 else (e.item >> 24) & 274877906943 end as height,
-      case when e.item >= 0 then e.item & 16777215 when kind = 0 then (e.item >> 15) & 16383 else e.item & 32767 end::integer as slot`;
+/** The offset of a part of a tail row, given the bytes that the earlier parts have for an address without a balance. */
+const tailOffset = (addressBytes: number): string =>
+  `${HASH_PREFIX_BYTES} * transactions + ${addressBytes} * addresses - ${ADDRESS_BYTES} * balances`;
+const STARTS_AT = tailOffset(TAG_BYTES + ADDRESS_BYTES);
+/** The number of all slots, which the slots follow. */
+const TOTAL_AT = tailOffset(TAG_BYTES + ADDRESS_BYTES + NUMBER_BYTES);
+
+/** The lengths of the first two parts of the tail row `t`. */
+const PREFIXES_LENGTH = `${HASH_PREFIX_BYTES} * t.transactions`;
+const TAGS_LENGTH = `${TAG_BYTES} * t.addresses`;
 
 /** Joins segment `s` with the key's last page, `top`. A segment without the key drops out after this one probe. */
 export const LAST_PAGE = `cross join lateral (
     select * from (
       select p.first, p.data from index_page p where p.segment = s.id and p.first <= s.padded || int8send(-1)
       order by p.first desc limit 1) p
-    where position(substr(key, 2) in p.data) > 0 offset 0) top`;
+    where position(substr(key, 2) in p.data) > 0 ${FENCE}) top`;
 
 /** Finds hashes and addresses in the index. The layouts of keys, positions, pages and tail rows are in `core/history`. */
 export const LOOKUPS = `
@@ -22,8 +55,8 @@ create or replace function page_positions(data bytea, key bytea, low bigint, hig
   language plpgsql immutable parallel safe rows 2 as $$
 declare
   width integer := get_byte(data, 0);
-  step integer := width + 2;
-  keys integer := (get_byte(data, 1) & 127) * 256 + get_byte(data, 2);
+  step integer := width + ${COUNT_BYTES};
+  keys integer := ${keyCount('data')};
   below integer := 0;
   above integer := keys;
   start integer;
@@ -31,14 +64,14 @@ declare
 begin
   while below < above loop
     start := (below + above) / 2;
-    if substr(data, 4 + start * step, width) < key then below := start + 1; else above := start; end if;
+    if substr(data, ${HEAD_BYTES + 1} + start * step, width) < key then below := start + 1; else above := start; end if;
   end loop;
-  start := 3 + below * step;
+  start := ${HEAD_BYTES} + below * step;
   if below = keys or substr(data, start + 1, width) <> key then return; end if;
   for n in reverse get_byte(data, start + width) * 256 + get_byte(data, start + width + 1) - 1
     .. case when below = 0 then 0 else get_byte(data, start - 2) * 256 + get_byte(data, start - 1) end
   loop
-    item := ('x' || encode(substr(data, 4 + keys * step + 8 * n, 8), 'hex'))::bit(64)::bigint;
+    item := ('x' || encode(substr(data, ${HEAD_BYTES + 1} + keys * step + ${POSITION_BYTES} * n, ${POSITION_BYTES}), 'hex'))::bit(64)::bigint;
     -- Pairs are negative, and come after the other positions.
     exit when case when (item < 0) = (low < 0) then item < low else low < 0 end;
     if item between low and high then return next item; end if;
@@ -52,17 +85,17 @@ create or replace function segment_positions(key bytea, kind integer, before_hei
   returns table (height bigint, slot integer) language sql stable begin atomic
   select f.height, f.slot
   from (
-    select s.id, substr(key || '\\x000000000000000000000000000000000000000000000000'::bytea, 1, 24) as padded, s.first_height,
+    select s.id, substr(key || ${zeroBytes(POSITION_AT)}, 1, ${POSITION_AT}) as padded, s.first_height,
       least(before_height, s.last_height + 1) as end_height,
-      case when before_height > s.last_height then 0 else least(greatest(before_slot, 0), 16777216) end as end_slot
-    from ${READY_SEGMENTS} s where s.first_height <= before_height offset 0) s
+      case when before_height > s.last_height then 0 else ${clampedSlot('before_slot')} end as end_slot
+    from ${READY_SEGMENTS} s where s.first_height <= before_height ${FENCE}) s
   ${LAST_PAGE}
   cross join lateral (
     select ${ITEM_POSITION}
     from (values
-      ((kind::bigint << 62) + (s.first_height << 24), (kind::bigint << 62) + (s.end_height << 24) + s.end_slot - 1),
-      (case when length(key) = 21 then (3::bigint << 62) + (least(s.first_height, 8589934592) << 29) end,
-        least(0, (3::bigint << 62) + (least(s.end_height, 8589934592) << 29) + (least(s.end_slot, 16384) << 15)) - 1)) list (low, high)
+      (${singlePosition('s.first_height')}, ${singlePosition('s.end_height', 's.end_slot')} - 1),
+      (case when length(key) = ${ADDRESS_KEY_BYTES} then ${pairPosition('s.first_height')} end,
+        least(0, ${pairPosition('s.end_height', 's.end_slot')}) - 1)) list (low, high)
     cross join lateral (
       with recursive walk (first, data) as (
         select top.first, top.data where top.first <= s.padded || int8send(list.high)
@@ -99,14 +132,14 @@ declare
   bytes bytea;
   first integer;
 begin
-  if kind = 1 then
+  if kind = ${BALANCE_KIND} then
     if number < balances then return next number; end if;
     return;
   end if;
-  bytes := substr(data, 6 * transactions + 24 * addresses - 20 * balances + 3 * number + 1, 6);
-  first := ${numberAt('0')};
-  bytes := substr(data, 6 * transactions + 27 * addresses - 20 * balances + 3 * first + 4, 3 * (${numberAt('3')} - first));
-  for n in reverse length(bytes) - 3 .. 0 by 3 loop
+  bytes := substr(data, ${STARTS_AT} + ${NUMBER_BYTES} * number + 1, ${2 * NUMBER_BYTES});
+  first := ${numberAt(0)};
+  bytes := substr(data, ${TOTAL_AT} + ${NUMBER_BYTES} * first + ${NUMBER_BYTES + 1}, ${NUMBER_BYTES} * (${numberAt(NUMBER_BYTES)} - first));
+  for n in reverse length(bytes) - ${NUMBER_BYTES} .. 0 by ${NUMBER_BYTES} loop
     return next ${numberAt('n')};
   end loop;
 end $$;
@@ -118,18 +151,18 @@ create or replace function tail_positions(key bytea, kind integer, before_height
   from (
     select * from index_tail t
     where t.height <= before_height and t.height > (select coalesce(max(s.last_height), 0) from index_segment s where s.state = 'ready')
-    order by t.height desc offset 0) t
+    order by t.height desc ${FENCE}) t
   cross join lateral (
-    select n as slot from tag_numbers(substr(t.data, 1, 6 * t.transactions), substr(key, 2)) n
-    where length(key) = 7 and get_byte(key, 0) = 0
+    select n as slot from tag_numbers(substr(t.data, 1, ${PREFIXES_LENGTH}), substr(key, 2)) n
+    where length(key) = ${HASH_KEY_BYTES} and get_byte(key, 0) = ${HASH_KEY}
     union all
     select tail_slots(t.data, t.transactions, t.addresses, t.balances, n, kind)
-    from tag_numbers(substr(t.data, 6 * t.transactions + 1, 4 * t.addresses), substr(sha256(t.block || substr(key, 2)), 1, 4)) n
-    where length(key) = 21 and substr(key, 2) = case
-      when n >= t.balances then substr(t.data, 6 * t.transactions + 4 * t.addresses + 20 * (n - t.balances) + 1, 20)
-      else (select substr(p.data, n % 1024 * (length(p.data) / p.items) + 1, 20) from committed_page p
-        where p.height = t.height and p.kind = 1 and p.page = n / 1024) end
-    order by 1 desc offset 0) f
+    from tag_numbers(substr(t.data, ${PREFIXES_LENGTH} + 1, ${TAGS_LENGTH}), substr(sha256(t.block || substr(key, 2)), 1, ${TAG_BYTES})) n
+    where length(key) = ${ADDRESS_KEY_BYTES} and substr(key, 2) = case
+      when n >= t.balances then substr(t.data, ${PREFIXES_LENGTH} + ${TAGS_LENGTH} + ${ADDRESS_BYTES} * (n - t.balances) + 1, ${ADDRESS_BYTES})
+      else (select substr(p.data, ${balanceOffset('n')} + 1, ${ADDRESS_BYTES}) from committed_page p
+        where p.height = t.height and p.kind = 1 and p.page = ${balancePage('n')}) end
+    order by 1 desc ${FENCE}) f
   where t.height < before_height or f.slot < before_slot;
 end;
 
@@ -145,6 +178,6 @@ end;
 
 create or replace function index_positions(key bytea, kind integer, up_to bigint, most bigint) returns table (height bigint, slot integer)
   language sql stable begin atomic
-  select * from index_positions_before(key, kind, up_to, 16777216, most);
+  select * from index_positions_before(key, kind, up_to, ${SLOTS}, most);
 end;
 `;

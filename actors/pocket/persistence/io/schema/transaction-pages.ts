@@ -1,18 +1,28 @@
+import {
+  IS_DETAILED,
+  IS_LONG,
+  LONG_LENGTH_BYTES,
+  PAGE_TRANSACTIONS,
+  RECORD_BYTES,
+  START_AT,
+  VALID_UNTIL_AT,
+} from '../../core/history/layout.ts';
 import { SEND, timeAt } from './fragments.ts';
+import { FENCE } from './layout.ts';
 import { field, messageIn, text } from './messages.ts';
 
-export const ALL_SLOTS = 'generate_series(0, 127) i';
+export const ALL_SLOTS = `generate_series(0, ${PAGE_TRANSACTIONS - 1}) i`;
 
 /** Concatenation copies the value, so a page is fetched from its TOAST table once and not for each field. */
-export const LOADED = `(select p.data || ''::bytea as data offset 0) d`;
+export const LOADED = `(select p.data || ''::bytea as data ${FENCE}) d`;
 
-/** The length of a transaction in a page. The value 32,767 stands for the 4 bytes before its content. */
-const SIZE = `case when n.place & 32767 < 32767 then n.place & 32767
-      else integer_at(d.data, (n.place >> 16)::integer - 4, 4) end`;
+/** The length of a transaction in a page. `IS_LONG` stands for the 4 bytes before its content. */
+const SIZE = `case when n.place & ${IS_LONG} < ${IS_LONG} then n.place & ${IS_LONG}
+      else integer_at(d.data, (n.place >> 16)::integer - ${LONG_LENGTH_BYTES}, ${LONG_LENGTH_BYTES}) end`;
 
 /** The transactions of page `p` whose numbers `i` the given relation lists. */
 export const transactionsIn = (numbers: string): string => `
-  select p.page * 128 + r.i as index, encode(substr(d.data, r.i * 46 + 1, 32), 'hex') as hash,
+  select p.page * ${PAGE_TRANSACTIONS} + r.i as index, encode(substr(d.data, r.i * ${RECORD_BYTES} + 1, 32), 'hex') as hash,
     case when r.is_plain then 0 else integer_at(d.data, r.head, 4)::bit(32)::integer end as code,
     case when r.is_plain then '' else convert_from(substr(d.data, f.type_at + get_byte(d.data, r.head + 10),
       integer_at(d.data, r.head + 4, 4)::integer), 'UTF8') end collate "default" as error,
@@ -22,19 +32,19 @@ export const transactionsIn = (numbers: string): string => `
       else substr(d.data, f.recipient_at, get_byte(d.data, r.head + 9)) end, 'hex') as recipient,
     case when r.is_plain then 'utility.MessageSend'
       else convert_from(substr(d.data, f.type_at, get_byte(d.data, r.head + 10)), 'UTF8') end collate "default" as message_type,
-    integer_at(d.data, r.i * 46 + 32, 8) as valid_until_height,
+    integer_at(d.data, r.i * ${RECORD_BYTES} + ${VALID_UNTIL_AT}, 8) as valid_until_height,
     case when r.is_plain
       then overlay(substr(d.data, r.start + 1, r.size - 39) placing 'type.googleapis.com/utility.MessageSend'::bytea from 5 for 0)
       else substr(d.data, r.start + 1, r.size) end as bytes
   from ${LOADED}
   cross join lateral (
-    select n.i, (n.place >> 16)::integer as start, (${SIZE})::integer as size, n.place & 32768 = 0 as is_plain,
+    select n.i, (n.place >> 16)::integer as start, (${SIZE})::integer as size, n.place & ${IS_DETAILED} = 0 as is_plain,
       ((n.place >> 16) + (${SIZE}))::integer as head
-    from (select i, integer_at(d.data, i * 46 + 40, 6) as place from ${numbers} where i < p.items offset 0) n) r
+    from (select i, integer_at(d.data, i * ${RECORD_BYTES} + ${START_AT}, ${RECORD_BYTES - START_AT}) as place from ${numbers} where i < p.items ${FENCE}) n) r
   cross join lateral (
     select r.head + 12 + get_byte(d.data, r.head + 8) as recipient_at,
       r.head + 12 + get_byte(d.data, r.head + 8) + get_byte(d.data, r.head + 9) as type_at) f
-  offset 0`;
+  ${FENCE}`;
 
 /** The stored columns of `v_transactions`. In a page, a successful transaction has its created IDs in place of an error. */
 const COLUMNS = `p.height, t.index, t.hash, t.code, case when t.code = 0 then '' else t.error end as error, t.signer, t.recipient,
@@ -75,8 +85,8 @@ export const columns = (time: string): string => `${COLUMNS},
 
 /** Joins page `p` with what its transactions share (`s`), and with those (`t`) whose numbers a relation lists. */
 export const unpacked = (numbers: string): string => `
-  cross join lateral (select fee_at('message_send_fee', p.height) as send_fee, ${timeAt('p.height')} as time offset 0) s
-  cross join lateral (select t.*, ${IS_BARE} as is_bare from (${transactionsIn(numbers)}) t offset 0) t`;
+  cross join lateral (select fee_at('message_send_fee', p.height) as send_fee, ${timeAt('p.height')} as time ${FENCE}) s
+  cross join lateral (select t.*, ${IS_BARE} as is_bare from (${transactionsIn(numbers)}) t ${FENCE}) t`;
 
 /** As `thirdPartiesOf`: the addresses in the receipt's `payee-` IDs, apart from the signer and the recipient. */
 const PAYEES = `(case when t.code = 0 and t.error like '%payee-%' then array_remove(array_remove(

@@ -3,6 +3,7 @@ import { isLockTimeout } from '../database-errors.ts';
 import { hasHolderTables } from '../delegation/holder-tables.ts';
 import type { Sql } from '../pool.ts';
 import { ROW_PROGRESS } from '../schema/fragments.ts';
+import { FENCE } from '../schema/layout.ts';
 import { type ViewSource, viewsOn } from '../schema/switched-views.ts';
 import { BLOCK_TRANSACTIONS } from '../schema/transaction-pages.ts';
 import { Statement } from '../sql/statement.ts';
@@ -28,7 +29,7 @@ const IS_LATEST = 'id = (select max(id) from sql_rows)';
 const payeeRows = (rows: string): string => `
   select b.height, t.index, unnest(t.other_payees) as address
   from (select distinct height from ${rows} where payee is not null) b
-  cross join lateral (select * from (${BLOCK_TRANSACTIONS}) t where height = b.height offset 0) t`;
+  cross join lateral (select * from (${BLOCK_TRANSACTIONS}) t where height = b.height ${FENCE}) t`;
 
 /** By the column of `sql_rows` that it advances: adds the writes for the blocks that a condition selects. */
 const FILLS = {

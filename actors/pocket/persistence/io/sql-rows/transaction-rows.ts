@@ -1,4 +1,6 @@
+import { LENGTH_AT, PAGE_TRANSACTIONS, RECORD_BYTES, START_AT, VALID_UNTIL_AT } from '../../core/history/layout.ts';
 import { SEND, timeAt } from '../schema/fragments.ts';
+import { FENCE } from '../schema/layout.ts';
 import { text } from '../schema/messages.ts';
 import { COLUMNS_WITH_PAYEE, LOADED, unpacked } from '../schema/transaction-pages.ts';
 
@@ -9,8 +11,8 @@ export const ROW_COLUMNS = `height, time, valid_until_height, index, code, decod
 const byteAt = (offset: string): string => `get_byte(d.data, ${offset})`;
 
 /** A big-endian integer below 2^31 in the record at offset `at`. `integer_at` would go through text. */
-const recordField = (...offsets: number[]): string =>
-  offsets.map((offset) => byteAt(`at + ${offset}`)).reduce((high, low) => `(${high} * 256 + ${low})`);
+const recordField = (offset: number, length: number): string =>
+  Array.from({ length }, (_, n) => byteAt(`at + ${offset + n}`)).reduce((high, low) => `(${high} * 256 + ${low})`);
 
 /** A plain transfer is stored without its type URL (`core/history/transaction-pages.ts`). */
 const URL_BYTES = 39;
@@ -55,17 +57,17 @@ function maxFeeFrom(n: number): string {
 }
 
 const RECORDS = `(
-    select at, ${recordField(40, 41, 42, 43)} as start, ${recordField(44, 45)} as size,
-      case when substr(d.data, at + 33, 5) < '\\x0000000080' then ${recordField(36, 37, 38, 39)} end as until
-    from (select generate_series(0, p.items * 46 - 1, 46) as at) r offset 0) r`;
+    select at, ${recordField(START_AT, 4)} as start, ${recordField(LENGTH_AT, 2)} as size,
+      case when substr(d.data, at + ${VALID_UNTIL_AT + 1}, 5) < '\\x0000000080' then ${recordField(VALID_UNTIL_AT + 4, 4)} end as until
+    from (select generate_series(0, p.items * ${RECORD_BYTES} - 1, ${RECORD_BYTES}) as at) r ${FENCE}) r`;
 
 const SLOTS = `
     select r.*, ${IS_USUAL} as is_usual from (
       select r.*, ${FEE_START} as fee_start from (
-        select r.*, start + size - ${URL_BYTES} as stop, ${MEMO_START} as memo_start from ${RECORDS} offset 0) r offset 0) r`;
+        select r.*, start + size - ${URL_BYTES} as stop, ${MEMO_START} as memo_start from ${RECORDS} ${FENCE}) r ${FENCE}) r`;
 
 const USUAL_ROWS = `
-    select p.height, b.time, until::bigint, p.page * 128 + at / 46, 0, substr(d.data, at + 1, 32),
+    select p.height, b.time, until::bigint, p.page * ${PAGE_TRANSACTIONS} + at / ${RECORD_BYTES}, 0, substr(d.data, at + 1, 32),
       encode(substr(d.data, start + 9, 20), 'hex'), encode(substr(d.data, start + 31, 20), 'hex'), null::bytea, null::text, '',
       case when fee_start = memo_start then ''
         else ${text('substr(d.data, memo_start + 3, fee_start - memo_start - 2)')} end collate "default",
@@ -75,7 +77,7 @@ const USUAL_ROWS = `
 
 const OTHER_ROWS = `
     select ${ROW_COLUMNS} from (
-      select ${COLUMNS_WITH_PAYEE} from (select) one ${unpacked('(select at / 46 as i from slot where not is_usual) other')}
+      select ${COLUMNS_WITH_PAYEE} from (select) one ${unpacked(`(select at / ${RECORD_BYTES} as i from slot where not is_usual) other`)}
       where exists (select from slot where not is_usual)) t`;
 
 /**
@@ -85,8 +87,8 @@ const OTHER_ROWS = `
 export function transactionRows(blocks: string): string {
   return `select t.* from (
       select height, hash, fee_at('message_send_fee', height) as send_fee, ${timeAt('block.height')} as time
-      from block where ${blocks} and transactions > 0 offset 0) b
-    cross join lateral (select * from block_page where height = b.height and block = b.hash and kind = 0 offset 0) p
+      from block where ${blocks} and transactions > 0 ${FENCE}) b
+    cross join lateral (select * from block_page where height = b.height and block = b.hash and kind = 0 ${FENCE}) p
     cross join lateral ${LOADED}
     cross join lateral (with slot as (${SLOTS}) ${USUAL_ROWS} union all ${OTHER_ROWS}) t`;
 }

@@ -1,5 +1,23 @@
+import {
+  ADDRESS_KEY_BYTES,
+  PAGE_BALANCES,
+  PAGE_TRANSACTIONS,
+  POSITION_AT,
+  SLOTS,
+  TRANSACTION_KIND,
+} from '../../../core/history/layout.ts';
 import { addressKey, hex, IN_INDEX_ORDER, READY_SEGMENTS, SEND } from '../fragments.ts';
-import { ITEM_POSITION, LAST_PAGE } from '../lookups.ts';
+import {
+  balanceOffset,
+  balancePage,
+  clampedSlot,
+  FENCE,
+  ITEM_POSITION,
+  pairPosition,
+  singlePosition,
+  zeroBytes,
+} from '../layout.ts';
+import { LAST_PAGE } from '../lookups.ts';
 import { columns, unpacked } from '../transaction-pages.ts';
 
 const DIRECTIONS = [
@@ -27,18 +45,18 @@ create or replace function index_positions_from(key bytea, kind integer, start_h
   returns table (height bigint, slot integer) language sql stable begin atomic
   select f.height, f.slot
   from (
-    select s.id, key || '\\x000000'::bytea as padded, greatest(start_height, s.first_height) as first_height,
-      case when start_height < s.first_height then 0 else least(greatest(start_slot, 0), 16777216) end as first_slot,
+    select s.id, key || ${zeroBytes(POSITION_AT - ADDRESS_KEY_BYTES)} as padded, greatest(start_height, s.first_height) as first_height,
+      case when start_height < s.first_height then 0 else ${clampedSlot('start_slot')} end as first_slot,
       least(end_height, s.last_height) + 1 as above
     from ${READY_SEGMENTS} s where s.last_height >= start_height and s.first_height <= end_height
-    order by s.last_height offset 0) s
+    order by s.last_height ${FENCE}) s
   ${LAST_PAGE}
   cross join lateral (
     select ${ITEM_POSITION}
     from (values
-      ((kind::bigint << 62) + (s.first_height << 24) + s.first_slot, (kind::bigint << 62) + (s.above << 24) - 1),
-      ((3::bigint << 62) + (least(s.first_height, 8589934592) << 29) + (least(s.first_slot, 16384) << 15),
-        (3::bigint << 62) + (least(s.above, 8589934592) << 29) - 1)) list (low, high)
+      (${singlePosition('s.first_height', 's.first_slot')}, ${singlePosition('s.above')} - 1),
+      (${pairPosition('s.first_height', 's.first_slot')},
+        ${pairPosition('s.above')} - 1)) list (low, high)
     cross join lateral (
       with recursive walk (first, data) as (
         select s.padded || int8send(list.low), (select p.data from index_page p
@@ -52,7 +70,7 @@ create or replace function index_positions_from(key bytea, kind integer, start_h
       where w.data is not null limit most) e
     where top.data is not null and list.low <= list.high order by 1, 2 limit most) f
   union all
-  (select * from tail_positions(key, kind, end_height, 16777216) t
+  (select * from tail_positions(key, kind, end_height, ${SLOTS}) t
     where t.height >= start_height and (t.height, t.slot) >= (start_height, start_slot) order by 1, 2)
   limit most;
 end;
@@ -64,9 +82,9 @@ create or replace function scan_positions(wanted_kind integer, start_height bigi
     ({ order, from, to }) => `
     select p.height, slot
     from (
-      select c.height, c.page * case wanted_kind when 0 then 128 else 1024 end as first, c.items from committed_page c
+      select c.height, c.page * case wanted_kind when ${TRANSACTION_KIND} then ${PAGE_TRANSACTIONS} else ${PAGE_BALANCES} end as first, c.items from committed_page c
       where c.kind = wanted_kind and c.height ${from} start_height and c.height ${to} end_height
-      order by c.height ${order}, c.page ${order} offset 0) p,
+      order by c.height ${order}, c.page ${order} ${FENCE}) p,
       generate_series(${order === 'asc' ? 'p.first, p.first + p.items - 1' : 'p.first + p.items - 1, p.first, -1'}) slot
     where (p.height, slot) ${from} (start_height, start_slot) limit most`,
   )};
@@ -107,10 +125,10 @@ create or replace function unrecorded_change_at(at bigint, balance_slot integer)
     - (select coalesce(sum(case when t.signer = b.address then -t.fee else 0 end
         + case when t.code = 0 then t.amount * ((t.recipient = b.address)::integer - (t.signer = b.address)::integer) else 0 end), 0)
       from index_positions_from(${addressKey('b.address')}, 0, at, 0, at, null) l
-      cross join lateral (select * from transaction_at(l.height, l.slot) offset 0) t where t.message_type = ${SEND})
+      cross join lateral (select * from transaction_at(l.height, l.slot) ${FENCE}) t where t.message_type = ${SEND})
   from (
     select ${hex('substr(item, 1, 20)')} as address, amount_of(substr(item, 21)) as amount
-    from committed_page p, substr(p.data, balance_slot % 1024 * (length(p.data) / p.items) + 1, length(p.data) / p.items) item
-    where p.height = at and p.kind = 1 and p.page = balance_slot / 1024 offset 0) b;
+    from committed_page p, substr(p.data, ${balanceOffset('balance_slot')} + 1, length(p.data) / p.items) item
+    where p.height = at and p.kind = 1 and p.page = ${balancePage('balance_slot')} ${FENCE}) b;
 end;
 `;

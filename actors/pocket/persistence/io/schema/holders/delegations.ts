@@ -1,11 +1,12 @@
 import { hex, TIP, unlessPruned } from '../fragments.ts';
+import { FENCE } from '../layout.ts';
 import { walkKeys } from '../state-values.ts';
 
 /** `shareValue` for bond `b`. */
 export const shareValue = (shares: string): string => `coalesce(div((${shares}) * b.tokens, nullif(b.shares, 0)), 0)`;
 
 /** The last height as the column `tip.at`. A function with a subquery as its argument would not be inlined. */
-const AT_TIP = `(select ${TIP} as at offset 0) tip`;
+const AT_TIP = `(select ${TIP} as at ${FENCE}) tip`;
 
 /** The columns of `v_bonds` after `validator`, from the value `v`. A removal has no facts. */
 const BOND_COLUMNS = `v.height, coalesce((v.facts->>'tokens')::numeric, 0) as tokens, coalesce((v.facts->>'shares')::numeric, 0) as shares,
@@ -81,7 +82,7 @@ create or replace function scan_delegations_to(validator_address text, at bigint
   returns table (delegator text, validator text, shares numeric, value numeric, withdrawable numeric, entries json, is_last boolean)
   language sql stable begin atomic ${unlessPruned(`
   select w.delegator, w.validator, d.shares, d.value, d.withdrawable, d.entries, w.n = most from ${keysTo('w.n < most')} w
-  left join lateral (${delegations('(select w.delegator, w.validator) k', 'at')} offset 0) d on true
+  left join lateral (${delegations('(select w.delegator, w.validator) k', 'at')} ${FENCE}) d on true
   where d.shares is not null or w.n = most`)};
 end;
 

@@ -2,6 +2,7 @@ import { toHex } from '../../../../chain/encoding/hex.ts';
 import { VOTE_OPTIONS } from '../../../../chain/state/delegation/vote-option.ts';
 import { REFERENDUM_INDEX_KEY } from '../../../../chain/state/referenda/referendum.ts';
 import { IN_INDEX_ORDER, TIP, timeAt, unlessPruned } from '../fragments.ts';
+import { FENCE } from '../layout.ts';
 import { shareValue } from './delegations.ts';
 
 const COUNTS = [...VOTE_OPTIONS, 'total'];
@@ -22,7 +23,7 @@ const referenda = (at: string): string => `
     f.height as submit_height, f.validator_end_height, f.end_height, f.executable_height, f.expiry_height as last_height, f.quorum, f.threshold,
     ${COUNTS.map((name) => `(t.tally->>'${name}')::numeric as ${name}`).join(', ')}, closed.height as closed_height, r.value as record
   from (
-    select id, h.state_height from (select ${at} as state_height offset 0) h,
+    select id, h.state_height from (select ${at} as state_height ${FENCE}) h,
       value_at('referendum', '\\x${toHex(REFERENDUM_INDEX_KEY)}', h.state_height) i, heights_between(1, (i.facts->>'last_id')::bigint) id
     order by id desc) n
   cross join lateral (
@@ -34,7 +35,7 @@ const referenda = (at: string): string => `
   cross join lateral (select case when e.status <> 'passed' or f.result is null then e.height end as height) closed
   cross join lateral (select coalesce(f.result, e.tally, (
     select json_build_object(${COUNTS.map((name) => `'${name}', sum(v.${name})`).join(', ')})
-    from referendum_validators(n.id, n.state_height) v)) as tally offset 0) t`;
+    from referendum_validators(n.id, n.state_height) v)) as tally ${FENCE}) t`;
 
 const laterVote = (sameVoter: string): string => `(select true from referendum_vote n
       where ${sameVoter} and n.validator = v.validator and n.id = v.id and (n.height, n.ordinal) > (v.height, v.ordinal) limit 1)`;

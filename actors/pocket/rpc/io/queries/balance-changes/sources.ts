@@ -1,4 +1,5 @@
 import { endOfBlock, positionAt, splitPosition } from '../../../../api/routes/change-position.ts';
+import { PAGE_TRANSACTIONS } from '../../../../persistence/protocol.ts';
 import {
   BLOCK_INDEX,
   type Change,
@@ -102,7 +103,8 @@ export function changeSources(database: Pick<Database, 'query'>) {
         'change_transactions',
         (sql) => sql<ChangeTransaction[]>`
         select t.* from (
-          select height, slot / 128 as page, array_agg(distinct slot % 128) as slots from ${listOf(sql, wanted, 'index')} group by 1, 2) p
+          select height, slot / ${PAGE_TRANSACTIONS}::integer as page, array_agg(distinct slot % ${PAGE_TRANSACTIONS}::integer) as slots
+          from ${listOf(sql, wanted, 'index')} group by 1, 2) p
         cross join lateral (
           select height, index, (extract(epoch from time) * 1000)::bigint as timestamp_ms, hash, code, signer, recipient,
             message_type, memo, amount, case when message_type = 'utility.MessageSend' then fee end as fee
