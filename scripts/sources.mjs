@@ -9,6 +9,7 @@ export const DIRECTORIES = project.include;
 export const SOURCES = [
   ...DIRECTORIES,
   'scripts',
+  'patches',
   'tsconfig.json',
   'tsconfig.types.json',
   'asconfig.json',

@@ -9,9 +9,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { basename, dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { binaryBytea } from './binary-bytea.mjs';
 import { COMMAND_SOURCE, commandPlugins, mainModule } from './command-script.mjs';
 import { leanPackages } from './lean-packages.mjs';
+import { patchedPostgres } from './patched-postgres.mjs';
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
@@ -171,7 +171,7 @@ runCompiled(new URL('./${script}', import.meta.url));
 
 /** Returns esbuild's metafile and output files, and writes nothing. */
 function bundle(options, entryPlugins = []) {
-  const plugins = [...entryPlugins, leanPackages, binaryBytea];
+  const plugins = [...entryPlugins, leanPackages, patchedPostgres];
   return build({
     ...options,
     plugins,

@@ -6,8 +6,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { BYTEA_EDITS, binaryBytea } from './binary-bytea.mjs';
 import { PARTS, writtenEntries } from './bundle.mjs';
+import { POSTGRES_PATCH, patchedPostgres } from './patched-postgres.mjs';
 
 /**
  * Built-in modules, browser-only packages, packages that load their own files, and packages that esbuild resolves
@@ -34,7 +34,7 @@ export async function bundlePackages(root, dist) {
   const lock = readFileSync(join(root, 'package-lock.json'));
   const made = createHash('sha256')
     .update(lock)
-    .update(JSON.stringify([modules, SETUP, BYTEA_EDITS]))
+    .update(JSON.stringify([modules, SETUP, POSTGRES_PATCH]))
     .digest('hex');
   const record = join(directory, 'made-of');
   if (existsSync(record) && readFileSync(record, 'utf8') === made) return;
@@ -49,7 +49,7 @@ export async function bundlePackages(root, dist) {
     // Resolve the same files as Node does.
     conditions: [],
     plugins: [
-      binaryBytea,
+      patchedPostgres,
       writtenEntries((module) => {
         const exported = names.get(module).filter((name) => IDENTIFIER.test(name));
         return `export { ${exported} } from '${module}'; ${SETUP[module] ?? ''}`;

@@ -112,6 +112,17 @@ process.report.getReport = () => ({ header: { glibcVersionRuntime: '${glibc}' } 
     assert.throws(() => findCommit(bare, 'main'), /POTOROO_COMMIT/);
   });
 
+  it('applies a hunk of a patch only where it alone fits', async () => {
+    const { applyPatch } = await script('patched-postgres.mjs');
+    const patch = 'Reason\n--- a/file\n+++ b/file\n@@ -1,3 +1,3 @@\n a\n \n--b\n++$&\n';
+    assert.equal(applyPatch('a\n\n-b\n', patch), 'a\n\n+$&\n');
+    assert.equal(applyPatch('moved\na\n\n-b\nc\n', patch), 'moved\na\n\n+$&\nc\n');
+    for (const source of ['a\n\n-bb\n', 'aa\n\n-b\n', 'a\n\n-b\nc\n'.repeat(2)]) {
+      assert.throws(() => applyPatch(source, patch), /Update this hunk/);
+    }
+    assert.throws(() => applyPatch('a\n', 'Reason\n'), /no hunks/);
+  });
+
   it('fails for a bundled package without a licence text', async () => {
     const { licences } = await script('licences.mjs');
     const root = write('unlicensed', {
