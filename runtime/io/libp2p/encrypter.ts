@@ -1,5 +1,6 @@
 import '../../util/promise-with-resolvers.ts';
 import { noise } from '@libp2p/noise';
+import { privateMembers } from './private-members.ts';
 
 /** The private parts of a Noise connection that this file patches. They are why the version is pinned. */
 interface NoiseConnection {
@@ -21,7 +22,8 @@ export function createEncrypter(): ReturnType<typeof noise> {
       const secure = made[side].bind(made);
       made[side] = async (...options) => {
         const secured = await secure(...options);
-        const { decoder } = secured.connection as unknown as NoiseConnection;
+        const { decoder } = privateMembers<NoiseConnection>('noise', secured.connection, { decoder: 'object' });
+        privateMembers<typeof decoder>('noise', decoder, { lengthDecoder: 'function' });
         decoder.lengthDecoder = (data) => (data.length < 2 ? MAX_FRAME_BYTES : data.getUint16(0));
         return secured;
       };

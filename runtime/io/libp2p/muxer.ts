@@ -1,6 +1,7 @@
 import '../../util/promise-with-resolvers.ts';
 import type { Connection, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
+import { type MemberTypes, privateMembers } from './private-members.ts';
 
 /** The private parts of yamux streams and connections that this file patches. They are why the version is pinned. */
 interface YamuxStream {
@@ -15,6 +16,19 @@ interface YamuxMuxer {
   ping(): Promise<number>;
   _newStream(...options: unknown[]): YamuxStream;
 }
+
+const STREAM: MemberTypes<YamuxStream> = {
+  state: 'number',
+  recvWindow: 'number',
+  recvWindowCapacity: 'number',
+  sendWindowUpdate: 'function',
+};
+const MUXER: MemberTypes<YamuxMuxer> = {
+  send: 'function',
+  getRTT: 'function',
+  ping: 'function',
+  _newStream: 'function',
+};
 
 /** The state of a stream that both ends know. Other states are signalled with the next window update. */
 const ESTABLISHED = 3;
@@ -33,7 +47,7 @@ export function createMuxer(maxStreams: number): () => StreamMuxerFactory {
     const create = factory.createStreamMuxer.bind(factory);
     factory.createStreamMuxer = (connection) => {
       const made = create(connection);
-      change(made as unknown as YamuxMuxer);
+      change(privateMembers<YamuxMuxer>('yamux', made, MUXER));
       return made;
     };
     return factory;
@@ -42,7 +56,8 @@ export function createMuxer(maxStreams: number): () => StreamMuxerFactory {
 
 /** Pings the peer's multiplexer. @returns null if the connection has closed */
 export function measureRoundTripMs(connection: Connection): Promise<number | null> {
-  return (connection as unknown as { muxer: YamuxMuxer }).muxer.ping().catch(() => null);
+  const { muxer } = privateMembers<{ muxer: YamuxMuxer }>('libp2p', connection, { muxer: 'object' });
+  return muxer.ping().catch(() => null);
 }
 
 function change(made: YamuxMuxer): void {
@@ -64,7 +79,7 @@ function change(made: YamuxMuxer): void {
   };
   const newStream = made._newStream.bind(made);
   made._newStream = (...options) => {
-    const stream = newStream(...options);
+    const stream = privateMembers<YamuxStream>('yamux', newStream(...options), STREAM);
     const update = stream.sendWindowUpdate.bind(stream);
     stream.sendWindowUpdate = () => {
       if (stream.state !== ESTABLISHED || stream.recvWindowCapacity <= stream.recvWindow / 2) update();

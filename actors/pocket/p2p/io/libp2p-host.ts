@@ -9,6 +9,7 @@ import { createLibp2p } from 'libp2p';
 import { createEncrypter } from '../../../../runtime/io/libp2p/encrypter.ts';
 import { listenError } from '../../../../runtime/io/libp2p/listen-error.ts';
 import { createMuxer } from '../../../../runtime/io/libp2p/muxer.ts';
+import { privateMembers } from '../../../../runtime/io/libp2p/private-members.ts';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import type { P2pConfig } from '../config.ts';
 import { connectionLimit } from '../core/connection-limit.ts';
@@ -69,7 +70,7 @@ export async function startHost(options: HostOptions): Promise<Host> {
 /** Extends a socket's inactivity timeout after its handshake. The socket is private to libp2p's TCP transport. */
 function relaxAfterHandshake(gate: ConnectionGater): ConnectionGater {
   const relax = (connection: MultiaddrConnection): void => {
-    (connection as unknown as { socket: Socket }).socket.setTimeout(IDLE_MS);
+    privateMembers<{ socket: Socket }>('tcp', connection, { socket: 'object' }).socket.setTimeout(IDLE_MS);
   };
   return {
     ...gate,

@@ -1,6 +1,7 @@
 import '../../../../../runtime/util/promise-with-resolvers.ts';
 import type { GossipSub } from '@libp2p/gossipsub';
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
+import { type MemberTypes, privateMembers } from '../../../../../runtime/io/libp2p/private-members.ts';
 
 interface GossipMessage {
   readonly topic: string;
@@ -30,6 +31,29 @@ interface Internals {
   doEmitGossip(topic: string, candidates: Set<string>, ids: Uint8Array[]): void;
   /** The subscribers of each topic. */
   readonly topics: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+const INTERNALS: MemberTypes<Internals> = {
+  streamsOutbound: 'object',
+  direct: 'object',
+  mcache: 'object',
+  createOutboundStream: 'function',
+  pushGossip: 'function',
+  handleReceivedRpc: 'function',
+  sendRpc: 'function',
+  sendRpcInBatch: 'function',
+  selectPeersToForward: 'function',
+  selectPeersToPublish: 'function',
+  publish: 'function',
+  doEmitGossip: 'function',
+  topics: 'object',
+};
+
+/** The patches call this when the actor starts, so the other functions of this file need only a cast. */
+function checkedInternals(pubsub: GossipSub): Internals {
+  const internals = privateMembers<Internals>('gossipsub', pubsub, INTERNALS);
+  privateMembers<Internals['mcache']>('gossipsub', internals.mcache, { getGossipIDs: 'function' });
+  return internals;
 }
 
 /** Replaces gossipsub's choice of peers. */
@@ -73,7 +97,7 @@ export function limitGossipsub(
   pubsub: GossipSub,
   { maxWaitingBytes, admits, dropped, areConnected }: GossipLimits,
 ): void {
-  const internals = pubsub as unknown as Internals;
+  const internals = checkedInternals(pubsub);
   const receive = internals.handleReceivedRpc.bind(pubsub);
   const send = internals.sendRpc.bind(pubsub);
   const sendToMany = internals.sendRpcInBatch.bind(pubsub);
@@ -88,7 +112,9 @@ export function limitGossipsub(
     // Called once for each protocol version that the peer supports.
     if (internals.streamsOutbound.has(id)) return;
     await open(peer, connection);
-    if (!internals.streamsOutbound.has(id)) return;
+    const stream = internals.streamsOutbound.get(id);
+    if (stream === undefined) return;
+    privateMembers<typeof stream>('gossipsub', stream, { rawStream: 'object' });
     const advertised = internals.mcache.getGossipIDs(new Set(pubsub.getTopics()));
     for (const [topicID, messageIDs] of advertised) internals.pushGossip(id, { topicID, messageIDs });
   };
@@ -121,7 +147,7 @@ export function limitGossipsub(
 
 /** Routes the messages of these topics. */
 export function routeGossipsub(pubsub: GossipSub, topics: readonly string[], routes: GossipRoutes): void {
-  const internals = pubsub as unknown as Internals;
+  const internals = checkedInternals(pubsub);
   const publish = internals.selectPeersToPublish.bind(pubsub);
   const forward = internals.selectPeersToForward.bind(pubsub);
   const advertise = internals.doEmitGossip.bind(pubsub);
