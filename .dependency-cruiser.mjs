@@ -29,7 +29,7 @@ const SUBDIRECTORIES = {
     'proofs genesis transactions sync activation ibc relays blocks consensus state pricing governance encoding',
   'actors/pocket/chain/state': 'referenda delegation groups',
   'actors/pocket/gateway': 'subscriptions filters events cache routing tracker io accounts transport core',
-  'actors/pocket/p2p/io': 'sentries gossip discovery consensus connections',
+  'actors/pocket/p2p/io': 'wiring sentries gossip discovery consensus connections',
   'actors/pocket/relay': 'chain status shared-log wire',
   'actors/pocket/rpc/io': 'routes live holders explorer queries ibc',
   'actors/pocket/utility/core':

@@ -21,8 +21,8 @@ type Traffic = Record<'bytes' | 'messages', number>;
 
 export type P2pMetrics = ReturnType<typeof p2pMetrics>;
 
-export function p2pMetrics(registry: Registry, gauges: Gauges) {
-  const { counter, observed } = metricFactory(registry, 'potoroo_p2p');
+export function p2pMetrics(registry: Registry) {
+  const { counter } = metricFactory(registry, 'potoroo_p2p');
   const moved = trafficCounters(registry);
   const dropped = counter(
     'dropped',
@@ -71,6 +71,12 @@ export function p2pMetrics(registry: Registry, gauges: Gauges) {
     sync: counter('sync_requests', 'Sync requests served to peers and made to peers, by outcome.', 'side', 'outcome'),
     tree: treeMetrics(registry, dropped),
   };
+  return metrics;
+}
+
+/** These read the components, so they are registered after them. */
+export function stateMetrics(registry: Registry, gauges: Gauges): void {
+  const { observed } = metricFactory(registry, 'potoroo_p2p');
   observed('peers_connected', 'Peers with an open connection.', gauges.peers);
   observed(
     'connections',
@@ -96,7 +102,6 @@ export function p2pMetrics(registry: Registry, gauges: Gauges) {
   observed('queued_messages', 'Consensus messages queued for slow peers.', gauges.queued);
   observed('batch_store_bytes', 'Memory of the gossip batches that a proposal may refer to.', gauges.batchBytes);
   observed('followers', 'Peers subscribed to the block announcements of this node.', gauges.followers);
-  return metrics;
 }
 
 /** Returns the function that counts traffic. It adds to plain numbers: a labelled update per frame is costly. */

@@ -4,12 +4,13 @@ import { setImmediate as settle } from 'node:timers/promises';
 import { seededRandom } from '../../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import { recordLog } from '../../../../../test/support/recorded-log.ts';
-import { Dialer, type DialerOptions } from './dialer.ts';
+import { Dialer, type DialerOptions, DialTargets } from './dialer.ts';
 
 test('an unreachable peer is a warning once, and only if it takes longer than a start', async () => {
   const [clock, { log, lines }] = [new VirtualClock(), recordLog()];
   const host = { peerId: 'self', getMultiaddrs: () => [], dial: () => Promise.reject(new Error('refused')) };
   const dialer = new Dialer({
+    targets: new DialTargets(),
     ...({ host, metrics: { dials: { inc: () => undefined } } } as unknown as Pick<DialerOptions, 'host' | 'metrics'>),
     clock,
     log,

@@ -36,6 +36,14 @@ interface Target {
   cancel: () => void;
 }
 
+/** The dialer's peers by address. Admission reads them too, and is built before the host that the dialer needs. */
+export class DialTargets extends Map<string, Target> {
+  /** True for the peer of a configured address, once that is known. */
+  hasPeer(peerId: string): boolean {
+    return [...this.values()].some((one) => one.peerId === peerId);
+  }
+}
+
 export interface PersistentPeer {
   readonly address: string;
   /** Empty until it is known. */
@@ -44,6 +52,8 @@ export interface PersistentPeer {
 
 export interface DialerOptions {
   readonly host: Host;
+  /** Empty at first. Only the dialer changes it. */
+  readonly targets: DialTargets;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -58,13 +68,13 @@ export interface DialerOptions {
 export class Dialer {
   readonly #options: DialerOptions;
   readonly #queue: DialQueue;
-  /** By address. */
-  readonly #targets = new Map<string, Target>();
+  readonly #targets: DialTargets;
   #inboundCount = 0;
   #stopped = false;
 
   constructor(options: DialerOptions) {
     this.#options = options;
+    this.#targets = options.targets;
     this.#queue = new DialQueue(options.clock);
   }
 
@@ -106,11 +116,6 @@ export class Dialer {
   stop(): void {
     this.#stopped = true;
     for (const { cancel } of this.#targets.values()) cancel();
-  }
-
-  /** True for the peer of a configured address, once that is known. */
-  isConfigured(peerId: string): boolean {
-    return [...this.#targets.values()].some((one) => one.peerId === peerId);
   }
 
   /** An inbound connection began. If none does during a dial, that dial has not reached this node. */
