@@ -33,7 +33,7 @@ export async function withoutName(text: string, flags: TargetFlags): Promise<str
 export async function addressText(text: string, flags: TargetFlags): Promise<string> {
   const address = await withoutName(text, flags);
   if (address.length >= SHORTEST_ADDRESS) return address;
-  const problem = `an address is 40 hex digits, Bech32, or the name of a key, and there is no key "${text}"`;
+  const problem = `an address is 40 hex digits, or Bech32, or a key's name, and there is no key "${text}"`;
   throw new CodedError('ADDRESS_INVALID', `${problem}. ${unknownKeyFix(text)}`, { value: text, length: text.length });
 }
 

@@ -1,52 +1,66 @@
 import type { DryRunResult } from '../../actors/pocket/api/routes/dry-run.ts';
+import { formatTokens } from '../../actors/pocket/api/text/amounts.ts';
 import { messagesRunBy } from '../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError } from '../../runtime/errors.ts';
 import { requestDryRun } from '../../sdk/client/transactions/dry-run.ts';
 import { feeOf } from '../../sdk/client/transactions/prepare.ts';
 import { RecentChain } from '../../sdk/client/transactions/recent-chain.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { note } from '../terminal/terminal.ts';
 import { formatCost, warnOfExecution } from './receipt.ts';
+import { noteWithDates } from './text/dates.ts';
+import { unlessUnavailable } from './text/optional.ts';
 
 /** A command also works without a forecast, so it does not wait long for a busy node. */
 const DRY_RUN_LIMITS = { timeoutMs: 5_000, retries: 1 };
 
 /** Null if the node is too old or too busy, or the message has no dry run. */
-export async function tryDryRun(client: NodeClient, transaction: UnsignedTransaction): Promise<DryRunResult | null> {
-  try {
-    return await requestDryRun(client, transaction, DRY_RUN_LIMITS);
-  } catch (error) {
-    if (error instanceof CodedError) return null;
-    throw error;
-  }
+export function tryDryRun(client: NodeClient, transaction: UnsignedTransaction): Promise<DryRunResult | null> {
+  return unlessUnavailable(requestDryRun(client, transaction, DRY_RUN_LIMITS));
 }
 
-/**
- * Says what a transaction costs now, and the most that it can. A forecast failure is only a warning, because a pending
- * transaction may remove its cause.
- */
-export async function showForecast(
+/** A transaction's fixed fee, and what it would do on the latest state. */
+export async function readForecast(
   client: NodeClient,
   transaction: UnsignedTransaction,
 ): Promise<{ fee: bigint; forecast: DryRunResult | null }> {
+  const fee = feeOf(transaction, await RecentChain.of(client).params());
+  return { fee, forecast: await tryDryRun(client, transaction) };
+}
+
+/**
+ * Says what a transaction costs now, and the most that it can.
+ * @param isReviewed true if the user has yet to decide. Otherwise a plain fee is left to the receipt
+ */
+export async function showCost(
+  client: NodeClient,
+  { message, maxFee }: UnsignedTransaction,
+  { fee, forecast }: { fee: bigint; forecast: DryRunResult | null },
+  isReviewed: boolean,
+): Promise<void> {
   const chain = RecentChain.of(client);
-  const params = await chain.params();
   const bytePrice = (await chain.health()).stateSize?.bytePrice ?? 0n;
-  const { message, maxFee } = transaction;
-  const fee = feeOf(transaction, params);
-  const isFixed = message.type === 'utility.MessageSend' && bytePrice === 0n;
-  const forecast = isFixed ? null : await tryDryRun(client, transaction);
   const cost = forecast?.result_code === 0 ? forecast.cost : null;
-  const growth = cost === null && bytePrice > 0n ? `, plus ${bytePrice} for each byte of new state` : '';
-  const now = cost && cost.total !== cost.fee ? `the cost is ${formatCost(cost)}` : `the fee is ${fee} uPOKT${growth}`;
-  const beside = mayAddService(message) ? `, apart from ${params.get('add_service_fee')} if the service is new` : '';
-  note(`${now}${maxFee === undefined ? '' : `; the transaction allows at most ${maxFee}${beside}`}`);
-  if (forecast?.accepted && forecast.result_code !== 0)
-    note(`warning: on the latest state it would fail, and pay its fee (${forecast.error})`);
-  else if (forecast !== null) warnOfExecution(forecast);
-  return { fee, forecast };
+  const growth = cost === null && bytePrice > 0n ? `, plus ${bytePrice} uPOKT for each byte of new state` : '';
+  const exceedsFee = cost !== null && cost.total !== cost.fee;
+  if (!isReviewed && !exceedsFee && growth === '') return;
+  const now = exceedsFee ? `the cost is ${formatCost(cost)}` : `the fee is ${formatTokens(fee)}${growth}`;
+  const serviceFee = mayAddService(message) && (await chain.params()).get('add_service_fee');
+  const beside = serviceFee ? `, apart from ${formatTokens(serviceFee)} if the service is new` : '';
+  note(maxFee === undefined ? now : `${now}; the transaction allows at most ${formatTokens(maxFee)}${beside}`);
+}
+
+/** True if the transaction would pay its fee for nothing. One that a node rejects costs nothing. */
+export function wouldFail(forecast: DryRunResult | null): boolean {
+  return forecast?.accepted === true && forecast.result_code !== 0;
+}
+
+export async function warnOfFailure(client: NodeClient, forecast: DryRunResult | null): Promise<void> {
+  if (forecast === null) note('warning: the node gave no forecast. If the transaction fails, it still pays its fee');
+  else if (wouldFail(forecast))
+    await noteWithDates(client, `warning: on the latest state it would fail, and pay its fee (${forecast.error})`);
+  else warnOfExecution(forecast);
 }
 
 /** Its price is the only cost that a maximum fee does not limit. */

@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { parseTokens } from '../../actors/pocket/api/text/amounts.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/encoding/memo.ts';
 import { usageError } from '../terminal/terminal.ts';
 
@@ -18,11 +19,12 @@ export function memoOption(): Option {
 
 export function maxFeeOption(): Option {
   const description =
-    'the most to pay in fees, state growth included, or `none` (default: twice the current cost, from protocol version 4 on)';
-  return new Option('--max-fee <upokt>', description).argParser((text) => {
+    'the most to pay in fees, state growth included, such as 0.02pokt, or `none` (default: twice the current cost, from protocol version 4 on)';
+  return new Option('--max-fee <amount>', description).argParser((text) => {
     if (text === 'none') return text;
-    if (/^[1-9]\d{0,18}$/.test(text)) return BigInt(text);
-    throw usageError('--max-fee must be a whole number of uPOKT above 0, or `none`');
+    const amount = parseTokens(text);
+    if (amount > 0n && amount < 2n ** 64n) return amount;
+    throw usageError('--max-fee must be above 0 and below 2^64 uPOKT. For no limit, pass `none`');
   });
 }
 

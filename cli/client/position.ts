@@ -5,6 +5,7 @@ import type { NodeClient } from '../../sdk/node/node-client.ts';
 export async function readPosition(
   client: NodeClient,
   parties: { delegator: string; validator: string },
+  height?: bigint,
 ): Promise<Delegation | null> {
-  return (await client.delegations(parties).next()).value ?? null;
+  return (await client.delegations({ ...parties, height }).next()).value ?? null;
 }

@@ -6,6 +6,7 @@ import { propose } from '../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { note, usageError } from '../terminal/terminal.ts';
 import type { Sender } from './sender.ts';
+import { noteWithDates } from './text/dates.ts';
 
 /** A group in the place of the account that signs a message. */
 export function groupSender(address: string): Sender {
@@ -55,7 +56,7 @@ export async function toProposal(
     note(
       `this proposes the message. It needs ${threshold} approvals, including this one, and then ${delayBlocks} blocks`,
     );
-    if (activation !== 0n) note(`it must be executed before height ${activation}`);
+    if (activation !== 0n) await noteWithDates(client, `it must be executed before height ${activation}`);
     if (message.type === 'utility.MessageTransfer') {
       note(
         `it must be executed and relayed before ${new Date(Number(message.timeoutNs / NS_PER_MS)).toISOString()} (--timeout)`,
@@ -110,5 +111,5 @@ export function describeProposal(id: number, created: readonly string[], progres
   if (first === null) return `proposal ${id} has ${approvals} of the ${threshold} approvals that it needs`;
   const reached = `proposal ${id} has reached its threshold of ${threshold}`;
   if (first > last) return `${reached}, but expires after height ${last}, before its delay ends`;
-  return `${reached}. Run \`potoroo group execute\` from height ${first} to ${last}`;
+  return `${reached}. Run \`potoroo group execute\` from height ${first} to height ${last}`;
 }

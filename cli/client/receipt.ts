@@ -1,12 +1,24 @@
 import type { Cost } from '../../actors/pocket/api/routes/cost.ts';
 import type { DryRunResult } from '../../actors/pocket/api/routes/dry-run.ts';
+import { formatTokens, toPokt } from '../../actors/pocket/api/text/amounts.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import type { CommittedTransaction, TransactionCost } from '../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { note, print, printJson } from '../terminal/terminal.ts';
 import { describeProposal, proposalOutcome, readProgress } from './propose.ts';
+import { withDates } from './text/dates.ts';
+import { readAddressFormat, withBech32 } from './text/display.ts';
+import { unlessUnavailable } from './text/optional.ts';
 
 /** What commands print about a transaction that they have sent, or have only tried. */
+
+/** What a command adds to a receipt. */
+export interface Subject {
+  /** Its own JSON fields. */
+  readonly shown: object;
+  /** Says what the transaction does. @param height of its block; null for a forecast */
+  readonly describeEffect?: ((height: bigint | null) => Promise<string | null>) | undefined;
+}
 
 interface Sent {
   readonly hash: string;
@@ -36,25 +48,51 @@ export async function printReceipt(
   }
   print(`hash    ${sent.hash}`);
   print(committed === null ? 'state   accepted' : `state   committed at height ${committed.height}`);
-  print(`fee     ${sent.fee} uPOKT`);
-  if (cost !== undefined) print(`cost    ${formatCost(cost)}`);
-  if (sent.expected_cost !== undefined) print(`cost    ${formatCost(sent.expected_cost)}, as forecast`);
-  if (sent.group !== undefined) print(`group   ${sent.group}`);
-  if (outcome !== null) print(`result  ${describeProposal(outcome.proposal, created, progress)}`);
-  if (referendum !== undefined) print(`result  referendum ${referendum}`);
+  print(costLine(sent, cost));
+  if (sent.group !== undefined) print(`group   ${withBech32(sent.group, await readAddressFormat(client))}`);
+  if (outcome !== null)
+    print(`result  ${await withDates(client, describeProposal(outcome.proposal, created, progress))}`);
+  if (referendum !== undefined) await printReferendum(client, Number(referendum));
 }
 
-/** @param shown the command's own JSON fields. @throws TX_REFUSED after printing, unless it would succeed */
-export function printDryRun(result: DryRunResult, shown: object, json: boolean): void {
+function costLine({ fee, expected_cost }: Sent, cost: Cost | undefined): string {
+  if (expected_cost !== undefined) return `cost    ${formatCost(expected_cost)}, as forecast`;
+  return cost === undefined || cost.total === cost.fee ? `fee     ${formatTokens(fee)}` : `cost    ${formatCost(cost)}`;
+}
+
+async function printReferendum(client: NodeClient, id: number): Promise<void> {
+  print(`result  referendum ${id}`);
+  const referendum = await unlessUnavailable(client.referendum(id));
+  if (referendum?.status === 'voting') print(await withDates(client, `voting  up to height ${referendum.endHeight}`));
+}
+
+/** The transaction may have been sent, so a failed query must not fail the command. */
+export async function printEffect(
+  client: NodeClient,
+  describeEffect: Subject['describeEffect'],
+  height: bigint | null,
+): Promise<void> {
+  const effect = describeEffect && (await unlessUnavailable(describeEffect(height)));
+  if (effect) print(`${height === null ? 'expect' : 'result'}  ${await withDates(client, effect)}`);
+}
+
+/** @throws TX_REFUSED after printing, unless it would succeed */
+export async function printDryRun(
+  client: NodeClient,
+  result: DryRunResult,
+  { shown, describeEffect }: Subject,
+  json: boolean,
+): Promise<void> {
   if (json) printJson({ ...shown, dry_run: true, ...result });
   else {
     const events = result.created.filter((id) => !id.startsWith('payee-'));
     print(`state   dry run at height ${result.height}; nothing was sent`);
     print(`result  ${verdictOf(result)}${events.length === 0 ? '' : `: ${events.join(', ')}`}`);
     print(`cost    ${formatCost(result.cost)}`);
-    print(`balance ${result.balance_before} uPOKT before, ${result.balance_after} after`);
+    print(`balance ${formatTokens(result.balance_before)} before, ${formatTokens(result.balance_after)} after`);
   }
   requireSuccess(result, 'the transaction');
+  if (!json) await printEffect(client, describeEffect, null);
   warnOfExecution(result);
 }
 
@@ -77,8 +115,8 @@ function verdictOf({ accepted, result_code }: DryRunResult): string {
 export function formatCost({ total, fee, state_growth, service_fee }: Cost): string {
   const parts = Object.entries({ fee, 'state growth': state_growth, 'service fee': service_fee })
     .filter(([, amount]) => amount !== '0')
-    .map(([name, amount]) => `${name} ${amount}`);
-  return total === fee ? `${total} uPOKT` : `${total} uPOKT (${parts.join(', ')})`;
+    .map(([name, amount]) => `${name} ${toPokt(amount)}`);
+  return total === fee ? formatTokens(total) : `${formatTokens(total)} (${parts.join(', ')})`;
 }
 
 function costJson({ total, fee, stateGrowth, serviceFee }: TransactionCost): Cost {

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { CodedError } from '../../runtime/errors.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
-import { note } from '../terminal/terminal.ts';
+import { noteWithDates } from './text/dates.ts';
 
 /** About one block. */
 const POLL_MS = 500;
@@ -19,7 +19,7 @@ export async function requireHeight(
 ): Promise<void> {
   if (dryRun || (await client.height()) + 1n >= first) return;
   if (!wait) throw new CodedError(code, `${problem} before height ${first}. Pass --wait to wait for it`);
-  note(`${problem} before height ${first}. Waiting …`);
+  await noteWithDates(client, `${problem} before height ${first}. Waiting …`);
   await waitForHeight(client, first - 1n);
 }
 

@@ -134,6 +134,13 @@ export function resolveNodeUrl(flags: TargetFlags): string {
   return resolveNode(flags).url;
 }
 
+/** As resolveHome, for a command that changes nothing: it may choose a node of the local network that runs here. */
+export function resolveHomeToRead(flags: TargetFlags): HomeLayout {
+  if (!impliesLocalnet(flags)) return resolveHome(flags);
+  noteOnce(USING_LOCALNET);
+  return resolveHome({ dir: DEFAULT_LOCALNET });
+}
+
 /** Like resolveNodeUrl, but also returns the home if the node was found through one. */
 export function resolveNode({ home, node, dir }: TargetFlags): { url: string; home: HomeLayout | null } {
   if (node !== undefined) {
@@ -151,7 +158,7 @@ export function resolveNode({ home, node, dir }: TargetFlags): { url: string; ho
 }
 
 /** True if nothing selects a node, and a local network runs in the default directory. */
-export function impliesLocalnet({ home, node, dir }: TargetFlags): boolean {
+function impliesLocalnet({ home, node, dir }: TargetFlags): boolean {
   const isSelected = (home ?? node ?? dir) !== undefined;
   return !isSelected && runningStatus(localnetLayout(DEFAULT_LOCALNET)) !== null && !hasDefaultHome();
 }
@@ -232,7 +239,8 @@ export function addressPrefixOption(standard = `that of the home, else ${DEFAULT
 }
 
 /** The prefix of Bech32 addresses, without asking a node: from the option, the genesis file or the default. */
-export async function localAddressPrefix({ addressPrefix, home, dir }: TargetFlags): Promise<string> {
+export async function localAddressPrefix(flags: TargetFlags): Promise<string> {
+  const { addressPrefix, home, dir = impliesLocalnet(flags) ? DEFAULT_LOCALNET : undefined } = flags;
   if (addressPrefix !== undefined) return addressPrefix;
   const { genesis } = homeLayout(home ?? (dir === undefined ? defaultHome() : localnetLayout(dir).home(1)));
   if (!existsSync(genesis)) return DEFAULT_ADDRESS_PREFIX;

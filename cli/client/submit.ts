@@ -28,11 +28,11 @@ import { NodeClient } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
-import { showForecast } from './forecast.ts';
+import { readForecast, showCost, warnOfFailure, wouldFail } from './forecast.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
 import { warnOfPowerChanges } from './power-warnings.ts';
-import { groupMemoError, groupSender, toProposal } from './propose.ts';
-import { printDryRun, printReceipt } from './receipt.ts';
+import { activationHeightOf, groupMemoError, groupSender, toProposal } from './propose.ts';
+import { printDryRun, printEffect, printReceipt, type Subject } from './receipt.ts';
 import {
   type CommonFlags,
   keyWithoutBech32,
@@ -42,7 +42,9 @@ import {
   withNode,
 } from './resolve-node.ts';
 import { findSender, type Sender, signerOf } from './sender.ts';
+import { refuseFailure } from './sending/failure.ts';
 import { slashWarning } from './slash-warning.ts';
+import { noteWithDates, withDates } from './text/dates.ts';
 
 /** Signing elsewhere takes minutes. This is the longest lifetime that the default `tx_window_blocks` accepts. */
 export const OFFLINE_VALID_BLOCKS = 1_000;
@@ -56,6 +58,7 @@ const CHECK_FIRST = 'Send it again only if `potoroo query tx` finds no such tran
 export interface BroadcastFlags extends CommonFlags {
   wait: boolean;
   dryRun?: boolean;
+  allowFailure?: boolean;
 }
 
 export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {
@@ -63,6 +66,8 @@ export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {
   networkId?: string;
   generateOnly?: boolean;
   group?: string;
+  /** Absent in a command that asks for no confirmation. */
+  yes?: boolean;
 }
 
 /** Adds the options of a command that broadcasts a transaction. */
@@ -71,6 +76,10 @@ export function withBroadcast(command: Command): Command {
   return withNode(command)
     .option('--wait', 'wait until the node is ready, and until the transaction is committed or expires', false)
     .addOption(new Option('--dry-run', dryRun).conflicts(['wait', 'generateOnly']))
+    .option(
+      '--allow-failure',
+      'send it even if it would fail and pay its fee; without --wait or a terminal, that is the default',
+    )
     .jsonOption();
 }
 
@@ -109,9 +118,8 @@ export interface Sending {
 const CONNECTIONS = 64;
 
 /** A message, and the fields to print for it. */
-export interface Made {
+export interface Made extends Subject {
   readonly message: Message;
-  readonly shown: object;
   /** Runs once the cost is shown, and throws if the transaction must not be signed. */
   review?(forecast: DryRunResult | null): void | Promise<void>;
   /** Advice to print if the transaction is refused or fails. */
@@ -141,21 +149,46 @@ export async function submitMessage(
     if (warning !== null) note(warning);
     await warnOfPowerChanges(client, made.message);
     const draft = await prepareTransaction(client, message, prepareOptionsOf(flags), chain);
-    if (flags.dryRun) return printDryRun(await requestDryRun(client, draft), shown, flags.json);
-    const { fee, forecast } = await showForecast(client, draft);
-    await made.review?.(forecast);
+    // A proposal has its effect later, or never.
+    const describeEffect = group === null ? made.describeEffect : undefined;
+    if (flags.dryRun)
+      return printDryRun(client, await requestDryRun(client, draft), { shown, describeEffect }, flags.json);
+    const { fee, forecast } = await reviewDraft(client, draft, made, flags);
     // The lifetime begins after the confirmation. The maximum fee stays as it was shown.
     const terms = { ...prepareOptionsOf(flags), maxFee: draft.maxFee ?? null };
     const transaction = await prepareTransaction(client, message, terms, chain);
-    if (signer === null) return printUnsigned(transaction, flags.json);
-    try {
-      await broadcast(client, await signTransaction(transaction, signer), { shown, fee, forecast, isNew: true }, flags);
-    } catch (error) {
-      const advice = hasCode(error, 'TX_REFUSED') ? await made.explainRefusal?.().catch(() => null) : null;
-      if (advice) note(`warning: ${advice}`);
-      throw error;
-    }
+    if (signer === null) return printUnsigned(client, transaction, flags.json);
+    const signed = await signTransaction(transaction, signer);
+    await explained(broadcast(client, signed, { shown, describeEffect, fee, forecast, isNew: true }, flags), made);
   });
+}
+
+/** Shows what the user must know before the key signs. @throws TX_REFUSED, and what the command's review does */
+async function reviewDraft(
+  client: NodeClient,
+  draft: UnsignedTransaction,
+  made: Made,
+  flags: SubmitFlags,
+): Promise<{ fee: bigint; forecast: DryRunResult | null }> {
+  const { fee, forecast: first } = await readForecast(client, draft);
+  const forecast = flags.generateOnly ? first : await explained(refuseFailure(client, draft, first, flags), made);
+  await showCost(client, draft, { fee, forecast }, flags.generateOnly === true || flags.yes === false);
+  await warnOfFailure(client, forecast);
+  const activation = activationHeightOf(draft.message);
+  if (activation !== 0n) await noteWithDates(client, `it takes effect at height ${activation}`);
+  await made.review?.(forecast);
+  return { fee, forecast };
+}
+
+/** Adds the command's advice to a refusal. */
+async function explained<T>(step: Promise<T>, made: Made): Promise<T> {
+  try {
+    return await step;
+  } catch (error) {
+    const advice = hasCode(error, 'TX_REFUSED') ? await made.explainRefusal?.().catch(() => null) : null;
+    if (advice) note(`warning: ${advice}`);
+    throw error;
+  }
 }
 
 /** Opens the key, and waits until the node is ready. @param given the key, as for openKey */
@@ -186,7 +219,10 @@ export function prepareOptionsOf(flags: SubmitFlags): PrepareOptions {
 export async function submitSigned(transaction: SignedTransaction, flags: BroadcastFlags): Promise<void> {
   checkAllPayees(transaction.message);
   await withReadyNode(resolveNode(flags), flags, async (client) => {
-    const { fee, forecast } = await showForecast(client, transaction);
+    const { fee, forecast: first } = await readForecast(client, transaction);
+    const forecast = await refuseFailure(client, transaction, first, flags);
+    await showCost(client, transaction, { fee, forecast }, false);
+    await warnOfFailure(client, forecast);
     await broadcast(client, transaction, { shown: {}, fee, forecast, isNew: false }, flags);
   });
 }
@@ -194,7 +230,7 @@ export async function submitSigned(transaction: SignedTransaction, flags: Broadc
 /** Prints what a transaction from a file would do. @throws TX_REFUSED, and node errors */
 export async function dryRunFile(transaction: UnsignedTransaction, flags: BroadcastFlags): Promise<void> {
   await withReadyNode(resolveNode(flags), flags, async (client) =>
-    printDryRun(await requestDryRun(client, transaction), {}, flags.json),
+    printDryRun(client, await requestDryRun(client, transaction), { shown: {} }, flags.json),
   );
 }
 
@@ -205,9 +241,10 @@ export function printTransactionFile(transaction: UnsignedTransaction, json: boo
   else print(JSON.stringify(file, null, 2).split('\n'));
 }
 
-function printUnsigned(transaction: UnsignedTransaction, json: boolean): void {
+async function printUnsigned(client: NodeClient, transaction: UnsignedTransaction, json: boolean): Promise<void> {
   printTransactionFile(transaction, json);
-  note(
+  await noteWithDates(
+    client,
     `Nothing was sent. Run \`potoroo tx sign\` and \`potoroo tx broadcast\` before height ${transaction.validUntilHeight}.`,
   );
 }
@@ -231,10 +268,16 @@ async function withReadyNode(
     });
     await use(client);
   } catch (error) {
-    throw withCommandAdvice(error, wait);
+    throw await withDatesInError(client, withCommandAdvice(error, wait));
   } finally {
     client.close();
   }
+}
+
+/** A node that has failed or stalled cannot tell a date, and an error of IBC may name another chain's height. */
+async function withDatesInError(client: NodeClient, error: unknown): Promise<unknown> {
+  if (!(error instanceof CodedError) || /^NODE_|^CHAIN_|IBC_/.test(`${error.code} ${error.message}`)) return error;
+  return new CodedError(error.code, await withDates(client, error.message), error.data);
 }
 
 /** Replaces the library's advice with commands and options. */
@@ -256,12 +299,20 @@ function stakesValidator(message: Message): message is MessageStake | MessageEdi
 async function broadcast(
   client: NodeClient,
   transaction: SignedTransaction,
-  { shown, fee, forecast, isNew }: { shown: object; fee: bigint; forecast: DryRunResult | null; isNew: boolean },
+  {
+    shown,
+    describeEffect,
+    fee,
+    forecast,
+    isNew,
+  }: Subject & { fee: bigint; forecast: DryRunResult | null; isNew: boolean },
   { wait, json }: BroadcastFlags,
 ): Promise<void> {
   try {
-    const onMaxFeeExceeded = (reason: string): void =>
-      note([reason, `It may still be committed up to height ${transaction.validUntilHeight}. Waiting …`]);
+    const onMaxFeeExceeded = (reason: string): void => {
+      note(reason);
+      void noteWithDates(client, `It may still be committed up to height ${transaction.validUntilHeight}. Waiting …`);
+    };
     const committed = wait ? await commitTransaction(client, transaction, { onMaxFeeExceeded }, isNew) : null;
     const { hash } = committed ?? (await broadcastTransaction(client, transaction, {}, isNew));
     const expected = !wait && forecast && forecast.cost.total !== forecast.cost.fee && { expected_cost: forecast.cost };
@@ -272,6 +323,7 @@ async function broadcast(
       json,
     );
     if (committed !== null) checkSucceeded(committed);
+    if (!json && (wait || !wouldFail(forecast))) await printEffect(client, describeEffect, committed?.height ?? null);
   } catch (error) {
     // The other errors are about the connection, and say nothing about the transaction.
     if (!toErrorRecord(error).code.startsWith('TX_'))

@@ -17,6 +17,12 @@ export function formatColumns(cells: readonly (readonly Cell[])[], textColumns?:
   return rows.map((row) => row.map(pad).join('  ').trimEnd());
 }
 
+/** A row of a table that is printed as its pages arrive. A negative width aligns its cell to the right. */
+export function formatFixedRow(cells: readonly Cell[], widths: readonly number[]): string {
+  const pad = (text: string, width: number): string => (width < 0 ? text.padStart(-width) : text.padEnd(width));
+  return cells.map((cell, column) => pad(String(cell), widths[column] ?? 0)).join('  ');
+}
+
 /** Free text from the chain. Quotes and escapes keep its padding from imitating a column or a row. */
 export function quoted(text: string): string {
   return JSON.stringify(text).replace(/(?<=\s)\s/g, escapeCodeUnit);

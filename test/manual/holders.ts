@@ -30,7 +30,7 @@ async function balanceChanges(network: LocalNetwork, key: number): Promise<Recor
 
 /** Delegates, earns, moves the delegation and withdraws it. */
 export async function delegate(network: LocalNetwork): Promise<void> {
-  assert.match(await pastePage(network, 'docs/operate/delegate.md'), / \d{10,} +10% +"Node 1"$/m);
+  assert.match(await pastePage(network, 'docs/operate/delegate.md'), / \d+(,\d{3})+(\.\d+)? POKT +10% +"Node 1"$/m);
   const { delegation, undelegation } = await balanceChanges(network, 1);
   assert.equal(delegation, -1_000_000_000n);
   assert.ok(undelegation! > 1_000_000_000n);

@@ -72,7 +72,7 @@ test('commands show the price of growth, and a list that raises it costs no more
   assert.match(await sendMany(addresses(2, 'e'), 1n), /^fees +20000 /m);
   assert.match(
     await run(`account send alice ${'b'.repeat(40)} 1 --wait`),
-    /the cost is (\d+) .*state growth.*\ncost +\1 /s,
+    /the cost is ([\d.]+) .*state growth.*\ncost +\1 /s,
   );
 });
 
@@ -103,7 +103,7 @@ test('a delegator is told what would keep it from leaving, and pays for no amoun
   const balance = await client.balance(BOB.hex);
   assert.match(await run(`stake undelegate ${position} ${5n * POKT} --wait`, 1), /nothing was sent.*EXCEEDED/);
   assert.match(await run(`stake undelegate ${position} ${4n * POKT + 1n} --wait`), /all of it is taken/);
-  assert.match(await run(`stake delegate ${position} ${balance - 20_000n} --wait`), /this leaves 0 uPOKT/);
+  assert.match(await run(`stake delegate ${position} ${balance - 20_000n} --wait`), /this leaves 0 POKT/);
 });
 
 test('status and an export say what control of the network costs, which an allow list does not change', async () => {

@@ -67,13 +67,19 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
   const tried = await paste(`potoroo group approve ${bob.address} ${group} 1 --dry-run`);
   assert.match(tried, /^result +would succeed: approval-1$/m);
   const output = await pasteThroughDelay(approve!, group, 1);
-  assert.equal(/^cost .*/m.exec(output)![0], /^cost .*/m.exec(tried)![0]);
+  assert.equal(/^fee +(.*)/m.exec(output)![1], /^cost +(.*)/m.exec(tried)![1]);
   const [approved, executed] = [...output.matchAll(/committed at height (\d+)/g)].map(([, height]) => Number(height));
   assert.ok(executed! >= approved! + 10, output);
-  assert.match(output, new RegExp(`reached its threshold of 2\\. .* from height ${approved! + 10} to`));
+  assert.match(
+    output,
+    new RegExp(`reached its threshold of 2\\. .* from height ${approved! + 10} .*to height \\d+ \\(about `),
+  );
   assert.match(output, /proposal 1 was executed\n.*^value +20000$/ms);
 
-  assert.match(await pasteThroughDelay(replace!, group, 2), new RegExp(`^${group} +2 of 3 +10$`, 'm'));
+  assert.match(
+    await pasteThroughDelay(replace!, group, 2),
+    new RegExp(`^${addressToBech32(group, 'test')} +2 of 3 +10$`, 'm'),
+  );
   assert.deepEqual((await client.group(group))!.members, [alice, bob, dave].map(({ address }) => address).sort());
   await refuses(carol, messages.propose({ message: first.proposal.message, signer: carol.address }), /NOT_MEMBER/);
 
@@ -99,7 +105,7 @@ potoroo tx broadcast bech32-signed.json --dry-run 2>&1 || true
 potoroo genesis export exported.json --chain-id again --owner ${to}
 potoroo governance change-parameter ${from} message_send_fee_owner ${to} --group ${owner} --wait --field value`);
       assert.match(output, /^error ADDRESS_INVALID: .* its prefix is poto, not test\nexit 2$/m);
-      assert.match(output, /would succeed\ncost +20000 uPOKT\n.*^error TX_REFUSED: .* would be rejected \(code 95/ms);
+      assert.match(output, /would succeed\ncost +0\.02 POKT\n.*^error TX_REFUSED: .* would be rejected \(code 95/ms);
       assert.match(output, new RegExp(`^to +${carol.address} +${to}$`, 'm'));
       assert.match(output, new RegExp(`^${carol.address}$`, 'm'));
       assert.equal(await client.balance(carol.address), funds + 5n);

@@ -1,5 +1,5 @@
 import { normalizeAddress, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { ADDRESS_FORMS, nodeAddressPrefix } from '../../client/address.ts';
+import { ADDRESS_FORMS, addressText, nodeAddressPrefix } from '../../client/address.ts';
 import { addressPrefixOption, type CommonFlags, localAddressPrefix, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -10,10 +10,10 @@ export function addressCommand(): Command {
     .argument('<address>', ADDRESS_FORMS)
     .addOption(addressPrefixOption().conflicts('node'))
     .jsonOption()
-    .examples('potoroo account address 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa')
+    .examples('potoroo account address alice')
     .action(async (text: string, flags: CommonFlags) => {
       const prefix = await (flags.node === undefined ? localAddressPrefix(flags) : nodeAddressPrefix(flags));
-      const address = normalizeAddress(text, prefix);
+      const address = normalizeAddress(await addressText(text, flags), prefix);
       const bech32 = toBech32(address, prefix);
       if (flags.json) printJson({ address, bech32 });
       else print([`address  ${address}`, `bech32   ${bech32}`]);

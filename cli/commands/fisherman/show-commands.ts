@@ -2,8 +2,9 @@ import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { listFishermanSessions } from '../../../actors/pocket/api/routes/relays.ts';
 import { listReports } from '../../../actors/pocket/api/routes/services.ts';
 import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
-import { EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { addressFormatOf, type Display, displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -12,7 +13,7 @@ export function sessionsCommand(): Command {
   return withQuery(new Command('sessions'))
     .description('List the applications and services that a fisherman samples, now or at a given height')
     .argument('<address>', 'address of the fisherman')
-    .examples(`potoroo fisherman sessions ${EXAMPLE_ADDRESS}`)
+    .examples('potoroo fisherman sessions bob')
     .action(async (given: string, flags: QueryFlags) => {
       const address = await resolveAddress(given, flags);
       const sessions = await queryNode(flags, async (client, height) => {
@@ -24,9 +25,10 @@ export function sessionsCommand(): Command {
         });
         return readAllPages(client, listFishermanSessions, { address, session_height }, (page) => page.sessions);
       });
-      const rows = sessions.map(({ application, service }) => [application, service]);
-      if (flags.json) printJson(sessions);
-      else print(formatColumns([['application', 'service'], ...rows]));
+      if (flags.json) return printJson(sessions);
+      const formatAddress = await addressFormatOf(flags);
+      const rows = sessions.map(({ application, service }) => [formatAddress(application), service]);
+      print(formatColumns([['application', 'service'], ...rows]));
     });
 }
 
@@ -44,13 +46,24 @@ export function reportsCommand(): Command {
       const reports = await queryNode(flags, (client, height) =>
         readAllPages(client, listReports, { fisherman, servicer, height }, (page) => page.reports),
       );
-      if (flags.json) printJson(reports);
-      else print(formatColumns([HEADINGS, ...reports.map(rowOf)], [1, 2, 7]));
+      if (flags.json) return printJson(reports);
+      const display = await displayOf(flags);
+      print(formatColumns([HEADINGS, ...reports.map((one) => rowOf(one, display))], [1, 2, 7, 8]));
     });
 }
 
-function rowOf(report: ReportJson) {
+function rowOf(report: ReportJson, display: Display) {
   const { session_height, service, servicer, samples, answered, correct, latency_p50_ms, settle_height } = report;
   const proved = report.proved ? 'yes' : 'no';
-  return [session_height, service, servicer, samples, answered, correct, latency_p50_ms, proved, settle_height];
+  return [
+    session_height,
+    service,
+    display.address(servicer),
+    samples,
+    answered,
+    correct,
+    latency_p50_ms,
+    proved,
+    display.height(settle_height),
+  ];
 }

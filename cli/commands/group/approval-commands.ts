@@ -13,7 +13,7 @@ import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { randomNonce } from '../../../sdk/client/transactions/prepare.ts';
 import { signTransaction } from '../../../sdk/client/transactions/sign.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { resolveAddress } from '../../client/address.ts';
+import { addressText, resolveAddress } from '../../client/address.ts';
 import { memoAndFeeOf } from '../../client/memo-and-fee.ts';
 import { requireHeight } from '../../client/require-height.ts';
 import { addressPrefixOption, localAddressPrefix, openKey } from '../../client/resolve-node.ts';
@@ -128,8 +128,9 @@ async function submit(
 
 async function approveOffline(wanted: string, named: Named, file: string, flags: ApproveFlags): Promise<void> {
   const { proposal, networkId, height, maxFee: defaultMaxFee } = readProposalFile(file);
-  const prefix = looksLikeBech32(named.group) ? await localAddressPrefix(flags) : DEFAULT_ADDRESS_PREFIX;
-  requireNamed(proposal, { ...named, group: normalizeAddress(named.group, prefix) });
+  const group = await addressText(named.group, { ...flags, networkId });
+  const prefix = looksLikeBech32(group) ? await localAddressPrefix(flags) : DEFAULT_ADDRESS_PREFIX;
+  requireNamed(proposal, { ...named, group: normalizeAddress(group, prefix) });
   if (networkId !== (flags.networkId ?? networkId)) {
     throw new CodedError('TX_FILE_INVALID', `${file} is for the network ${networkId}, not ${flags.networkId}`);
   }

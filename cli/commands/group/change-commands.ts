@@ -29,7 +29,7 @@ export function createCommand(): Command {
     .option('--delay <blocks>', `${DELAY}; with 0, the last approval executes it`, '0')
     .option('--voting-blocks <blocks>', VOTING_BLOCKS, String(DEFAULT_VOTING_BLOCKS))
     .option('--salt <number>', 'gives another address to a group with the same creator and rules', '0')
-    .examples('potoroo group create alice 2 ADDRESS1 ADDRESS2 ADDRESS3 --delay 100 --wait')
+    .examples('potoroo group create alice 2 alice bob carol --delay 100 --wait')
     .action(async (wanted: string, threshold: string, members: string[], flags: CreateFlags) => {
       const terms = {
         members: await resolveAddresses(members, flags),
@@ -71,7 +71,7 @@ export function proposeCommand(): Command {
     .option('--voting-blocks <blocks>', `${VOTING_BLOCKS} (default: unchanged)`)
     .notes('To propose another message, add --group to the command that sends it.')
     .examples(
-      'potoroo group propose alice GROUP --remove ADDRESS3 --add ADDRESS4 --wait',
+      'potoroo group propose alice GROUP --remove carol --add dave --wait',
       'potoroo group propose alice GROUP unsigned.json --wait',
     )
     .action(async (wanted: string, given: string, file: string | undefined, flags: SubmitFlags & Change) => {

@@ -8,8 +8,8 @@ export function groupCommand(): Command {
     .description('Create and use accounts that M of N members control')
     .notes('Every command that sends a message takes --group, and then proposes the message.')
     .examples(
-      'potoroo group create alice 2 ADDRESS1 ADDRESS2 ADDRESS3 --delay 100 --wait',
-      'potoroo account send alice ADDRESS 1000 --group GROUP --wait',
+      'potoroo group create alice 2 alice bob carol --delay 100 --wait',
+      'potoroo account send alice dave 1.5pokt --group GROUP --wait',
       'potoroo group approve bob GROUP 1 --wait',
       'potoroo group execute bob GROUP 1 --wait',
     )

@@ -1,9 +1,12 @@
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import type { Group, Proposal } from '../../../sdk/client/queries/types.ts';
 import { approve } from '../../../sdk/client/transactions/messages.ts';
 import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { readGroup } from '../../client/propose.ts';
 import { type QueryFlags, queryAtOneHeight, queryNode, withQuery } from '../../client/query-node.ts';
+import { addDates } from '../../client/text/dates.ts';
+import { addressFormatOf, displayOf, withBech32 } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -15,13 +18,18 @@ export function listCommand(): Command {
   return withQuery(new Command('list'))
     .description('List the groups')
     .option('--member <address>', 'only the groups of this member')
-    .examples('potoroo group list --member ADDRESS')
+    .examples('potoroo group list --member alice')
     .action(async (flags: QueryFlags & { member?: string }) => {
       const member = await resolveOptionalAddress(flags.member, flags);
       const groups = await queryNode(flags, (client, height) => client.groups({ member, height }));
-      const rows = groups.map((one) => [one.address, `${one.threshold} of ${one.members.length}`, one.delayBlocks]);
-      if (flags.json) printJson(groups.map(groupJson));
-      else print(formatColumns([['address', 'threshold', 'delay'], ...rows], [0, 1]));
+      if (flags.json) return printJson(groups.map(groupJson));
+      const formatAddress = await addressFormatOf(flags);
+      const rows = groups.map((one) => [
+        formatAddress(one.address),
+        `${one.threshold} of ${one.members.length}`,
+        one.delayBlocks,
+      ]);
+      print(formatColumns([['address', 'threshold', 'delay'], ...rows], [0, 1]));
     });
 }
 
@@ -47,16 +55,17 @@ async function showGroup(address: string, flags: QueryFlags): Promise<void> {
   );
   if (flags.json)
     return printJson({ ...groupJson(group), balance: String(balance), proposals: proposals.map(proposalJson) });
+  const display = await displayOf(flags);
   const rows = [
-    ['address', address],
-    ['balance', `${balance} uPOKT`],
+    ['address', withBech32(address, display.address)],
+    ['balance', formatTokens(balance)],
     ['threshold', `${group.threshold} of ${group.members.length}`],
     ['delay', `${group.delayBlocks} blocks`],
     ['voting period', `${group.votingBlocks} blocks`],
-    ...group.members.map((member) => ['member', member]),
+    ...group.members.map((member) => ['member', withBech32(member, display.address)]),
     ...proposals.map((one) => [
       `proposal ${one.id}`,
-      `${one.message.type}, approvals: ${one.approvals.length}, ${statusOf(one)}`,
+      `${one.message.type}, approvals: ${one.approvals.length}, ${addDates(statusOf(one), display.height)}`,
     ]),
   ];
   print(formatColumns(rows));
@@ -70,11 +79,12 @@ async function showProposal(group: string, id: bigint, flags: QueryFlags): Promi
   });
   if (flags.json) return printJson(proposalFileJson(file));
   const { proposal } = file;
+  const display = await displayOf(flags);
   const rows = [
     ['proposal', String(id)],
-    ['proposer', proposal.proposer],
-    ...proposal.approvals.map((member) => ['approval', member]),
-    ['status', statusOf(proposal)],
+    ['proposer', withBech32(proposal.proposer, display.address)],
+    ...proposal.approvals.map((member) => ['approval', withBech32(member, display.address)]),
+    ['status', addDates(statusOf(proposal), display.height)],
   ];
   print([...formatColumns(rows), '', ...describeMessage(proposal.message)]);
 }

@@ -14,7 +14,7 @@ export function ibcCommand(): Command {
   return new Command('ibc')
     .description('Transfer tokens to other chains, open channels and run a relayer')
     .examples(
-      'potoroo ibc transfer alice channel-0 cosmos1… 1000 --wait',
+      'potoroo ibc transfer alice channel-0 cosmos1… 1.5pokt --wait',
       'potoroo ibc link pocket hub        open a channel between two chains of ibc.json',
       'potoroo ibc relay                  deliver its packets',
     )

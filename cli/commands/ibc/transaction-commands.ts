@@ -7,11 +7,14 @@ import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
-import { parseAmountOf } from '../../client/amount.ts';
+import { withoutName } from '../../client/address.ts';
+import { AMOUNT_FORMS, parseAmountOrAll } from '../../client/amount.ts';
 import { withDenom } from '../../client/denom.ts';
 import { queryNode } from '../../client/query-node.ts';
+import { resolveAmount } from '../../client/sending/whole-balance.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
+import { usageError } from '../../terminal/terminal.ts';
 import { parseDuration } from '../peer/duration.ts';
 import { requireWithinLimit } from './limits-command.ts';
 import { parseChannelId, parseClientId } from './options.ts';
@@ -26,8 +29,11 @@ export function transferCommand(): Command {
     .description('Send tokens to an account on another chain')
     .argument('<from>', 'key name, address, or path of a key file')
     .argument('<channel>', 'channel on this chain; `potoroo ibc status` lists them', parseChannelId)
-    .argument('<receiver>', 'address on the other chain')
-    .argument('<amount>', "whole number, in the token's smallest unit")
+    .argument(
+      '<receiver>',
+      "address on the other chain; not a key's name, because a key may have another address there",
+    )
+    .argument('<amount>', `${AMOUNT_FORMS}, or a voucher's smallest unit; \`all\` leaves nothing`)
     .option(
       '--timeout <duration>',
       'refund the tokens unless they arrive within this time (default: 10m)',
@@ -38,19 +44,26 @@ export function transferCommand(): Command {
 times out, a relayer brings the tokens back.
 `)
     .examples(
-      'potoroo ibc transfer alice channel-0 cosmos1… 1000 --wait',
+      'potoroo ibc transfer alice channel-0 cosmos1… 1.5pokt --wait',
       'potoroo ibc transfer alice channel-0 cosmos1… 5 --denom ibc/27394FB0… --timeout 1h',
     )
     .action(async (from: string, channel: string, receiver: string, amountText: string, flags: TransferFlags) => {
       const { denom = NATIVE_DENOM, timeout = DEFAULT_TRANSFER_TIMEOUT_MS, memo = '' } = flags;
-      const fields = { channel, receiver, denom, amount: parseAmountOf(amountText, denom) };
+      const asked = parseAmountOrAll(amountText, denom);
+      if ((await withoutName(receiver, flags)) !== receiver)
+        throw usageError(`${receiver} is the name of a key on this chain. Give the address on the other chain`);
       // The memo goes into the packet, and not into the transaction.
-      await submitMessage(from, { ...flags, memo: undefined }, async ({ address }, client) => {
-        if (!flags.generateOnly && flags.group === undefined) await requireWithinLimit(client, fields);
+      const terms = { ...flags, memo: undefined };
+      await submitMessage(from, terms, async ({ address }, client) => {
         const timeoutMs = Date.now() + timeout;
+        const fields = { from: address, channel, receiver, denom };
+        const build = (amount: bigint) =>
+          messages.ibcTransfer({ ...fields, amount, timeout: new Date(timeoutMs), memo });
+        const amount = await resolveAmount(client, asked, { address, denom, build }, terms);
+        if (!flags.generateOnly && flags.group === undefined) await requireWithinLimit(client, { ...fields, amount });
         return {
-          message: messages.ibcTransfer({ from: address, ...fields, timeout: new Date(timeoutMs), memo }),
-          shown: { from: address, ...fields, timeout_ns: String(BigInt(timeoutMs) * NS_PER_MS) },
+          message: build(amount),
+          shown: { ...fields, amount, timeout_ns: String(BigInt(timeoutMs) * NS_PER_MS) },
         };
       });
     });

@@ -37,7 +37,7 @@ export function passwdCommand(): Command {
       const { value: key } = await unlockKey(wanted, inOwnDirectory(flags));
       // Drop the password file, or the current password would be reused as the new one.
       const { passwordFile: _, ...given } = flags;
-      showKey(await protectKey(key, await chooseProtection(given)), flags.json);
+      await showKey(await protectKey(key, await chooseProtection(given)), flags);
       await warnIfValidatorKey(key, ({ home, passwordFile }) => {
         const where = passwordFile === '' ? 'a file that signer.password_file names' : passwordFile;
         return `This is the validator key of ${home}. Before the node restarts, write the new password to ${where}.`;
@@ -59,7 +59,7 @@ export function renameCommand(): Command {
         const message = `${validator.home} signs with ${key.path}, and would not find it under another name. Rename a copy instead`;
         throw new CodedError('KEY_OF_VALIDATOR', message, { home: validator.home });
       }
-      showKey(await renameKey(key, name), flags.json);
+      await showKey(await renameKey(key, name), flags);
     });
 }
 

@@ -1,23 +1,14 @@
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
-import {
-  type CommonFlags,
-  findKey,
-  keysDirectory,
-  listSelectedKeys,
-  localAddressPrefix,
-  withKeys,
-} from '../../client/resolve-node.ts';
+import { type CommonFlags, findKey, keysDirectory, listSelectedKeys, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
+import { formatColumns } from '../../terminal/columns.ts';
 import { checkNewKeyFlags, chooseProtection } from '../../terminal/password.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { deleteCommand, passwdCommand, renameCommand } from './change-commands.ts';
 import { checkMnemonicFlags, createKeyWithMnemonic, type MnemonicFlags, recoverCommand } from './mnemonic-commands.ts';
-import { keyToJson, showKey } from './show.ts';
+import { keyToJson, type ShowFlags, showKey, shownPrefix } from './show.ts';
 import { deriveCommand, exportCommand, importCommand } from './transfer-commands.ts';
 
-interface ShowFlags extends CommonFlags {
-  bech32: boolean;
-}
 interface CreateFlags extends CommonFlags, MnemonicFlags {
   name?: string;
   unencrypted: boolean;
@@ -57,14 +48,14 @@ function createCommand(): Command {
       checkMnemonicFlags(flags);
       const protection = await chooseProtection(flags);
       const create = flags.mnemonic || flags.mnemonicOut !== undefined ? createKeyWithMnemonic : createKey;
-      showKey(await create(keysDirectory(flags), { ...protection, name: flags.name }, flags.mnemonicOut), flags.json);
+      await showKey(await create(keysDirectory(flags), { ...protection, name: flags.name }, flags.mnemonicOut), flags);
     });
 }
 
 function listCommand(): Command {
   return withKeys(new Command('list'))
     .description('List the keys in the key directory')
-    .option('--bech32', 'show the addresses in Bech32', false)
+    .option('--bech32', 'show the addresses only in Bech32, and add that form to the JSON', false)
     .option('--dir <directory>', 'use the account keys of this local network')
     .jsonOption()
     .examples('potoroo keys list --dir ./localnet')
@@ -73,10 +64,12 @@ function listCommand(): Command {
       for (const { path, error } of broken) note(`warning ${error.code}: ${path}: ${error.message}`);
       const prefix = await shownPrefix(flags);
       const shown = keys.map((key) => keyToJson(key, prefix));
-      if (flags.json) printJson(shown);
-      else
-        for (const key of shown)
-          print(`${key.bech32 ?? key.address}  ${key.encrypted ? 'encrypted' : 'clear    '}  ${key.name}`);
+      if (flags.json) return printJson(shown);
+      const rows = shown.map(({ address, bech32 = '', encrypted, name }) => {
+        const protection = encrypted ? 'encrypted' : 'clear    ';
+        return flags.bech32 ? [bech32, protection, name] : [address, protection, name, bech32];
+      });
+      print(formatColumns(rows));
     });
 }
 
@@ -84,16 +77,9 @@ function showCommand(): Command {
   return withKeys(new Command('show'))
     .description('Show the address and public key of a key')
     .argument('<key>', 'address or name')
-    .option('--bech32', 'also show the address in Bech32', false)
+    .option('--bech32', 'add the address in Bech32 to the JSON', false)
     .option('--dir <directory>', 'use the account keys of this local network')
     .jsonOption()
     .examples('potoroo keys show alice')
-    .action(async (wanted: string, flags: ShowFlags) =>
-      showKey(await findKey(wanted, flags), flags.json, await shownPrefix(flags)),
-    );
-}
-
-/** Finding the prefix may read a large genesis file, so Bech32 is shown only on request. */
-async function shownPrefix(flags: ShowFlags): Promise<string | undefined> {
-  return flags.bech32 ? localAddressPrefix(flags) : undefined;
+    .action(async (wanted: string, flags: ShowFlags) => showKey(await findKey(wanted, flags), flags));
 }

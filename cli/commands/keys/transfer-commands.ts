@@ -120,5 +120,5 @@ export function parseIndex(name: string, text: string): number {
 /** Stores a key and prints it. @param typed the password that the user has already typed */
 export async function addKey(seed: Uint8Array, flags: NewKeyFlags, typed: string | undefined): Promise<void> {
   const protection = await chooseProtection(flags, typed);
-  showKey(await createKey(keysDirectory(flags), { ...protection, name: flags.name, seed }), flags.json);
+  await showKey(await createKey(keysDirectory(flags), { ...protection, name: flags.name, seed }), flags);
 }

@@ -6,6 +6,7 @@ import {
   type PeerChange,
   type PeerChangeResult,
 } from '../../../actors/pocket/p2p/core/peer-control.ts';
+import { withoutName } from '../../client/address.ts';
 import { type CommonFlags, localAddressPrefix, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
@@ -110,7 +111,8 @@ async function change(
 
 /** Converts the forms that users type to those that the node accepts. The node validates them. @throws USAGE */
 async function parsePeer(argument: string, flags: CommonFlags): Promise<string> {
-  const text = argument.trim();
+  // A name with a dot could hide a host.
+  const text = /^[\w-]+$/.test(argument) ? await withoutName(argument, flags) : argument.trim();
   if (!/^[!#-[\]-~]+$/.test(text) || text.length > MAX_PEER_CHARACTERS) throw usageError(`expected a ${PEER}`);
   if (/^(?:0x)?[0-9a-f]{40}$/i.test(text)) return normalizeHex(text);
   if (looksLikeBech32(text)) return normalizeAddress(text, await localAddressPrefix({ home: resolveHome(flags).home }));

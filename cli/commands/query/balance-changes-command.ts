@@ -1,27 +1,32 @@
-import { InvalidArgumentError, Option } from 'commander';
-import * as z from 'zod';
+import { Option } from 'commander';
 import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
 import { CSV_HEADER, toCsvLine } from '../../../actors/pocket/api/client/balance-changes-csv.ts';
 import { type BalanceEntry, CHANGE_REASONS } from '../../../actors/pocket/api/routes/balance-changes.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type CommonFlags, parseHeightArgument, resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
+import { readAddressFormat } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
-import { quoted } from '../../terminal/columns.ts';
+import { formatFixedRow, quoted } from '../../terminal/columns.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
+import { checkTime, type PeriodFlags, resolvePeriod } from './period.ts';
 
 const DEFAULT_LIMIT = 30;
 /** Widths are fixed, because pages are printed as they arrive. */
 const COLUMNS = { time: 24, height: 9, address: 40, amount: 17, reason: 16, counterparty: 40, hash: 64, memo: 0 };
+const NARROW_WIDTHS = [19, -8, -20, 16];
 
-interface Flags extends CommonFlags {
+interface Layout {
+  readonly title: string;
+  format(change: BalanceEntry): string | string[];
+}
+
+interface Flags extends CommonFlags, PeriodFlags {
   height?: number;
-  fromHeight?: number;
-  toHeight?: number;
-  fromTime?: number;
-  toTime?: number;
+  wide?: boolean;
   reason?: string;
   direction?: 'in' | 'out';
   sort?: 'asc' | 'desc';
@@ -40,8 +45,12 @@ export function balanceChangesCommand(): Command {
     .option('--height <height>', 'only this block; 0 means the latest', parseHeightArgument)
     .option('--from-height <height>', 'the first block', parseHeightArgument)
     .option('--to-height <height>', 'the last block', parseHeightArgument)
-    .option('--from-time <time>', 'only blocks at or after this UTC date or ISO 8601 time', parseTime)
-    .option('--to-time <time>', 'only blocks before this date or time, which must have passed', parseTime)
+    .option('--from-time <time>', 'only blocks at or after this UTC date or ISO 8601 time', checkTime)
+    .option(
+      '--to-time <time>',
+      'only blocks before this date or time, which must have passed; the date of --from-time selects that day',
+      checkTime,
+    )
     .addOption(new Option('--reason <reason>', 'only this reason').choices(CHANGE_REASONS))
     .addOption(new Option('--direction <direction>', 'only credits, or only debits').choices(['in', 'out']))
     .addOption(new Option('--sort <order>', 'default: desc, or asc (oldest first) with --csv').choices(['asc', 'desc']))
@@ -49,11 +58,12 @@ export function balanceChangesCommand(): Command {
     .option('--cursor <cursor>', 'continue after the change with this cursor')
     .addOption(new Option('--all', 'list all changes').conflicts('limit'))
     .option('--allow-pruned', "begin with an opening balance where a pruned node's history begins")
+    .option('--wide', 'print every column, with the transaction, in hex and uPOKT')
     .addOption(new Option('--csv', 'print CSV for a spreadsheet').conflicts(['json', 'field']))
     .jsonOption('print JSON, one line per change')
     .examples(
-      'potoroo query balance-changes 0554f492a74730076d738a63bf7a4a8e581dbc15 --direction in',
-      'potoroo query balance-changes 0554f492a74730076d738a63bf7a4a8e581dbc15 --from-time 2026-01-01 --to-time 2026-02-01 --csv > january.csv',
+      'potoroo query balance-changes alice --direction in',
+      'potoroo query balance-changes alice --from-time 2026-01-01 --to-time 2026-02-01 --csv > january.csv',
       'potoroo query balance-changes --height 12 --all --json',
     )
     .action(async (text: string | undefined, flags: Flags) => {
@@ -64,14 +74,14 @@ export function balanceChangesCommand(): Command {
 
 async function list(client: NodeClient, address: string | undefined, flags: Flags): Promise<void> {
   let room = flags.limit ?? (flags.all || flags.csv ? Number.POSITIVE_INFINITY : DEFAULT_LIMIT);
-  const titles = [flags.csv ? CSV_HEADER : formatRow(Object.keys(COLUMNS))];
+  const { title, format } = await chooseLayout(client, address, flags);
+  const titles = [title];
   const pages = readChangePages(client, {
     address,
     height: flags.height,
     from_height: flags.fromHeight,
     to_height: flags.toHeight,
-    from_time_ms: flags.fromTime,
-    to_time_ms: flags.toTime,
+    ...(await resolvePeriod(client, flags)),
     reason: flags.reason,
     direction: flags.direction,
     sort: flags.sort ?? (flags.csv ? 'asc' : 'desc'),
@@ -82,11 +92,28 @@ async function list(client: NodeClient, address: string | undefined, flags: Flag
   for await (const { changes, next_cursor } of pages) {
     const shown = changes.slice(0, room);
     if (flags.json) for (const change of shown) printJson(change);
-    else print([...titles.splice(0), ...shown.map((change) => (flags.csv ? toCsvLine(change) : formatChange(change)))]);
+    else print([...titles.splice(0), ...shown.flatMap(format)]);
     room -= shown.length;
     if (room === 0 && (next_cursor !== undefined || shown.length < changes.length))
       return note(`There may be more. Continue with --cursor ${shown.at(-1)!.cursor}, or use --all.`);
   }
+}
+
+async function chooseLayout(client: NodeClient, address: string | undefined, flags: Flags): Promise<Layout> {
+  if (flags.csv) return { title: CSV_HEADER, format: (change) => toCsvLine(change) };
+  if (flags.wide || flags.json) return { title: formatRow(Object.keys(COLUMNS)), format: formatChange };
+  const formatAddress = await readAddressFormat(client);
+  const party = address === undefined ? 'address' : 'counterparty';
+  return {
+    title: formatFixedRow(['time (UTC)', 'height', 'amount', 'reason', party], NARROW_WIDTHS),
+    format(change) {
+      const { timestamp_ms, height, amount, reason, foreign_address, memo } = change;
+      const time = new Date(timestamp_ms).toISOString().slice(0, 19).replace('T', ' ');
+      const who = address && foreign_address ? quoted(foreign_address) : formatAddress(change[party] || '-');
+      const row = formatFixedRow([time, height, formatTokens(amount), reason, who], NARROW_WIDTHS);
+      return memo ? [row, `  memo ${quoted(memo)}`] : row;
+    },
+  };
 }
 
 function formatChange(change: BalanceEntry): string {
@@ -97,14 +124,5 @@ function formatChange(change: BalanceEntry): string {
 }
 
 function formatRow(cells: readonly string[]): string {
-  return Object.values(COLUMNS)
-    .map((width, index) => cells[index]!.padEnd(width))
-    .join('  ');
-}
-
-/** `Date.parse` alone would accept 30 February, and read a time without a zone as local. */
-function parseTime(text: string): number {
-  const isValid = z.union([z.iso.date(), z.iso.datetime({ offset: true })]).safeParse(text).success;
-  if (isValid && Date.parse(text) >= 0) return Date.parse(text);
-  throw new InvalidArgumentError('Expected a date such as 2026-01-31, or a time such as 2026-01-31T12:00:00Z.');
+  return formatFixedRow(cells, Object.values(COLUMNS));
 }

@@ -14,7 +14,7 @@ export function balancesCommand(): Command {
   return withQuery(new Command('balances'))
     .description("Show an account's uPOKT and its IBC vouchers")
     .argument('<address>', ADDRESS_FORMS)
-    .examples('potoroo query balances 0554f492a74730076d738a63bf7a4a8e581dbc15')
+    .examples('potoroo query balances alice')
     .action(async (text: string, flags: QueryFlags) => {
       const address = await resolveAddress(text, flags);
       const balances: TokenBalances['balances'] = [];

@@ -5,12 +5,16 @@ import { getGovernance, getParam } from '../../../actors/pocket/api/routes/gover
 import { getHeight } from '../../../actors/pocket/api/routes/height.ts';
 import type { RequestOf, ResponseOf, Route } from '../../../actors/pocket/api/routes/route.ts';
 import { type CommittedTx, getTx } from '../../../actors/pocket/api/routes/transactions.ts';
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { parseHashArgument, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
+import { withDates } from '../../client/text/dates.ts';
+import { readAddressFormat, withBech32, withPokt } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { quoted } from '../../terminal/columns.ts';
-import { print, printJsonText } from '../../terminal/terminal.ts';
+import { note, print, printJsonText } from '../../terminal/terminal.ts';
 import { formatGovernance } from '../governance/state.ts';
 import { balanceChangesCommand } from './balance-changes-command.ts';
 import { balancesCommand } from './balances-command.ts';
@@ -37,7 +41,9 @@ interface Query<R extends Route> {
   /** The route to use instead with `--json`. */
   readonly jsonRoute?: () => Route;
   request(argument: string, height: number): RequestOf<R>;
-  show(response: ResponseOf<R>): Rows;
+  show(response: ResponseOf<R>, client: NodeClient): Rows | Promise<Rows>;
+  /** A line for people below the value. It goes to standard error, because scripts read the value. */
+  readonly aside?: (value: string) => string;
 }
 
 const address = { name: 'address', description: ADDRESS_FORMS, read: resolveAddress };
@@ -79,12 +85,12 @@ const queryCommands = (): Command[] => [
     description: 'Show an account and its balance',
     argument: address,
     atHeight: true,
-    example: 'account 0554f492a74730076d738a63bf7a4a8e581dbc15 --height 12',
+    example: 'account alice --height 12',
     route: () => getAccount,
     request: (text, height) => ({ address: text, height }),
-    show: ({ address, coins }) => [
-      ['address', address],
-      ...coins.map(({ amount, denom }): [string, string] => [denom, amount]),
+    show: async ({ address, coins }, client) => [
+      ['address', withBech32(address, await readAddressFormat(client))],
+      ...coins.map(({ amount, denom }): [string, string] => [denom, withPokt(amount)]),
     ],
   }),
   commandOf({
@@ -92,12 +98,13 @@ const queryCommands = (): Command[] => [
     description: 'Show the balance of an account in uPOKT',
     argument: address,
     atHeight: true,
-    example: 'balance 0554f492a74730076d738a63bf7a4a8e581dbc15',
+    example: 'balance alice',
     // A balance can exceed the precision of JSON.parse, so the text output uses the account route's string.
     route: () => getAccount,
     jsonRoute: () => getBalance,
     request: (text, height) => ({ address: text, height }),
     show: ({ coins }) => [['balance', coins[0]?.amount ?? '0']],
+    aside: (upokt) => `= ${formatTokens(upokt)}`,
   }),
   commandOf({
     name: 'supply',
@@ -115,7 +122,12 @@ const queryCommands = (): Command[] => [
     example: 'params',
     route: () => getGovernance,
     request: (_argument, height) => ({ height }),
-    show: formatGovernance,
+    show: (governance, client) =>
+      Promise.all(
+        formatGovernance(governance).map(
+          async ([name, value]): Promise<[string, string]> => [name, await withDates(client, value)],
+        ),
+      ),
   }),
   commandOf({
     name: 'param',
@@ -172,9 +184,13 @@ function run<R extends Route>(query: Query<R>, argument: string, flags: QueryFla
       // Print the original text, because parsing would round large numbers.
       return printJsonText(text);
     }
-    const rows = query.show((await client.call(query.route() as Route, request as never)) as ResponseOf<R>);
+    const rows = await query.show(
+      (await client.call(query.route() as Route, request as never)) as ResponseOf<R>,
+      client,
+    );
     const width = Math.max(14, ...rows.map(([name]) => name.length));
     print(rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`));
+    if (query.aside) note(`${''.padEnd(width)}  ${query.aside(rows[0]![1])}`);
   });
 }
 
@@ -195,7 +211,8 @@ function showBlock({ block: { block_header: header, transactions } }: Block): Ro
   ];
 }
 
-function showTransaction(tx: CommittedTx): Rows {
+async function showTransaction(tx: CommittedTx, client: NodeClient): Promise<Rows> {
+  const formatAddress = await readAddressFormat(client);
   const { memo, max_fee } = tx.tx.txMsg;
   const rows: Rows = [
     ['hash', tx.tx.hash],
@@ -203,18 +220,21 @@ function showTransaction(tx: CommittedTx): Rows {
     ['index', String(tx.index)],
     ['result_code', String(tx.result_code)],
     ['type', tx.message_type],
-    ['from', tx.signer_addr],
-    ['to', tx.recipient_addr],
-    ['amount', messageAmount(tx.tx.txMsg.message) ?? ''],
+    ['from', withBech32(tx.signer_addr, formatAddress)],
+    ['to', withBech32(tx.recipient_addr, formatAddress)],
+    ['amount', withPokt(messageAmount(tx.tx.txMsg.message) ?? '')],
     ['nonce', tx.tx.txMsg.nonce],
   ];
   if (tx.timestamp_ms !== undefined) rows.push(['time', new Date(tx.timestamp_ms).toISOString()]);
-  rows.push(['fee', tx.tx.txMsg.fee.amount]);
+  rows.push(['fee', withPokt(tx.tx.txMsg.fee.amount)]);
   if (tx.cost !== undefined) {
     const { state_growth, service_fee, total } = tx.cost;
-    rows.push(...Object.entries({ state_growth, service_fee }).filter(([, amount]) => amount !== '0'), ['cost', total]);
+    rows.push(...Object.entries({ state_growth, service_fee }).filter(([, amount]) => amount !== '0'), [
+      'cost',
+      withPokt(total),
+    ]);
   }
-  if (max_fee !== undefined) rows.push(['max_fee', max_fee.amount]);
+  if (max_fee !== undefined) rows.push(['max_fee', withPokt(max_fee.amount)]);
   for (const one of innerPayments(tx)) rows.push(['payment', `${messageAmount(one)} from ${one.from} to ${one.to}`]);
   if (memo !== undefined) rows.push(['memo', quoted(memo)]);
   return rows;
@@ -222,8 +242,8 @@ function showTransaction(tx: CommittedTx): Rows {
 
 function showSupply({ pools, total, accounts }: ResponseOf<typeof getSupply>): Rows {
   return [
-    ...pools.map(({ name, amount }): [string, string] => [name, amount]),
-    ['pools', total.amount],
-    ['accounts', accounts.amount],
+    ...pools.map(({ name, amount }): [string, string] => [name, withPokt(amount)]),
+    ['pools', withPokt(total.amount)],
+    ['accounts', withPokt(accounts.amount)],
   ];
 }

@@ -2,6 +2,7 @@ import { getEpoch } from '../../../actors/pocket/api/routes/actors.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { type Display, displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -23,20 +24,20 @@ export function epochCommand(): Command {
         );
       }
       if (flags.json) printJson(epoch);
-      else print(formatEpoch(epoch));
+      else print(formatEpoch(epoch, await displayOf(flags)));
     });
 }
 
-function formatEpoch({ number, height, last_height, seed, leaders, next_leaders }: Epoch): string[] {
+function formatEpoch({ number, height, last_height, seed, leaders, next_leaders }: Epoch, display: Display): string[] {
   const addresses = [...new Set([...leaders, ...next_leaders].map(({ address }) => address))].sort();
   const rows = addresses.map((address) => [
-    address,
+    display.address(address),
     ...weightAndShare(leaders, address),
     ...weightAndShare(next_leaders, address),
   ]);
   return [
     `epoch        ${number}`,
-    `last_height  ${last_height} (${last_height - height} after height ${height})`,
+    `last_height  ${display.height(last_height)}, ${last_height - height} after height ${height}`,
     `seed         ${seed || 'none'}`,
     '',
     ...formatColumns([['validator', 'weight', 'share', 'next weight', 'next share'], ...rows], [0]),

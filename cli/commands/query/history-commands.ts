@@ -2,11 +2,14 @@ import { readCursorPage } from '../../../actors/pocket/api/client/paging.ts';
 import { listBalances } from '../../../actors/pocket/api/routes/accounts.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
 import { type CommittedTx, listAccountTxs } from '../../../actors/pocket/api/routes/transactions.ts';
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type CommonFlags, resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
+import { type FormatAddress, readAddressFormat } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
+import { formatFixedRow } from '../../terminal/columns.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { innerPayments, messageAmount } from './message-amount.ts';
@@ -17,6 +20,7 @@ interface Flags extends CommonFlags {
   limit?: number;
   cursor?: string;
   all: boolean;
+  wide?: boolean;
 }
 
 type Row = readonly (string | number)[];
@@ -28,6 +32,8 @@ interface History {
   readonly description: string;
   /** Title and width. Widths are fixed, because pages are printed as they arrive. */
   readonly columns: readonly (readonly [string, number])[];
+  /** The lines of a row, or of the titles, without --wide. */
+  narrow(row: Row, formatAddress: FormatAddress): string[];
   /** Returns the node's response, and its items as table rows. */
   read(
     client: NodeClient,
@@ -52,6 +58,11 @@ function transactionRows(row: CommittedTx, address: string): Row[] {
   ]);
 }
 
+/** A title, a dash and a voucher's amount are unchanged. */
+function inPokt(cell: string): string {
+  return /^\d+$/.test(cell) ? formatTokens(cell) : cell;
+}
+
 const HISTORIES: readonly History[] = [
   {
     name: 'txs',
@@ -66,6 +77,14 @@ const HISTORIES: readonly History[] = [
       ['type', 30],
       ['time', 0],
     ],
+    narrow(row, formatAddress) {
+      const [height = '', hash = '', code = '', from = '', to = '', amount = '', type = '', time = ''] =
+        row.map(String);
+      return [
+        formatFixedRow([height, hash, code, type.replace('utility.Message', ''), inPokt(amount)], [8, 64, 4, 16]),
+        formatFixedRow(['', time.replace(/\.\d+/, ''), formatAddress(from), formatAddress(to)], [8, 20, 43]),
+      ];
+    },
     async read(client, request) {
       const page = await readCursorPage(client, listAccountTxs, request);
       return { page, rows: page.txs.flatMap((tx) => transactionRows(tx, request.address)) };
@@ -73,11 +92,12 @@ const HISTORIES: readonly History[] = [
   },
   {
     name: 'balance-history',
-    description: 'List the balances that an account has had in uPOKT, newest first',
+    description: 'List the balances that an account has had, newest first',
     columns: [
       ['height', 9],
       ['balance', 0],
     ],
+    narrow: ([height, balance]) => [formatFixedRow([height!, inPokt(String(balance))], [9])],
     async read(client, request) {
       const page = await readCursorPage(client, listBalances, request);
       return { page, rows: page.balances.map(({ height, amount }) => [height, amount]) };
@@ -97,11 +117,9 @@ export function historyCommands(): Command[] {
       )
       .option('--cursor <cursor>', 'continue after the page that returned this cursor')
       .option('--all', 'read all pages, to the beginning of the history', false)
+      .option('--wide', 'print one line for each item, in hex and uPOKT')
       .jsonOption("print the node's JSON response, one line per page")
-      .examples(
-        `potoroo query ${history.name} 0554f492a74730076d738a63bf7a4a8e581dbc15`,
-        `potoroo query ${history.name} 0554f492a74730076d738a63bf7a4a8e581dbc15 --all --json`,
-      )
+      .examples(`potoroo query ${history.name} alice`, `potoroo query ${history.name} alice --all --json`)
       .action(async (address: string, flags: Flags) => {
         const hex = await resolveAddress(address, flags);
         await withClient(resolveNodeUrl(flags), (client) => list(client, history, hex, flags));
@@ -109,9 +127,10 @@ export function historyCommands(): Command[] {
   );
 }
 
-async function list(client: NodeClient, { columns, read }: History, address: string, flags: Flags): Promise<void> {
+async function list(client: NodeClient, history: History, address: string, flags: Flags): Promise<void> {
+  const { columns, read } = history;
   const perPage = flags.limit ?? (flags.all ? MAX_PER_PAGE : DEFAULT_LIMIT);
-  const formatRow = (row: Row): string => row.map((cell, index) => String(cell).padEnd(columns[index]![1])).join('  ');
+  const formatRow = await chooseLayout(client, history, flags);
   let { cursor } = flags;
   do {
     const { page, rows } = await read(client, { address, per_page: perPage, cursor });
@@ -119,7 +138,7 @@ async function list(client: NodeClient, { columns, read }: History, address: str
       throw new CodedError('NODE_ANSWER', `${client.url} returned the same page again`);
     const titles = cursor === flags.cursor ? [columns.map(([title]) => title)] : [];
     if (flags.json) printJson(page);
-    else print([...titles, ...rows].map(formatRow));
+    else print([...titles, ...rows].flatMap(formatRow));
     cursor = page.next_cursor;
     if (cursor === undefined && page.pruned_below !== undefined) {
       note(
@@ -128,4 +147,15 @@ async function list(client: NodeClient, { columns, read }: History, address: str
     }
   } while (flags.all && cursor !== undefined);
   if (cursor !== undefined && !flags.json) note(`There is more. Continue with --cursor ${cursor}, or use --all.`);
+}
+
+async function chooseLayout(
+  client: NodeClient,
+  { columns, narrow }: History,
+  flags: Flags,
+): Promise<(row: Row) => string[]> {
+  const widths = columns.map(([, width]) => width);
+  if (flags.wide || flags.json) return (row) => [formatFixedRow(row, widths)];
+  const formatAddress = await readAddressFormat(client);
+  return (row) => narrow(row, formatAddress);
 }

@@ -1,4 +1,5 @@
 import { Argument } from 'commander';
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { VOTE_OPTIONS, type VoteOption } from '../../../actors/pocket/chain/state/delegation/vote-option.ts';
 import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
@@ -6,7 +7,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import type { Referendum } from '../../../sdk/client/queries/types.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { EXAMPLE_ADDRESS, resolveOptionalAddress } from '../../client/address.ts';
+import { resolveOptionalAddress } from '../../client/address.ts';
 import { requireHeight } from '../../client/require-height.ts';
 import { runsAtOnce, type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
@@ -24,7 +25,7 @@ export function referendumCommand(): Command {
   return new Command('referendum')
     .description('Submit, vote on and execute referenda, in which the stake decides')
     .examples(
-      'potoroo governance change-parameter alice message_send_fee 5000 --referendum "Halve the fee" --wait',
+      'potoroo governance change-parameter alice message_send_fee 0.005pokt --referendum "Halve the fee" --wait',
       'potoroo referendum vote alice 1 yes --wait',
       'potoroo referendum execute alice 1 --wait',
     )
@@ -51,7 +52,7 @@ function submitCommand(): Command {
     .notes('For one message, add --referendum to its governance command instead.')
     .examples(
       'potoroo referendum submit alice "Should referenda own the fees?" --wait',
-      'potoroo governance dao-burn alice 1000 --generate-only > burn.json',
+      'potoroo governance dao-burn alice 1000pokt --generate-only > burn.json',
       'potoroo referendum submit alice "Lower the fee, and burn" fee.json burn.json --wait',
     )
     .action(submit);
@@ -88,7 +89,7 @@ function voteCommand(): Command {
     .notes('A validator also votes for its delegators who do not. It must vote in the first 3/4 of the period.')
     .examples(
       'potoroo referendum vote alice 1 yes --wait',
-      `potoroo referendum vote operator 1 no --validator ${EXAMPLE_ADDRESS} --wait`,
+      'potoroo referendum vote operator 1 no --validator VALIDATOR --wait',
     )
     .action(vote);
 }
@@ -121,7 +122,7 @@ async function warnOfOwnDelegations(client: NodeClient, delegator: string, voter
   for await (const { validator, value, votes } of client.delegations({ delegator })) {
     if (validator === voter || value === 0n || votes.some((one) => one.id === id)) continue;
     note(
-      `warning: your ${value} uPOKT with ${validator} follow that validator. To cast them, vote again without --validator`,
+      `warning: your ${formatTokens(value)} with ${validator} follow that validator. To cast them, vote again without --validator`,
     );
   }
 }
@@ -143,7 +144,7 @@ function executeCommand(): Command {
             problem: 'it has passed, but cannot be executed',
           });
         }
-        warnOfRivals(referendum.messages, await readRivals(client, referendum.id));
+        await warnOfRivals(client, referendum.messages, await readRivals(client, referendum.id));
         return { message: messages.executeReferendum({ signer, referendum }), shown: { referendum: id, signer } };
       }),
     );

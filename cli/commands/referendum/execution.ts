@@ -4,7 +4,7 @@ import type { Referendum } from '../../../sdk/client/queries/types.ts';
 import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { tryDryRun } from '../../client/forecast.ts';
-import { note } from '../../terminal/terminal.ts';
+import { noteWithDates } from '../../client/text/dates.ts';
 
 /** The result of a referendum's messages today. Undefined if the node cannot tell. @param message submits or executes it */
 export async function tryExecution(client: NodeClient, message: Message): Promise<DryRunResult['execution']> {
@@ -12,12 +12,17 @@ export async function tryExecution(client: NodeClient, message: Message): Promis
 }
 
 /** Anyone chooses the order of execution, so a later referendum does not override an earlier one. */
-export function warnOfRivals(messages: readonly Message[], others: readonly Referendum[]): void {
+export async function warnOfRivals(
+  client: NodeClient,
+  messages: readonly Message[],
+  others: readonly Referendum[],
+): Promise<void> {
   const subjects = new Set(messages.flatMap(subjectsOf));
   for (const { id, messages: theirs, status, lastHeight } of others) {
     const shared = theirs.flatMap(subjectsOf).find((subject) => subjects.has(subject));
     if (shared === undefined) continue;
-    note(
+    await noteWithDates(
+      client,
       status === 'executed'
         ? `warning: this would replace ${shared}, which the newer referendum ${id} has set`
         : `warning: referendum ${id} also sets ${shared}. If both pass, the one that is executed last stays in force. Anyone can execute referendum ${id} up to height ${lastHeight}`,

@@ -3,12 +3,14 @@ import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import type { DryRunResult } from '../../../actors/pocket/api/routes/dry-run.ts';
 import { getReferendum, listReferenda, MAX_REFERENDA_PER_PAGE } from '../../../actors/pocket/api/routes/referenda.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { executeReferendum } from '../../../sdk/client/transactions/holder-messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { type Display, displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
@@ -37,15 +39,16 @@ export function listCommand(): Command {
         }),
       );
       if (flags.json) return printJson(referenda);
+      const display = await displayOf(flags);
       const rows = referenda.map(({ id, status, end_height, tally: { yes, no, total }, title }) => [
         id,
         status,
-        end_height,
+        display.height(end_height),
         percentOf(yes, total),
         percentOf(no, total),
         quoted(title),
       ]);
-      print(formatColumns([['id', 'status', 'vote ends', 'yes', 'no', 'title'], ...rows], [1, 5]));
+      print(formatColumns([['id', 'status', 'vote ends', 'yes', 'no', 'title'], ...rows], [1, 2, 5]));
     });
 }
 
@@ -60,7 +63,7 @@ export function showCommand(): Command {
         return height === 0 ? withExecution(client, found) : found;
       });
       if (flags.json) printJson(referendum);
-      else print(formatReferendum(referendum));
+      else print(formatReferendum(referendum, await displayOf(flags)));
     });
 }
 
@@ -68,7 +71,7 @@ export function showCommand(): Command {
 async function withExecution(client: NodeClient, one: Shown): Promise<Shown> {
   if (one.messages.length === 0 || (one.status !== 'voting' && one.status !== 'passed')) return one;
   const referendum = { id: BigInt(one.id), messages: messagesOf(one) };
-  warnOfRivals(referendum.messages, await readRivals(client, referendum.id));
+  await warnOfRivals(client, referendum.messages, await readRivals(client, referendum.id));
   const execution = await tryExecution(client, executeReferendum({ signer: one.submitter, referendum }));
   return { ...one, ...(execution && { execution }) };
 }
@@ -77,18 +80,23 @@ function messagesOf({ messages }: Shown): Message[] {
   return messages.map(({ message_type, message_bytes }) => decodeMessage(message_type, fromHex(message_bytes)));
 }
 
-function formatReferendum(one: Shown): string[] {
+function formatReferendum(one: Shown, display: Display): string[] {
   const { tally, messages, status, execution } = one;
   const rows = [
     ['referendum', one.id],
     ['title', quoted(one.title)],
     ['status', status === 'voting' ? `voting; it would ${tally.passes ? 'pass' : 'fail'} now` : status],
-    ['submitter', one.submitter],
-    ['deposit', `${one.deposit} uPOKT`],
-    ['voting', `up to height ${one.end_height}, for validators up to ${one.validator_end_height}`],
+    ['submitter', display.address(one.submitter)],
+    ['deposit', formatTokens(one.deposit)],
+    [
+      'voting',
+      `up to height ${display.height(one.end_height)}, for validators up to ${display.height(one.validator_end_height)}`,
+    ],
     [
       'execution',
-      messages.length === 0 ? 'none: it is a poll' : `heights ${one.executable_height} to ${one.last_height}`,
+      messages.length === 0
+        ? 'none: it is a poll'
+        : `heights ${display.height(one.executable_height)} to ${display.height(one.last_height)}`,
     ],
     ...(execution
       ? [['today', execution.error ? `it would not execute (${execution.error})` : 'it would execute']]
@@ -96,9 +104,12 @@ function formatReferendum(one: Shown): string[] {
     ['needs', `yes from ${one.quorum}% of all stake, and from more than ${one.threshold}% of yes and no`],
     ...(['yes', 'no', 'abstain', 'total'] as const).map((name) => [
       name,
-      `${tally[name]} uPOKT (${percentOf(tally[name], tally.total)})`,
+      `${formatTokens(tally[name])} (${percentOf(tally[name], tally.total)})`,
     ]),
-    ...(one.validator_votes ?? []).map(({ validator, option }) => ['validator', `${validator}  ${option ?? '-'}`]),
+    ...(one.validator_votes ?? []).map(({ validator, option }) => [
+      'validator',
+      `${display.address(validator)}  ${option ?? '-'}`,
+    ]),
   ];
   return [...formatColumns(rows), ...messagesOf(one).flatMap((message) => ['', ...describeMessage(message)])];
 }

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { formatTokens, parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { requiredDeposit } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -8,12 +8,13 @@ import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { activationHeightOf } from '../../client/propose.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import type { Made } from '../../client/submit.ts';
+import { noteWithDates } from '../../client/text/dates.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { tryExecution, warnOfRivals } from './execution.ts';
 
 export function maxDepositOption(): Option {
-  const description = 'the most to deposit for the referendum (default: the current deposit)';
-  return new Option('--max-deposit <upokt>', description).argParser(parseTokens);
+  const description = 'the most to deposit for the referendum, such as 1000pokt (default: the current deposit)';
+  return new Option('--max-deposit <amount>', description).argParser(parseTokens);
 }
 
 export function forceOption(): Option {
@@ -33,15 +34,17 @@ export async function toSubmission(
   for (const activation of fields.messages.map(activationHeightOf).filter((height) => height !== 0n)) {
     if (activation <= earliest)
       throw usageError(`the referendum cannot be executed before height ${earliest}. Name a later height`);
-    note(`it must be executed between about height ${earliest} and height ${activation}`);
+    await noteWithDates(client, `it must be executed between height ${earliest} and height ${activation}`);
   }
   const open = await client.referenda({ status: 'open' });
   const deposit = requiredDeposit(param('referendum_deposit'), open.length);
   const { maxDeposit = deposit } = flags;
   const message = submitReferendum({ ...fields, maxDeposit });
   if (fields.messages.length > 0 && !flags.force) await requireExecutable(client, message);
-  warnOfRivals(fields.messages, open);
-  note(`the deposit is ${deposit} uPOKT. It is burned unless ${param('referendum_quorum')}% of all stake votes yes`);
+  await warnOfRivals(client, fields.messages, open);
+  note(
+    `the deposit is ${formatTokens(deposit)}. It is burned unless ${param('referendum_quorum')}% of all stake votes yes`,
+  );
   return { message, shown: { title: fields.title, max_deposit: maxDeposit } };
 }
 

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { nodeAddressPrefix } from '../../client/address.ts';
+import { nodeAddressPrefix, resolveOptionalAddress } from '../../client/address.ts';
 import {
   type CommonFlags,
   keyWithoutBech32,
@@ -50,10 +50,17 @@ function sendCommand(): Command {
       `potoroo relay send alice 0021 --data '{"jsonrpc":"2.0","id":1,"method":"eth_chainId"}'`,
     )
     .action(async (wanted: string, service: string, flags: SendFlags) => {
+      const application = await resolveOptionalAddress(flags.application, flags);
+      const servicer = await resolveOptionalAddress(flags.servicer, flags);
       const key = await openKey(await keyWithoutBech32(wanted, flags, nodeAddressPrefix), flags);
       // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
       const { relayOnce } = await import('../../relays/send.ts');
-      const { body, ...about } = await relayOnce(key, service, { ...flags, url: resolveNodeUrl(flags) });
+      const { body, ...about } = await relayOnce(key, service, {
+        ...flags,
+        application,
+        servicer,
+        url: resolveNodeUrl(flags),
+      });
       if (flags.json) return printJson({ ...about, body });
       note(`status ${about.status} from ${about.servicer} in ${about.took_ms} ms`);
       print(body.split(/\r?\n/));

@@ -1,4 +1,5 @@
 import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { findPricesProblem, MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/pricing/price.ts';
 import { type PricesJson, parsePricesJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { isServiceName, SERVICE_NAME_FIX } from '../../../actors/pocket/chain/state/service.ts';
@@ -111,7 +112,7 @@ async function readOwnService(client: NodeClient, id: string, address: string): 
 async function noteAddFee(client: NodeClient): Promise<void> {
   // Without the parameter, the network is at protocol version 1, and the node will explain that.
   const fee = await orNull(client.call(getParam, { param_name: 'add_service_fee' }), 'PARAM_NOT_FOUND');
-  if (fee !== null) note(`adding a service costs ${fee.parameter_value} uPOKT, which go to the DAO`);
+  if (fee !== null) note(`adding a service costs ${formatTokens(fee.parameter_value)}, which go to the DAO`);
 }
 
 /** @throws USAGE */

@@ -2,6 +2,7 @@ import type { ServiceJson } from '../../../actors/pocket/chain/state/record-json
 import { CodedError } from '../../../runtime/errors.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
 import { parseServiceId } from '../../client/service-id.ts';
+import { addressFormatOf, withBech32 } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -15,8 +16,14 @@ export function listCommand(): Command {
     .examples('potoroo service list')
     .action(async (flags: QueryFlags) => {
       const services = await queryAtOneHeight(flags, readServices);
-      if (flags.json) printJson(services);
-      else print(formatColumns([HEADINGS, ...services.map(rowOf)], [0, 1, 2]));
+      if (flags.json) return printJson(services);
+      const formatAddress = await addressFormatOf(flags);
+      print(
+        formatColumns(
+          [HEADINGS, ...services.map((one) => rowOf({ ...one, owner: formatAddress(one.owner) }))],
+          [0, 1, 2],
+        ),
+      );
     });
 }
 
@@ -41,7 +48,8 @@ The prices and the difficulty are those of the next session. \`probability\` is 
         });
       }
       if (flags.json) printJson(service);
-      else print(formatColumns(detailsOf(service)));
+      else
+        print(formatColumns(detailsOf({ ...service, owner: withBech32(service.owner, await addressFormatOf(flags)) })));
     });
 }
 

@@ -1,9 +1,10 @@
 import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { getSession, type Session } from '../../../actors/pocket/api/routes/relays.ts';
-import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withHeight, withNode } from '../../client/resolve-node.ts';
 import { parseServiceId } from '../../client/service-id.ts';
+import { type Display, displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -11,7 +12,7 @@ import { print, printJson } from '../../terminal/terminal.ts';
 export function sessionCommand(): Command {
   return new Command('session')
     .description('Show which servicers serve an application')
-    .examples(`potoroo session show ${EXAMPLE_ADDRESS} 0021`)
+    .examples('potoroo session show bob 0021')
     .addCommand(showCommand());
 }
 
@@ -21,26 +22,30 @@ function showCommand(): Command {
     .argument('<application>', `application address: ${ADDRESS_FORMS}`)
     .argument('<service>', 'service ID (four letters or digits)')
     .jsonOption('print one line of JSON')
-    .examples(`potoroo session show ${EXAMPLE_ADDRESS} 0021 --node 1`)
+    .examples('potoroo session show bob 0021 --node 1')
     .action(async (given: string, service: string, flags: QueryFlags) => {
       const request = { chain: parseServiceId(service), app_address: await resolveAddress(given, flags) };
       const session = await queryNode(flags, (client, height) =>
         client.call(getSession, { ...request, session_height: height }),
       );
       if (flags.json) printJson(sessionJson(session));
-      else print(linesOf(session));
+      else print(linesOf(session, await displayOf(flags)));
     });
 }
 
-function linesOf(session: Session): string[] {
+function linesOf(session: Session, display: Display): string[] {
   const { session_id, session_height, num_session_blocks, application, servicers, fishermen, service } = session;
   const methods = service.methods.map(({ name, units }) => `, ${name} ${units}`).join('');
-  const rows = servicers.map((one) => [one.address, one.service_url, one.output_addr]);
+  const rows = servicers.map((one) => [
+    display.address(one.address),
+    one.service_url,
+    display.address(one.output_addr),
+  ]);
   return [
     `session   ${session_id}`,
-    `heights   ${session_height} to ${session_height + num_session_blocks - 1}`,
-    `gateways  ${application.gateways?.join(', ') || 'none (the application signs its own relays)'}`,
-    `fishermen ${fishermen.map(({ address }) => address).join(', ') || 'none'}`,
+    `heights   ${session_height} to ${display.height(session_height + num_session_blocks - 1)}`,
+    `gateways  ${application.gateways?.map(display.address).join(', ') || 'none (the application signs its own relays)'}`,
+    `fishermen ${fishermen.map(({ address }) => display.address(address)).join(', ') || 'none'}`,
     `price     ${service.compute_units} per call in compute units${methods}`,
     `counting  ${Number((100 * service.probability).toPrecision(4))} % of relays`,
     ...formatColumns([['servicer', 'service URL', 'output address'], ...rows]),

@@ -1,28 +1,33 @@
-import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { AMOUNT_FORMS, parseAmountOrAll } from '../../client/amount.ts';
 import { readPosition } from '../../client/position.ts';
 import { requireHeight } from '../../client/require-height.ts';
 import { requireRule } from '../../client/require-rule.ts';
+import { resolveAmount } from '../../client/sending/whole-balance.ts';
 import { runsAtOnce, type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { withDates } from '../../client/text/dates.ts';
+import { readAddressFormat } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { note } from '../../terminal/terminal.ts';
 import { formatCommission } from '../staking/commission.ts';
+import { describeRedelegation, describeUndelegation, describeWithdrawal } from './effects.ts';
 import { listCommand } from './list-command.ts';
 import { type LeavingFlags, refuseFailingExit, reviewAmount, warnOfEmptyBalance } from './review.ts';
 
-const AMOUNT_OR_ALL = 'uPOKT, a whole number, or `all`';
+const AMOUNT_OR_ALL = `\`all\`, or an amount ${AMOUNT_FORMS}`;
 const FORCE = 'send exactly this amount, even if that would fail on the latest state';
 
 export function stakeCommand(): Command {
   return new Command('stake')
     .description('Delegate tokens to validators, move them, and withdraw them')
     .notes('`potoroo validator list` shows the validators. To run one, see `potoroo validator stake`.')
-    .examples(`potoroo stake delegate alice ${EXAMPLE_ADDRESS} 1000000000 --wait`, 'potoroo stake list alice')
+    .examples('potoroo stake delegate alice VALIDATOR 1000pokt --wait', 'potoroo stake list alice')
     .addCommand(delegateCommand())
     .addCommand(undelegateCommand())
     .addCommand(redelegateCommand())
@@ -39,24 +44,31 @@ function positionCommand(name: string, description: string): Command {
 
 function delegateCommand(): Command {
   return positionCommand('delegate', 'Delegate tokens to a validator. They share its rewards and its slashes')
-    .argument('<amount>', 'uPOKT, a whole number', parseTokens)
-    .examples(`potoroo stake delegate alice ${EXAMPLE_ADDRESS} 1000000000 --wait`)
-    .action(async (wanted: string, given: string, amount: bigint, flags: SubmitFlags) => {
+    .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
+    .notes('`all` keeps the fees to undelegate and to withdraw.')
+    .examples('potoroo stake delegate alice VALIDATOR 1000pokt --wait')
+    .action(async (wanted: string, given: string, asked: bigint | 'all', flags: SubmitFlags) => {
       const validator = await resolveAddress(given, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         await reviewValidator(client, validator, flags);
-        const shown = { signer, validator, amount };
-        return { message: messages.delegateStake(shown), shown, review: warnOfEmptyBalance };
+        const build = (amount: bigint) => messages.delegateStake({ signer, validator, amount });
+        const amount = await resolveAmount(client, asked, { address: signer, keptFees: 2n, build }, flags);
+        return {
+          message: build(amount),
+          shown: { signer, validator, amount },
+          review: warnOfEmptyBalance,
+          describeEffect: async () => `${formatTokens(amount)} delegated`,
+        };
       });
     });
 }
 
 function undelegateCommand(): Command {
   return positionCommand('undelegate', 'Start to unbond delegated tokens. `stake withdraw` pays them out later')
-    .argument('<amount>', AMOUNT_OR_ALL, parseAmountOrAll)
+    .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
     .option('--force', FORCE, false)
-    .notes('They are released validator_unstaking_blocks after the end of the epoch. `stake list` shows the height.')
-    .examples(`potoroo stake undelegate alice ${EXAMPLE_ADDRESS} all --wait`)
+    .notes('They are released validator_unstaking_blocks after the end of the epoch.')
+    .examples('potoroo stake undelegate alice VALIDATOR all --wait')
     .action(async (wanted: string, given: string, asked: bigint | 'all', flags: LeavingFlags) => {
       const validator = await resolveAddress(given, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
@@ -65,6 +77,7 @@ function undelegateCommand(): Command {
         return {
           message: messages.undelegateStake(shown),
           shown,
+          describeEffect: (height) => describeUndelegation(client, { delegator: signer, validator }, height),
           review: (forecast) => refuseFailingExit(forecast, flags),
         };
       });
@@ -74,7 +87,7 @@ function undelegateCommand(): Command {
 function redelegateCommand(): Command {
   return positionCommand('redelegate', 'Move delegated tokens to another validator')
     .argument('<destination>', 'address of the new validator')
-    .argument('<amount>', AMOUNT_OR_ALL, parseAmountOrAll)
+    .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
     .option('--force', FORCE, false)
     .notes('What a slash could take (double_sign_burn_percentage) stays behind and unbonds. Withdraw it later.')
     .examples('potoroo stake redelegate alice OLD_VALIDATOR NEW_VALIDATOR all --wait')
@@ -87,6 +100,7 @@ function redelegateCommand(): Command {
         return {
           message: messages.redelegateStake(shown),
           shown,
+          describeEffect: (height) => describeRedelegation(client, { delegator: signer, validator }, height),
           review: (forecast) => refuseFailingExit(forecast, flags),
         };
       });
@@ -97,20 +111,20 @@ function withdrawCommand(): Command {
   return positionCommand('withdraw', 'Pay out the tokens that have finished unbonding from a validator')
     .option('--delegator <address>', 'withdraw for this account, which receives the tokens (default: <key>)')
     .notes('With --wait, it first waits for the earliest release.')
-    .examples(`potoroo stake withdraw alice ${EXAMPLE_ADDRESS} --wait`)
+    .examples('potoroo stake withdraw alice VALIDATOR --wait')
     .action(async (wanted: string, given: string, flags: SubmitFlags & { delegator?: string }) => {
       const validator = await resolveAddress(given, flags);
       const named = await resolveOptionalAddress(flags.delegator, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         const position = { validator, delegator: named ?? signer };
         if (runsAtOnce(flags)) await requireReleased(client, position, flags);
-        return { message: messages.withdrawStake({ signer, ...position }), shown: { signer, ...position } };
+        return {
+          message: messages.withdrawStake({ signer, ...position }),
+          shown: { signer, ...position },
+          describeEffect: (height) => describeWithdrawal(client, position, height),
+        };
       });
     });
-}
-
-function parseAmountOrAll(text: string): bigint | 'all' {
-  return text === 'all' ? text : parseTokens(text);
 }
 
 /** Shows its terms. @throws ACTOR_UNKNOWN, DELEGATION_CLOSED */
@@ -124,7 +138,8 @@ async function reviewValidator(client: NodeClient, address: string, flags: Submi
   }
   const { name = '', commission, pendingCommission: next, pendingCommissionHeight, pausedHeight } = validator;
   const rise = next === undefined ? '' : `, and ${formatCommission(next)} from height ${pendingCommissionHeight}`;
-  note(`${address} (${quoted(name)}) takes a commission of ${formatCommission(commission)}${rise}`);
+  const who = `${(await readAddressFormat(client))(address)} (${quoted(name)})`;
+  note(`${who} takes a commission of ${formatCommission(commission)}${await withDates(client, rise)}`);
   if (pausedHeight !== null) note('warning: this validator is paused, and earns nothing meanwhile');
 }
 

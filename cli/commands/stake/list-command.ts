@@ -1,10 +1,12 @@
 import { followCursor } from '../../../actors/pocket/api/client/paging.ts';
 import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/delegations.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { EXAMPLE_ADDRESS, nodeAddressPrefix, resolveOptionalAddress } from '../../client/address.ts';
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { nodeAddressPrefix, resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
 import { keyWithoutBech32, withKeysDirectory } from '../../client/resolve-node.ts';
 import { findSender } from '../../client/sender.ts';
+import { type Display, displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
@@ -14,7 +16,7 @@ export function listCommand(): Command {
     .description('List the delegations of an account or to a validator, with their values and unbonding tokens')
     .argument('[delegator]', 'address, key name, or path of a key file')
     .option('--validator <address>', 'only the delegations to this validator')
-    .examples('potoroo stake list alice', `potoroo stake list --validator ${EXAMPLE_ADDRESS} --json`)
+    .examples('potoroo stake list alice', 'potoroo stake list --validator VALIDATOR --json')
     .action(list);
 }
 
@@ -29,23 +31,32 @@ async function list(given: string | undefined, flags: QueryFlags & { validator?:
       positions.push(one);
   });
   if (flags.json) printJson(positions);
-  else print(formatPositions(positions, sender === null ? 'delegator' : 'validator'));
+  else print(formatPositions(positions, sender === null ? 'delegator' : 'validator', await displayOf(flags)));
 }
 
-function formatPositions(positions: readonly Delegation[], party: 'delegator' | 'validator'): string[] {
+function formatPositions(
+  positions: readonly Delegation[],
+  party: 'delegator' | 'validator',
+  display: Display,
+): string[] {
   const rows = positions.map((one) => [
-    one[party],
-    one.value,
-    one.withdrawable,
+    display.address(one[party]),
+    formatTokens(one.value),
+    formatTokens(one.withdrawable),
     one.validator_status,
     one.validator_name === undefined ? '-' : quoted(one.validator_name),
   ]);
   const entries = positions.flatMap((one) =>
-    one.entries.map((entry) => [one[party], entry.amount, entry.slashed ? entry.at_risk : 0, entry.release_height]),
+    one.entries.map((entry) => [
+      display.address(one[party]),
+      formatTokens(entry.amount),
+      formatTokens(entry.slashed ? entry.at_risk : 0n),
+      display.height(entry.release_height),
+    ]),
   );
-  const unbonding = formatColumns([[party, 'unbonding uPOKT', 'of which slashed', 'released after'], ...entries], [0]);
+  const unbonding = formatColumns([[party, 'unbonding', 'of which slashed', 'released after'], ...entries], [0, 3]);
   return [
-    ...formatColumns([[party, 'delegated uPOKT', 'withdrawable', 'status', 'name'], ...rows], [0, 3, 4]),
+    ...formatColumns([[party, 'delegated', 'withdrawable', 'status', 'name'], ...rows], [0, 3, 4]),
     ...(entries.length > 0 ? ['', ...unbonding] : []),
   ];
 }

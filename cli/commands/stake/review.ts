@@ -1,4 +1,5 @@
 import type { DryRunResult } from '../../../actors/pocket/api/routes/dry-run.ts';
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { MAX_ENTRIES } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
@@ -6,6 +7,7 @@ import { readPosition } from '../../client/position.ts';
 import { requireSuccess } from '../../client/receipt.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import { runsAtOnce, type SubmitFlags } from '../../client/submit.ts';
+import { noteWithDates } from '../../client/text/dates.ts';
 import { note } from '../../terminal/terminal.ts';
 
 export interface LeavingFlags extends SubmitFlags {
@@ -18,7 +20,7 @@ export function warnOfEmptyBalance(forecast: DryRunResult | null): void {
   const needed = 2n * BigInt(forecast.cost.fee);
   if (BigInt(forecast.balance_after) >= needed) return;
   note(
-    `warning: this leaves ${forecast.balance_after} uPOKT, and the fees to undelegate and withdraw are ${needed}. The account must be funded before it can leave`,
+    `warning: this leaves ${formatTokens(forecast.balance_after)}, and the fees to undelegate and withdraw are ${formatTokens(needed)}. The account must be funded before it can leave`,
   );
 }
 
@@ -35,13 +37,14 @@ export async function reviewAmount(
   if (position === null) return amount;
   const { value, entries } = position;
   if (amount === value + 1n && runsAtOnce(flags) && !flags.force) {
-    note(`rounding has made the delegation worth ${value} uPOKT, so all of it is taken`);
+    note(`rounding has made the delegation worth ${formatTokens(value)}, so all of it is taken`);
     return 'all';
   }
   const left = MAX_ENTRIES - entries.length - 1;
   if (amount < value && (left === 0 || left === 1)) {
     const release = entries.map(({ releaseHeight }) => releaseHeight).reduce(min);
-    note(
+    await noteWithDates(
+      client,
       `warning: this leaves ${left} of ${MAX_ENTRIES} unbonding entries. With none, the rest can neither leave nor move until you withdraw one, after height ${release}`,
     );
   }
@@ -50,7 +53,7 @@ export async function reviewAmount(
 
 /** Other failures, such as an unknown delegation, usually wait for a pending transaction. @throws TX_REFUSED */
 export function refuseFailingExit(forecast: DryRunResult | null, flags: LeavingFlags): void {
-  if (forecast === null || flags.force || !runsAtOnce(flags)) return;
+  if (forecast === null || flags.force || flags.allowFailure || !runsAtOnce(flags)) return;
   if (/^(?:DELEGATION_EXCEEDED|DELEGATION_TOO_SMALL|UNBONDINGS_TOO_MANY):/.test(forecast.error))
     requireSuccess(forecast, 'nothing was sent without --force, because the transaction');
 }

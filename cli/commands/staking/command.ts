@@ -16,7 +16,9 @@ import {
   unpause,
   unstake,
 } from '../../../sdk/client/transactions/messages.ts';
-import { EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { AMOUNT_FORMS } from '../../client/amount.ts';
+import { findNamedKey } from '../../client/resolve-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { earningsCommand } from '../../relays/earnings-command.ts';
@@ -38,7 +40,6 @@ const KEY = 'key that signs and pays: name, address, or path of a key file';
 const CHAINS = 'comma-separated service IDs of four letters or digits each';
 const GEO_ZONE =
   'region such as eu-west; half of the seats of a session go to servicers in the zone of the application';
-const EXAMPLE_KEY = '3b6a27bcceb6a42d62a3a8d02a6f0d73653215771de243a63ac048a18b59da29';
 
 export function applicationCommand(): Command {
   return stakingCommand(APPLICATION)
@@ -72,7 +73,7 @@ export function stakingCommand(kind: ActorType): Command {
     .description(kind.description)
     .notes(`The operator key and the output key of ${a(kind)} can both manage it. A change takes effect ${when}.`)
     .examples(
-      `potoroo ${name} stake alice 20000000000${chains}${name === VALIDATOR.name ? '' : url} --wait`,
+      `potoroo ${name} stake alice 20000pokt${chains}${name === VALIDATOR.name ? '' : url} --wait`,
       `potoroo ${name} list`,
     )
     .addCommand(stakeCommand(kind))
@@ -121,7 +122,7 @@ function stakeCommand(kind: ActorType): Command {
   const command = withSubmit(new Command('stake'))
     .description(`Stake ${a(kind)}`)
     .argument('<key>', KEY)
-    .argument('<amount>', 'uPOKT to stake, a whole number');
+    .argument('<amount>', `the stake, ${AMOUNT_FORMS}`);
   if (hasChains) command.argument('<chains>', CHAINS);
   if (isOfHome)
     command.argument('[service-url]', `${urlHelp}, host:port (default: the address that the home announces)`);
@@ -129,7 +130,10 @@ function stakeCommand(kind: ActorType): Command {
   if (!isOfHome) command.option('--geo-zone <zone>', `${GEO_ZONE} (default: none)`);
   const standard = isOfHome ? 'the validator key of the home' : '<key>';
   if (!stakesItself(kind.type))
-    command.option('--operator <public-key>', `public key of the ${name}, 64 hex digits (default: ${standard})`);
+    command.option(
+      '--operator <public-key>',
+      `public key of the ${name}, as 64 hex digits or a key's name (default: ${standard})`,
+    );
   if (isOfHome)
     command.option(
       '--key-proof <proof>',
@@ -153,14 +157,14 @@ While a validator allow list is in force, the validator key must consent. The co
 Stake well above validator_minimum_stake: a validator that is slashed below it is unstaked.
 
 Examples:
-  $ potoroo validator stake alice 20000000000 --wait
-  $ potoroo validator stake ./alice.json 20000000000 --home ./node --wait
-  $ potoroo validator stake ./node/validator.json 20000000000 node.example.org:42069 --wait
-  $ potoroo validator stake alice 20000000000 node.example.org:42069 --operator ${EXAMPLE_KEY}
+  $ potoroo validator stake alice 20000pokt --wait
+  $ potoroo validator stake ./alice.json 20000pokt --home ./node --wait
+  $ potoroo validator stake ./node/validator.json 20000pokt node.example.org:42069 --wait
+  $ potoroo validator stake alice 20000pokt node.example.org:42069 --operator PUBLIC_KEY
 `;
 
 function helpOf(kind: ActorType): string {
-  const stake = `$ potoroo ${kind.name} stake alice 20000000000${examplesOf(kind).join('')}`;
+  const stake = `$ potoroo ${kind.name} stake alice 20000pokt${examplesOf(kind).join('')}`;
   if (stakesItself(kind.type))
     return `\n<key> pays the stake and becomes the ${kind.name}.\n\nExample:\n  ${stake} --wait\n`;
   return `
@@ -168,7 +172,7 @@ function helpOf(kind: ActorType): string {
 
 Examples:
   ${stake} --wait
-  ${stake} --operator ${EXAMPLE_KEY}
+  ${stake} --operator PUBLIC_KEY
 `;
 }
 
@@ -182,10 +186,7 @@ async function stake(
   if (url !== undefined) checkUrl(url);
   const geoZone = parseGeoZone(flags.geoZone);
   const output = await resolveOptionalAddress(flags.output, flags);
-  const operator =
-    flags.operator === undefined
-      ? null
-      : parseHex32(flags.operator, '--operator must be a public key of 64 hex digits');
+  const operator = flags.operator === undefined ? null : await resolveOperator(flags.operator, flags);
   const serviceUrl = urlHelp === null ? '' : (url ?? readHomeServiceUrl(flags.home));
   const isOfHome = name === VALIDATOR.name && operator === null && (url === undefined || flags.home !== undefined);
   const own = isOfHome ? await readHomeValidatorKey(flags.home) : null;
@@ -209,6 +210,12 @@ async function stake(
   });
 }
 
+/** @returns the public key. @throws USAGE */
+async function resolveOperator(text: string, flags: SubmitFlags): Promise<string> {
+  const named = /^(?:0x)?[0-9a-f]{64}$/i.test(text) ? undefined : await findNamedKey(text, flags);
+  return named?.publicKey ?? parseHex32(text, "--operator must be a public key of 64 hex digits, or a key's name");
+}
+
 function editCommand(kind: ActorType): Command {
   const { name, hasChains, urlHelp } = kind;
   const [chains, url] = examplesOf(kind);
@@ -216,12 +223,12 @@ function editCommand(kind: ActorType): Command {
   const command = withActor(kind, new Command('edit'))
     .description(`Increase the stake of ${a(kind)} and replace its ${replaced}`)
     .argument('<key>', KEY)
-    .argument('<amount>', 'new total stake in uPOKT; cannot be less than the current stake');
+    .argument('<amount>', `new total stake, not below the current one, ${AMOUNT_FORMS}`);
   if (hasChains) command.argument('<chains>', CHAINS);
   if (urlHelp !== null) command.argument('<service-url>', `new ${urlHelp}`);
   if (hasChains) command.option('--geo-zone <zone>', `${GEO_ZONE}; "" for none (default: unchanged)`);
   return command
-    .examples(`potoroo ${name} edit alice 25000000000${chains}${url} --wait`)
+    .examples(`potoroo ${name} edit alice 25000pokt${chains}${url} --wait`)
     .action(async (...given: unknown[]) => {
       const [wanted, amount, ...rest] = given.slice(0, command.registeredArguments.length) as string[];
       const staked = parseTokens(amount!);
@@ -253,7 +260,7 @@ function stateCommand(kind: ActorType, verb: 'unstake' | 'pause' | 'unpause', de
   return withActor(kind, new Command(verb))
     .description(description)
     .argument('<key>', KEY)
-    .examples(`potoroo ${name} ${verb} alice --wait`, `potoroo ${name} ${verb} owner --${name} ${EXAMPLE_ADDRESS}`)
+    .examples(`potoroo ${name} ${verb} alice --wait`, `potoroo ${name} ${verb} owner --${name} bob`)
     .action((wanted: string, flags: ActorFlags) =>
       submitForActor(kind, wanted, flags, (address, signer) =>
         ({ unstake, pause, unpause })[verb]({ actorType: name, address, signer }),
@@ -266,7 +273,7 @@ function gatewayCommand(verb: 'delegate' | 'undelegate', description: string): C
     .description(description)
     .argument('<key>', KEY)
     .argument('<gateway>', 'address of the gateway')
-    .examples(`potoroo application ${verb} alice ${EXAMPLE_ADDRESS} --wait`)
+    .examples(`potoroo application ${verb} alice bob --wait`)
     .action(async (wanted: string, given: string, flags: ActorFlags) => {
       const gateway = await resolveAddress(given, flags);
       return submitForActor(APPLICATION, wanted, flags, (application, signer) =>

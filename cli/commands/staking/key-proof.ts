@@ -9,7 +9,8 @@ import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { readGroup } from '../../client/propose.ts';
 import { openKey } from '../../client/resolve-node.ts';
 import type { SubmitFlags } from '../../client/submit.ts';
-import { note, usageError } from '../../terminal/terminal.ts';
+import { noteWithDates } from '../../client/text/dates.ts';
+import { usageError } from '../../terminal/terminal.ts';
 import { openHomeValidatorKey, readHomeValidatorKey } from './home.ts';
 
 /** The transaction's lifetime starts a few requests after the proof's, and must not outlast it. */
@@ -41,7 +42,7 @@ export async function withKeyProof(stake: Message, client: NodeClient, flags: Su
   const earliest = (await client.height()) + 1n + delayBlocks;
   if (key === null) {
     requireKeyProof(stake, networkId, earliest);
-    note(`the key proof is valid up to height ${stake.keyProof!.height}`);
+    await noteWithDates(client, `the key proof is valid up to height ${stake.keyProof!.height}`);
     return stake;
   }
   const height = earliest + votingBlocks + BigInt(flags.validFor) + MARGIN_BLOCKS;

@@ -2,7 +2,6 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { MAX_COMMISSION_RISE } from '../../../actors/pocket/chain/state/delegation/profile.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { validatorProfile } from '../../../sdk/client/transactions/messages.ts';
-import { EXAMPLE_ADDRESS } from '../../client/address.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import { runsAtOnce } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
@@ -28,7 +27,7 @@ export function profileCommand(): Command {
 percentage point, and applies after commission_delay_blocks.`)
     .examples(
       'potoroo validator profile alice --name "Example Staking" --website https://example.org --commission 10% --wait',
-      `potoroo validator profile alice --validator ${EXAMPLE_ADDRESS} --commission 8%`,
+      'potoroo validator profile alice --validator VALIDATOR --commission 8%',
     )
     .action(setProfile);
 }

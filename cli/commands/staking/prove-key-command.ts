@@ -2,7 +2,7 @@ import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-
 import { fetchNetworkId } from '../../../sdk/client/transactions/prepare.ts';
 import { proveKey } from '../../../sdk/client/transactions/prove-key.ts';
 import { withClient } from '../../../sdk/node/node-client.ts';
-import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS, addressText, resolveAddress } from '../../client/address.ts';
 import {
   addressPrefixOption,
   type CommonFlags,
@@ -13,6 +13,7 @@ import {
   withNode,
 } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
+import { displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { openHomeValidatorKey } from './home.ts';
@@ -39,15 +40,17 @@ export function proveKeyCommand(): Command {
     .jsonOption()
     .notes('It sends nothing. With --network-id and --valid-until, it needs no node.')
     .examples(
-      `potoroo validator prove-key ${EXAMPLE_ADDRESS}`,
-      `potoroo validator prove-key ${EXAMPLE_ADDRESS} --key ./validator.json --network-id mainnet-1 --valid-until 900000`,
+      'potoroo validator prove-key bob',
+      'potoroo validator prove-key bob --key ./validator.json --network-id mainnet-1 --valid-until 900000',
     )
     .action(async (given: string, flags: ProveKeyFlags) => {
       const terms = await resolveTerms(given, flags);
       const key = await (flags.key === undefined ? openHomeValidatorKey(flags) : openKey(flags.key, flags));
       const proof = formatKeyProof(await proveKey(signerOf(key), terms));
       const { output, networkId, height } = terms;
-      note(`${output} can stake validator ${key.address} on ${networkId} up to height ${height}`);
+      // With --network-id, there may be no node, or one of another network.
+      const last = flags.networkId === undefined ? (await displayOf(flags)).height(height) : height;
+      note(`${output} can stake validator ${key.address} on ${networkId} up to height ${last}`);
       if (!flags.json) return print(`--operator ${key.publicKey} --key-proof ${proof}`);
       printJson({
         public_key: key.publicKey,
@@ -68,7 +71,11 @@ async function resolveTerms(
   if (validUntil !== undefined && !/^[1-9]\d{0,14}$/.test(validUntil))
     throw usageError('--valid-until must be a height above 0');
   if (networkId !== undefined && validUntil !== undefined) {
-    return { output: normalizeAddress(output, await localAddressPrefix(flags)), networkId, height: BigInt(validUntil) };
+    return {
+      output: normalizeAddress(await addressText(output, flags), await localAddressPrefix(flags)),
+      networkId,
+      height: BigInt(validUntil),
+    };
   }
   return withClient(resolveNodeUrl(flags), async (client) => ({
     output: await resolveAddress(output, flags),

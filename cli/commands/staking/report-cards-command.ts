@@ -2,6 +2,7 @@ import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { listReportCards, type ReportCard } from '../../../actors/pocket/api/routes/services.ts';
 import { resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { addressFormatOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -19,8 +20,14 @@ export function reportCardsCommand(): Command {
       const cards = await queryNode(flags, (client, height) =>
         readAllPages(client, listReportCards, { servicer, height }, (page) => page.report_cards),
       );
-      if (flags.json) printJson(cards);
-      else print(formatColumns([HEADINGS, ...cards.map(rowOf)], [0, 1]));
+      if (flags.json) return printJson(cards);
+      const formatAddress = await addressFormatOf(flags);
+      print(
+        formatColumns(
+          [HEADINGS, ...cards.map((one) => rowOf({ ...one, servicer: formatAddress(one.servicer) }))],
+          [0, 1],
+        ),
+      );
     });
 }
 

@@ -1,7 +1,7 @@
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { findSharesProblem, type RevenueShare, sharesJson } from '../../../actors/pocket/chain/state/actor-options.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
-import { EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';
@@ -19,10 +19,7 @@ export function revenueShareCommand(): Command {
     .option('--servicer <address>', 'address of the servicer (default: <key>)')
     .option('--clear', 'remove all shares', false)
     .notes('The list replaces the current shares. The output address receives the remainder.')
-    .examples(
-      `potoroo servicer revenue-share alice ${EXAMPLE_ADDRESS}=2500 --wait`,
-      'potoroo servicer revenue-share alice --clear',
-    )
+    .examples('potoroo servicer revenue-share alice bob=2500 --wait', 'potoroo servicer revenue-share alice --clear')
     .action(async (wanted: string, given: string[], flags: Flags) => {
       if (flags.clear !== (given.length === 0)) throw usageError('give either a list of shares or --clear');
       const shares = await Promise.all(given.map((text) => parseShare(text, flags)));
@@ -41,6 +38,6 @@ export function revenueShareCommand(): Command {
 /** @throws USAGE, ADDRESS_INVALID */
 async function parseShare(text: string, flags: Flags): Promise<RevenueShare> {
   const [, address, points] = /^([^=]+)=([0-9]{1,9})$/.exec(text) ?? [];
-  if (address === undefined) throw usageError(`a share is ADDRESS=BASIS_POINTS, such as ${EXAMPLE_ADDRESS}=2500`);
+  if (address === undefined) throw usageError('a share is ADDRESS=BASIS_POINTS, such as bob=2500');
   return { address: fromHex(await resolveAddress(address, flags)), basisPoints: Number(points) };
 }

@@ -1,5 +1,7 @@
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { Actor } from '../../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { resolveOptionalAddress } from '../../client/address.ts';
 import { hasDefaultHome } from '../../client/resolve-node.ts';
@@ -7,6 +9,7 @@ import type { Sender } from '../../client/sender.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import type { Command } from '../../command.ts';
 import { type ActorType, VALIDATOR } from './actor-types.ts';
+import { formatCommission } from './commission.ts';
 import { readHomeValidatorKey } from './home.ts';
 
 export type ActorFlags = SubmitFlags & Partial<Record<ActorType['name'], string>>;
@@ -42,6 +45,18 @@ export async function submitForActor(
     return {
       message: await make(address, signer, client),
       shown: { [kind.name]: toHex(address), signer: key.address },
+      describeEffect: async (height) =>
+        height === null ? null : describeSchedule(await client.actor(kind.name, address, { height })),
     };
   });
+}
+
+/** What is going to happen to an actor without another transaction. */
+function describeSchedule(actor: Actor | null): string | null {
+  if (actor === null) return null;
+  const { stakedAmount, unstakingHeight, pendingCommission, pendingCommissionHeight } = actor;
+  if (unstakingHeight !== null)
+    return `${formatTokens(stakedAmount)} return to the output address at height ${unstakingHeight}`;
+  if (pendingCommission === undefined) return null;
+  return `the commission becomes ${formatCommission(pendingCommission)} at height ${pendingCommissionHeight}`;
 }

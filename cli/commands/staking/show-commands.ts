@@ -1,7 +1,10 @@
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { ACTOR_ROUTES, actorsOn, type StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
-import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress } from '../../client/address.ts';
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import type { FormatHeight } from '../../client/text/dates.ts';
+import { type Display, displayOf, withBech32, withPokt } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -19,19 +22,19 @@ export function listCommand(kind: ActorType): Command {
         readAllPages(client, ACTOR_ROUTES[name].list, { height, sort: 'asc' }, (page) => actorsOn(name, page)),
       );
       if (flags.json) printJson(actors.map(actorJson));
-      else print(formatActors(kind, actors));
+      else print(formatActors(kind, actors, await displayOf(flags)));
     });
 }
 
 /** Names come last, because their width on a terminal is unknown. */
-function formatActors(kind: ActorType, actors: readonly StakedActor[]): string[] {
+function formatActors(kind: ActorType, actors: readonly StakedActor[], display: Display): string[] {
   const hasProfiles = actors.some(({ commission }) => commission !== undefined);
   const profileOf = ({ delegated_tokens = '0', commission, name = '' }: StakedActor): string[] =>
     commission === undefined
-      ? [delegated_tokens, '-', '-']
-      : [delegated_tokens, formatCommission(commission), quoted(name)];
-  const titles = [...headings(kind), ...(hasProfiles ? ['delegated uPOKT', 'commission', 'name'] : [])];
-  const rows = actors.map((one) => [...rowOf(kind, one), ...(hasProfiles ? profileOf(one) : [])]);
+      ? [formatTokens(delegated_tokens), '-', '-']
+      : [formatTokens(delegated_tokens), formatCommission(commission), quoted(name)];
+  const titles = [...headings(kind), ...(hasProfiles ? ['delegated', 'commission', 'name'] : [])];
+  const rows = actors.map((one) => [...rowOf(kind, one, display), ...(hasProfiles ? profileOf(one) : [])]);
   return formatColumns([titles, ...rows], [0, 1, 4, 7]);
 }
 
@@ -39,16 +42,16 @@ function headings({ hasChains, urlHelp }: ActorType): string[] {
   return [
     'address',
     'status',
-    'staked uPOKT',
+    'staked',
     hasChains ? 'chains' : 'missed',
     urlHelp === null ? 'gateways' : 'service URL',
   ];
 }
 
-function rowOf({ hasChains, urlHelp }: ActorType, one: StakedActor): string[] {
+function rowOf({ hasChains, urlHelp }: ActorType, one: StakedActor, display: Display): string[] {
   const does = hasChains ? one.chains.join(',') : String(one.missed_blocks);
-  const where = urlHelp === null ? (one.gateways ?? []).join(',') : one.service_url;
-  return [one.address, statusOf(one), one.staked_amount, does, where];
+  const where = urlHelp === null ? (one.gateways ?? []).map(display.address).join(',') : one.service_url;
+  return [display.address(one.address), statusOf(one, display.height), formatTokens(one.staked_amount), does, where];
 }
 
 /** The command already names the type. */
@@ -58,14 +61,14 @@ function actorJson(actor: StakedActor): Omit<StakedActor, 'actor_type'> & { stat
 }
 
 /** A one-line status. Its wording is also part of the JSON output. */
-function statusOf({ paused_height, unstaking_height }: StakedActor): string {
-  if (unstaking_height >= 0) return `leaving at ${unstaking_height}`;
+function statusOf({ paused_height, unstaking_height }: StakedActor, formatHeight: FormatHeight = String): string {
+  if (unstaking_height >= 0) return `leaving at ${formatHeight(unstaking_height)}`;
   return paused_height >= 0 ? `paused at ${paused_height}` : 'active';
 }
 
 export function statusCommand({ name }: ActorType): Command {
   const isOfHome = name === VALIDATOR.name;
-  const example = `potoroo ${name} status ${EXAMPLE_ADDRESS}`;
+  const example = `potoroo ${name} status bob`;
   return withQuery(new Command('status'))
     .description(`Show ${name === 'application' ? 'an' : 'a'} ${name}`)
     .argument(
@@ -79,25 +82,31 @@ export function statusCommand({ name }: ActorType): Command {
       const one = await queryNode(flags, (client, height) => client.call(ACTOR_ROUTES[name].get, { address, height }));
       const shown = actorJson(one);
       if (flags.json) printJson(shown);
-      else print(statusLines(shown));
+      else print(statusLines(shown, await displayOf(flags)));
     });
 }
 
-function statusLines(actor: ReturnType<typeof actorJson>): string[] {
+function statusLines(actor: ReturnType<typeof actorJson>, display: Display): string[] {
   const { leads_from, slashed_until, ...fields } = actor;
-  const rows = Object.entries(fields).map(([label, value]): [string, string] => [label, formatValue(label, value)]);
+  const rows = Object.entries(fields).map(([label, value]): [string, string] => [
+    label,
+    formatValue(label, value, display),
+  ]);
   // Other actors, and the validators of a node before 0.7.0, have no such field.
   if (actor.voting_power !== undefined) {
     const none = 'no block, because it has no voting power';
-    rows.push(['leads', leads_from === undefined ? none : `from height ${leads_from}`]);
+    rows.push(['leads', leads_from === undefined ? none : `from height ${display.height(leads_from)}`]);
   }
   if (slashed_until !== undefined)
-    rows.push(['slashed', `its stake cannot be raised before height ${slashed_until + 1}`]);
+    rows.push(['slashed', `its stake cannot be raised before height ${display.height(slashed_until + 1)}`]);
   const width = Math.max(...rows.map(([label]) => label.length));
   return rows.map(([label, value]) => `${label.padEnd(width)}  ${value}`);
 }
 
-function formatValue(label: string, value: StakedActor[keyof StakedActor]): string {
+function formatValue(label: string, value: StakedActor[keyof StakedActor], display: Display): string {
+  if (label === 'address' || label === 'output_addr') return withBech32(String(value), display.address);
+  if (label === 'staked_amount' || label.endsWith('_tokens')) return withPokt(String(value));
+  if (label.endsWith('_height') && typeof value === 'number') return display.height(value);
   if (label === 'name') return quoted(String(value));
   if (label.endsWith('commission')) return formatCommission(Number(value));
   if (!Array.isArray(value)) return String(value);

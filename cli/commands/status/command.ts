@@ -1,10 +1,13 @@
 import { probeRelayRoles } from '../../../actors/pocket/relay/status/probe.ts';
-import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, resolveHomeToRead, withNode } from '../../client/resolve-node.ts';
+import { addDates } from '../../client/text/dates.ts';
+import { displayOf } from '../../client/text/display.ts';
+import { unlessUnavailable } from '../../client/text/optional.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { LiveTable } from '../localnet/display/table.ts';
 import { probeNode } from './probe.ts';
-import { buildStatusReport, formatStatusReport } from './report.ts';
+import { buildStatusReport, formatStatusReport, type StatusReport } from './report.ts';
 import { watch } from './watch.ts';
 
 interface Flags extends CommonFlags {
@@ -30,15 +33,23 @@ Exit codes: 0 everything in the home is healthy and in sync; 1 something is not 
 `,
     )
     .action(async (flags: Flags) => {
-      const layout = resolveHome(flags);
+      const layout = resolveHomeToRead(flags);
       const table = new LiveTable(process.stdout);
       for await (const view of flags.watch ? watch(layout) : [await probeNode(layout)]) {
         const node = view.hasNode ? { actors: view.actors.map(({ name }) => name) } : null;
         const report = buildStatusReport(view, Date.now(), await probeRelayRoles(layout, node));
         process.exitCode = report.exit;
         if (flags.json) printJson(report);
-        else if (flags.watch && table.live) table.draw(formatStatusReport(report));
-        else print(formatStatusReport(report));
+        else if (flags.watch && table.live) table.draw(await formatWithDates(report, layout.home));
+        else print(await formatWithDates(report, layout.home));
       }
     });
+}
+
+/** An upgrade is the only event that a node announces for a future height. */
+async function formatWithDates(report: StatusReport, home: string): Promise<string[]> {
+  const lines = formatStatusReport(report);
+  const isUpgrade = (line: string): boolean => line.includes('UPGRADE_NEEDED');
+  const display = lines.some(isUpgrade) ? await unlessUnavailable(displayOf({ home })) : null;
+  return lines.map((line) => (display && isUpgrade(line) ? addDates(line, display.height) : line));
 }

@@ -26,7 +26,7 @@ export function txCommand(): Command {
   return new Command('tx')
     .description('Sign a transaction offline, broadcast it, or combine several')
     .examples(
-      'potoroo account send 0554… 5e9c… 1000 --generate-only > unsigned.json',
+      'potoroo account send FROM_ADDRESS bob 1.5pokt --generate-only > unsigned.json',
       'potoroo tx sign unsigned.json > signed.json        on the machine with the key',
       'potoroo tx broadcast signed.json --wait',
     )

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
 import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import { formatSamples } from '../../../cli/commands/localnet/display/relay-lines.ts';
@@ -37,7 +38,7 @@ export async function checkCommands(_fixture: Fixture, chain: RelayChain): Promi
   const relayed = await new Client(rpc_url).relay(signer, { service: '0001', path: '/v1/query/height' });
   assert.ok(JSON.parse(relayed.text()).height > 0);
   const shown = await potoroo('session', 'show', gateway.address, '0001', '--node', rpc_url);
-  for (const { address } of servicers) assert.match(shown.stdout, new RegExp(address));
+  for (const { address } of servicers) assert.match(shown.stdout, new RegExp(toBech32(address, 'poto')));
   const refused = await potoroo('session', 'show', wanted, '0001', '--node', rpc_url);
   assert.match(refused.stderr, /^error SESSION_APPLICATION_UNKNOWN/);
 

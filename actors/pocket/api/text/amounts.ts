@@ -19,7 +19,7 @@ export function parseTokens(text: string): bigint {
   if (whole === undefined)
     throw invalid('is not valid. Write it like 1.5pokt or 1500000upokt, without a sign, separators or leading zeros');
   if (unit === undefined && fraction !== '')
-    throw invalid(`needs a unit, because a bare number counts whole uPOKT. For POKT, write ${value}pokt`);
+    throw invalid(`needs a unit, or it must be a whole number of uPOKT. For POKT, write ${value}pokt`);
   const decimals = unit?.toLowerCase() === 'pokt' ? POKT_DECIMALS : 0;
   // Zeros do not count in POKT. In `1.000upokt`, they may be meant as a thousand.
   const digits = decimals === 0 ? fraction : fraction.replace(/0+$/, '');

@@ -119,7 +119,7 @@ async function advance(run: Run, flags: Flags): Promise<void> {
   try {
     if (!flags.dryRun) await send(run, planned, flags);
   } finally {
-    printRun(run, flags.json);
+    await printRun(run, flags.json);
   }
 }
 

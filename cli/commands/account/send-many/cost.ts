@@ -1,3 +1,4 @@
+import type { DryRunResult } from '../../../../actors/pocket/api/routes/dry-run.ts';
 import { divideUp } from '../../../../actors/pocket/chain/encoding/bigint.ts';
 import { PROTOCOL_VERSION } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
 import { stateSpaceOf } from '../../../../actors/pocket/chain/state/state-size.ts';
@@ -5,7 +6,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { requestDryRun } from '../../../../sdk/client/transactions/dry-run.ts';
 import { estimateGrowth } from '../../../../sdk/client/transactions/growth-estimate.ts';
 import { feeOf, randomNonce } from '../../../../sdk/client/transactions/prepare.ts';
-import { tryDryRun } from '../../../client/forecast.ts';
+import { tryDryRun, wouldFail } from '../../../client/forecast.ts';
 import { requireSuccess } from '../../../client/receipt.ts';
 import { prepareOptionsOf, type SubmitFlags } from '../../../client/submit.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
@@ -59,19 +60,25 @@ async function measureGrowth(
   const sizes = transactions.map((payments) => estimateGrowth(messageOf(run, payments)));
   // The size of a proposal also depends on those before it.
   const isMeasurable = bytePrice > 0n && run.group === null;
-  const tried = isMeasurable ? transactions : transactions.slice(0, flags.dryRun ? MAX_CHECKED : 0);
+  const tried = isMeasurable ? transactions : transactions.slice(0, flags.dryRun ? MAX_CHECKED : 1);
   for (const [index, payments] of tried.entries()) {
     progress(`${index} of ${tried.length} transactions are checked`);
     const unsigned = await prepareUnsigned(run, payments, prepareOptionsOf(flags));
     const result = await (flags.dryRun ? requestDryRun : tryDryRun)(run.client, unsigned);
     if (result === null) break;
-    if (flags.dryRun) requireSuccess(result, `the transaction that begins with line ${payments[0]!.line}`);
+    reviewResult(result, `the transaction that begins with line ${payments[0]!.line}`, flags);
     if (isMeasurable && result.result_code === 0)
       sizes[index] = Number(divideUp(BigInt(result.cost.state_growth), bytePrice));
   }
   if (flags.dryRun && tried.length < transactions.length)
     note(`warning: only the first ${tried.length} transactions were tried`);
   return sizes;
+}
+
+/** The warning comes before the confirmation. @throws TX_REFUSED with --dry-run */
+function reviewResult(result: DryRunResult, subject: string, { dryRun }: SubmitFlags): void {
+  if (dryRun) requireSuccess(result, subject);
+  else if (wouldFail(result)) note(`warning: ${subject} would fail, and pay its fee (${result.error})`);
 }
 
 /** Shows the sums. @throws INSUFFICIENT_FUNDS, so that a list does not stop halfway for lack of funds */

@@ -1,9 +1,12 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
 import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeSignBytes } from '../../../../actors/pocket/chain/transactions/transaction.ts';
 import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { toTransactionFile } from '../../../../sdk/client/transactions/transaction-file.ts';
+import { readDates } from '../../../client/text/dates.ts';
+import { readAddressFormat } from '../../../client/text/display.ts';
 import { formatColumns, quoted } from '../../../terminal/columns.ts';
 import { note, print, printJson } from '../../../terminal/terminal.ts';
 import { formatBothUnits } from './amount.ts';
@@ -11,7 +14,11 @@ import { type Attempt, progressOf } from './plan.ts';
 import type { Run } from './run.ts';
 
 /** Prints every row with its state. */
-export function printRun({ name, payer, payments, attempts, journal, costs }: Run, json: boolean): void {
+export async function printRun(
+  { client, name, payer, payments, attempts, journal, costs }: Run,
+  json: boolean,
+): Promise<void> {
+  const formatAddress = await readAddressFormat(client);
   const { attemptOf } = progressOf(payments, attempts);
   const rows = payments.map((payment) => {
     const attempt = attemptOf.get(payment);
@@ -20,8 +27,8 @@ export function printRun({ name, payer, payments, attempts, journal, costs }: Ru
   });
   const cells = rows.map(({ line, to, amount, state, hash = '-', proposal, memo }) => [
     line,
-    to,
-    amount,
+    formatAddress(to),
+    formatTokens(amount),
     proposal === undefined ? state : `${state} (${proposal})`,
     hash,
     memo && quoted(memo),
@@ -29,7 +36,7 @@ export function printRun({ name, payer, payments, attempts, journal, costs }: Ru
   const cost = costs.every((one) => one !== undefined) ? costs.reduce((sum, one) => sum + one, 0n) : undefined;
   if (json)
     printJson({ run: name, from: payer, journal: journal.pathOf(name), cost: cost?.toString(), payments: rows });
-  else print(formatColumns([['line', 'to', 'uPOKT', 'state', 'transaction', 'memo'], ...cells], [1, 3, 4, 5]));
+  else print(formatColumns([['line', 'to', 'amount', 'state', 'transaction', 'memo'], ...cells], [1, 3, 4, 5]));
   if (cost) note(`these transactions cost ${formatBothUnits(cost)}`);
 }
 
@@ -40,13 +47,16 @@ function stateOf(attempt: Attempt | undefined): string {
 }
 
 /** Writes the transactions that await a signature. A repeated command writes the same ones. */
-export function writeUnsigned({ name, attempts }: Run, directory: string): void {
+export async function writeUnsigned({ client, name, attempts }: Run, directory: string): Promise<void> {
+  const formatHeight = await readDates(client);
   mkdirSync(directory, { recursive: true });
   for (const [index, attempt] of attempts.entries()) {
     if (stateOf(attempt) !== 'generated') continue;
     const path = join(directory, `${name}-${index + 1}.json`);
     const file = toTransactionFile(decodeSignBytes(fromHex(attempt.bytes!)));
     writeFileAtomically(path, `${JSON.stringify(file, null, 2)}\n`);
-    note(`run \`potoroo tx sign\` and \`potoroo tx broadcast\` on ${path} before height ${attempt.lastHeight}`);
+    note(
+      `run \`potoroo tx sign\` and \`potoroo tx broadcast\` on ${path} before height ${formatHeight(attempt.lastHeight)}`,
+    );
   }
 }

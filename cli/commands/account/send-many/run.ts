@@ -16,7 +16,8 @@ import { type PrepareOptions, prepareTransaction } from '../../../../sdk/client/
 import { RecentChain } from '../../../../sdk/client/transactions/recent-chain.ts';
 import { decodeTransaction, signTransaction } from '../../../../sdk/client/transactions/sign.ts';
 import type { Sending } from '../../../client/submit.ts';
-import { note, progressNotes } from '../../../terminal/terminal.ts';
+import { noteWithDates } from '../../../client/text/dates.ts';
+import { progressNotes } from '../../../terminal/terminal.ts';
 import type { Journal } from './journal.ts';
 import { findRecent, recordOutcome, settleGenerated, settleSigned } from './outcomes.ts';
 import type { Payment } from './payments.ts';
@@ -87,7 +88,11 @@ export async function resume(run: Run): Promise<void> {
     const ofSigner = generated.filter(({ signer }) => signer === address);
     await settleGenerated(client, networkId, ofSigner);
   }
-  if (signed.length > 0) note(`waiting for earlier transactions, at most until height ${signed.at(-1)!.lastHeight} …`);
+  if (signed.length > 0)
+    await noteWithDates(
+      client,
+      `waiting for earlier transactions, at most until height ${signed.at(-1)!.lastHeight} …`,
+    );
   const isWanted = run.signer !== null && progressOf(payments, attempts).unlisted.length === 0;
   await Promise.all(signed.map((attempt) => settleSigned(client, networkId, attempt, isWanted)));
   if (pending.length > 0) await save(run);
