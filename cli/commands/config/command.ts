@@ -1,4 +1,8 @@
+import { existsSync } from 'node:fs';
 import { genesisStatePath } from '../../../actors/home-layout.ts';
+import { scheduleOf } from '../../../actors/pocket/chain/activation/activation.ts';
+import { relayRulesOf } from '../../../actors/pocket/chain/relays/relay-rules.ts';
+import { checkGenesisState } from '../../../actors/pocket/persistence/io/genesis/check-genesis.ts';
 import { environmentWarnings } from '../../../config/environment.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { type TracedConfig, traceConfig } from '../../../config/load.ts';
@@ -9,6 +13,7 @@ import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { checkFiles, requireFile } from './files.ts';
+import { warnOfGenesisParams } from './genesis-warnings.ts';
 import { listSettings, redactedConfig } from './settings.ts';
 
 interface Flags {
@@ -35,25 +40,36 @@ function checkCommand(): Command {
     .addHelpText(
       'after',
       `
-The exit code is 0 if the configuration is valid. The command opens no connection and changes nothing.
+The exit code is 0 if the configuration is valid. The genesis file and its state file are checked as a new node checks
+them. The command opens no connection and changes nothing, so it does not compare them with the database.
 
 Examples:
   $ potoroo config check --home ./node
 `,
     )
-    .action(({ home, genesis, json }: Flags & { genesis: boolean }) => {
+    .action(async ({ home, genesis, json }: Flags & { genesis: boolean }) => {
       const { config, overrides } = load(home);
+      if (genesis && !existsSync(config.genesis_file))
+        note('This home has no genesis file. If it runs only a servicer, gateway or fisherman, pass --no-genesis.');
       checkProxySettings();
       checkFiles(config, genesis);
       if (config.database.url !== '') parseDatabaseUrl(config.database.url);
       if (config.database.read_url !== '') parseReadUrl(config.database.read_url);
-      if (genesis && readGenesis(config.genesis_file).genesis.stateFile !== null) {
-        requireFile(['genesis_file', genesisStatePath(config.genesis_file)]);
-      }
+      const warnings = [...environmentWarnings(process.env), ...(genesis ? await checkGenesis(config) : [])];
       const variables = overrides.map(({ variable }) => variable);
-      if (json) printJson({ valid: true, variables, warnings: environmentWarnings(process.env) });
+      if (json) printJson({ valid: true, variables, warnings });
       else print(['The configuration is valid.', ...variables.map((variable) => `applied: ${variable}`)]);
     });
+}
+
+/** Makes the checks of a node's first start. @returns the warnings that it has printed */
+async function checkGenesis(config: TracedConfig['config']): Promise<string[]> {
+  const { genesis } = readGenesis(config.genesis_file);
+  relayRulesOf(genesis, scheduleOf(genesis, config).relaysFrom);
+  const statePath = genesisStatePath(config.genesis_file);
+  if (genesis.stateFile !== null) requireFile(['genesis_file', statePath]);
+  await checkGenesisState(genesis, statePath);
+  return warnOfGenesisParams(genesis.params);
 }
 
 function showCommand(): Command {

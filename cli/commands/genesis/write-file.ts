@@ -5,6 +5,7 @@ import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/par
 import { hasCode } from '../../../runtime/errors.ts';
 import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
+import { warnOfGenesisParams } from '../config/genesis-warnings.ts';
 import { hashGenesisText } from '../init/genesis.ts';
 import { describeControl } from './control.ts';
 
@@ -20,6 +21,7 @@ export function writeGenesisFile(file: string, genesis: FullGenesis, json: boole
     throw hasCode(error, 'EEXIST') ? fileExistsError(file) : error;
   }
   if (genesis.params.get(ACL_OWNER) === DEFAULT_OWNER) note(NO_OWNER);
+  warnOfGenesisParams(genesis.params);
   const { length } = genesisValidators(genesis).list;
   const open = genesis.voteWeight === 'validator' ? openNetworkWarning(genesis.params, length) : null;
   for (const warning of [open, shortEpochWarning(genesis.params)]) if (warning !== null) note(`warning: ${warning}`);

@@ -13,7 +13,7 @@ import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
 import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from './genesis.ts';
-import { type GenesisOrigin, installStateFile } from './genesis-state.ts';
+import { type GenesisOrigin, installCheckedState } from './genesis-state.ts';
 import { type HomeOptions, initializeHome } from './home.ts';
 import { explainPortMismatch, fetchPeerAddresses, parsePeerAddress } from './peers.ts';
 import { parseKeyProtection } from './validator-key.ts';
@@ -79,7 +79,7 @@ async function init(flags: InitFlags): Promise<void> {
     );
   }
   requireNoHome(layout, text);
-  await installStateFile(layout, genesis, origin);
+  await installCheckedState(layout, genesis, origin);
   const key = await initializeHome(layout, {
     genesis: text,
     heights,

@@ -2,9 +2,11 @@ import { createReadStream, createWriteStream, existsSync, mkdirSync, renameSync,
 import { pipeline } from 'node:stream/promises';
 import { genesisStatePath, type HomeLayout } from '../../../actors/home-layout.ts';
 import { getGenesisState } from '../../../actors/pocket/api/routes/node.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import type { FullGenesis, Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { checkGenesisState } from '../../../actors/pocket/persistence/io/genesis/check-genesis.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { checkStream } from '../../../runtime/io/files/checked-stream.ts';
+import { warnOfGenesisParams } from '../config/genesis-warnings.ts';
 import { withGenesisClient } from './genesis.ts';
 
 /** The longest pause in a download. */
@@ -12,6 +14,27 @@ const SILENCE_MS = 60_000;
 
 /** Where a genesis file came from. */
 export type GenesisOrigin = { readonly file: string } | { readonly url: string };
+
+/**
+ * As `installStateFile`, but refuses a state with which the node would not start, and then leaves no file behind.
+ * @throws also GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS
+ */
+export async function installCheckedState(
+  layout: HomeLayout,
+  genesis: FullGenesis,
+  origin: GenesisOrigin,
+): Promise<void> {
+  const target = genesisStatePath(layout.genesis);
+  const wasThere = existsSync(target);
+  await installStateFile(layout, genesis, origin);
+  try {
+    await checkGenesisState(genesis, 'file' in origin ? genesisStatePath(origin.file) : target);
+  } catch (error) {
+    if (!wasThere) rmSync(target, { force: true });
+    throw error;
+  }
+  warnOfGenesisParams(genesis.params);
+}
 
 /**
  * Puts the state file of a genesis file into a home, if it has one.

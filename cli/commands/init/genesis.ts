@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { getGenesis } from '../../../actors/pocket/api/routes/node.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import type { FullGenesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -14,7 +14,7 @@ const GENESIS_TIMEOUT_MS = 300_000;
 /** A validated genesis file. */
 export interface LoadedGenesis {
   readonly text: string;
-  readonly genesis: Genesis;
+  readonly genesis: FullGenesis;
   /** SHA-256 of the text, in hex, as `sha256sum` prints it. */
   readonly hash: string;
 }

@@ -85,8 +85,8 @@ export class GenesisState {
     return records;
   }
 
-  /** Adds the last records. The tries are valid until `release`. @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS */
-  *finish(): Steps<{ tries: StateTries; records: GenesisRecord[] }> {
+  /** Checks the totals, and adds what needs all lists. @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS */
+  addLastRecords(): GenesisRecord[] {
     for (const [type, staked] of this.#staked) {
       const problem = `the ${ACTOR_TYPE_NAMES[type]} stakes add up to ${staked}, which is more than their pool holds`;
       require(staked <= this.#pool(STAKE_POOLS.get(type)!)!, problem);
@@ -96,6 +96,12 @@ export class GenesisState {
     require(fault === undefined, fault!);
     const records = lastRecords(this.#genesis, this.#bonds);
     this.#insertRecords(records);
+    return records;
+  }
+
+  /** Adds the last records, and hashes the tables. The tries are valid until `release`. @throws as `addLastRecords` */
+  *finish(): Steps<{ tries: StateTries; records: GenesisRecord[] }> {
+    const records = this.addLastRecords();
     for (const tree of TABLE_TREES) {
       reserveLeaves(this.#memory, this.tables[tree].size);
       const trie = yield* hashAllLeaves(this.tables[tree], this.#memory);

@@ -1,19 +1,25 @@
 import { createReadStream } from 'node:fs';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { type ContentDigest, checkStream } from '../../../../../runtime/io/files/checked-stream.ts';
-import type { GenesisLists } from '../../../chain/genesis/genesis.ts';
+import type { FullGenesis, GenesisLists } from '../../../chain/genesis/genesis.ts';
 import { decodeStateLines, MAX_STATE_LINE_BYTES } from '../../../chain/genesis/state-file.ts';
 
 const NEWLINE = 0x0a;
 /** About 3,000 accounts or 1,500 delegators, and under 100 ms of work. */
 const PART_BYTES = 2 ** 18;
 
+/** The lists of a genesis file, and then those of its state file. @throws as `readStateFile` */
+export async function* readGenesisParts(genesis: FullGenesis, statePath: string): AsyncGenerator<GenesisLists> {
+  yield genesis;
+  if (genesis.stateFile !== null) yield* readStateFile(statePath, genesis.stateFile);
+}
+
 /**
  * Reads the state file of a genesis file in parts. Its hash is verified after the last one, so keep nothing before
  * that.
  * @throws GENESIS_UNREADABLE, GENESIS_INVALID
  */
-export async function* readStateFile(name: string, expected: ContentDigest): AsyncGenerator<GenesisLists> {
+async function* readStateFile(name: string, expected: ContentDigest): AsyncGenerator<GenesisLists> {
   const file = createReadStream(name, { highWaterMark: PART_BYTES });
   let rest: Buffer = Buffer.alloc(0);
   try {

@@ -1,6 +1,6 @@
 import { runSteps } from '../../../../../runtime/util/steps.ts';
 import { genesisStatePath } from '../../../../home-layout.ts';
-import type { FullGenesis, GenesisLists } from '../../../chain/genesis/genesis.ts';
+import type { FullGenesis } from '../../../chain/genesis/genesis.ts';
 import { genesisBlock } from '../../core/genesis/genesis-block.ts';
 import { type GenesisRecord, GenesisState, genesisParams, listedActors } from '../../core/genesis/genesis-state.ts';
 import { delegatorRow, recordRow } from '../../core/relays/value-rows.ts';
@@ -9,7 +9,7 @@ import { queueAllAddresses } from '../history/account-history.ts';
 import { writeBaseBalances } from '../history/balance-checkpoints.ts';
 import type { Progress } from '../progress-log.ts';
 import { writeGenesisBlock, writeRows } from '../write-block.ts';
-import { readStateFile } from './read-state-file.ts';
+import { readGenesisParts } from './read-state-file.ts';
 
 /**
  * Writes block 0 and its state.
@@ -28,7 +28,7 @@ export async function writeGenesis(
     await writeRows(tx, 0n, { table: 'pool', rows: genesis.pools });
     await writeRows(tx, 0n, { table: 'param', rows: genesisParams(genesis) });
     await writeRows(tx, 0n, { table: 'actor', rows: genesis.validators });
-    for await (const lists of partsOf(genesis, file)) {
+    for await (const lists of readGenesisParts(genesis, genesisStatePath(file))) {
       await writeRecords(tx, state.add(lists));
       await writeRows(tx, 0n, { table: 'actor', rows: listedActors(lists) });
       await writeRows(tx, 0n, { table: 'ibc_value', rows: lists.ibcState });
@@ -49,9 +49,4 @@ function writeRecords(tx: Transaction, records: readonly GenesisRecord[]): Promi
     delegator ? delegatorRow(delegator, value) : recordRow(tree, value),
   );
   return writeRows(tx, 0n, { table: 'state_value', rows });
-}
-
-async function* partsOf(genesis: FullGenesis, file: string): AsyncGenerator<GenesisLists> {
-  yield genesis;
-  if (genesis.stateFile !== null) yield* readStateFile(genesisStatePath(file), genesis.stateFile);
 }

@@ -1,0 +1,22 @@
+import { findUngovernable } from '../../../actors/pocket/chain/governance/param-checks.ts';
+import type { Params } from '../../../actors/pocket/chain/governance/protocol-state.ts';
+import { checkOwner } from '../../../actors/pocket/chain/state/param-value.ts';
+import { DEFAULT_OWNER, ownerParamsIn } from '../../../actors/pocket/chain/state/params.ts';
+import { note } from '../../terminal/terminal.ts';
+
+/** Warns of the values of a genesis file that governance could not set, and returns those warnings. */
+export function warnOfGenesisParams(params: Params): string[] {
+  const problems = [...findUngovernable(params).map(({ fix }) => fix), ...findKeylessOwners(params)];
+  const warnings = problems.map((problem) => `in the genesis file, ${problem}`);
+  note(warnings.map((warning) => `warning: ${warning}`));
+  if (warnings.length > 0) note('Nodes accept these values. If the network has started, do not edit its genesis file.');
+  return warnings;
+}
+
+/** One line for each address. The default owner is the usual way to say that nobody governs. */
+function findKeylessOwners(params: Params): string[] {
+  const owners = new Set(ownerParamsIn(params).map((name) => params.get(name)!));
+  return [...owners]
+    .filter((owner) => owner !== DEFAULT_OWNER && checkOwner(owner) !== null)
+    .map((owner) => `the owner ${owner} has no key, so it can never change its parameters`);
+}
