@@ -6,7 +6,7 @@ import { hasRule } from '../actors/pocket/chain/governance/versions.ts';
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 /** The default `block_interval_ms`. An idle chain makes a block per second, so each period lasts up to twice as long. */
-const BLOCK_INTERVAL_MS = 500;
+export const BLOCK_INTERVAL_MS = 500;
 /** However slow blocks are, a claim gets enough of them to reach a proposer. */
 const FEWEST_SESSION_BLOCKS = 20;
 /** Within the default `tx_window_blocks`, beyond which no claim or proof is valid before version 4. */

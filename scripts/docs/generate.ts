@@ -13,6 +13,7 @@ import { openapiReference } from './openapi.ts';
 import { alertsReference } from './operations/alerts.ts';
 import { chartReference } from './operations/chart.ts';
 import { healthReference } from './operations/health.ts';
+import { parametersReference } from './parameters.ts';
 import { sqlReference } from './sql.ts';
 
 /**
@@ -30,6 +31,7 @@ const GENERATED: Readonly<Record<string, Generator>> = {
   'docs/reference/rpc.openapi.json': openapiReference,
   'docs/reference/errors.md': errorsReference,
   'docs/reference/metrics.md': metricsReference,
+  'docs/reference/parameters.md': parametersReference,
   'docs/reference/config.md': configReference,
   'docs/reference/ibc-config.md': ibcConfigReference,
   'docs/reference/byron-config.md': byronConfigReference,
