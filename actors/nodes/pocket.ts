@@ -217,6 +217,7 @@ function supervisionGroups(
       genesis: source,
       networkId,
       addressPrefix,
+      blockIntervalMs: genesis.blockInterval_ms,
       txWindowBlocks,
       skipUpgrades: schedule.skipUpgrades,
       outputAddresses: config.output_addresses,

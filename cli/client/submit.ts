@@ -30,6 +30,7 @@ import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { readForecast, showCost, warnOfFailure, wouldFail } from './forecast.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
+import { forecastParams } from './params/read-changes.ts';
 import { warnOfPowerChanges } from './power-warnings.ts';
 import { activationHeightOf, groupMemoError, groupSender, toProposal } from './propose.ts';
 import { printDryRun, printEffect, printReceipt, type Subject } from './receipt.ts';
@@ -147,6 +148,7 @@ export async function submitMessage(
     const params = await chain.params();
     const warning = stakesValidator(made.message) ? slashWarning(made.message.amount, numericParams(params)) : null;
     if (warning !== null) note(warning);
+    note(await forecastParams(client, [made.message]));
     await warnOfPowerChanges(client, made.message);
     const draft = await prepareTransaction(client, message, prepareOptionsOf(flags), chain);
     // A proposal has its effect later, or never.
@@ -219,6 +221,7 @@ export function prepareOptionsOf(flags: SubmitFlags): PrepareOptions {
 export async function submitSigned(transaction: SignedTransaction, flags: BroadcastFlags): Promise<void> {
   checkAllPayees(transaction.message);
   await withReadyNode(resolveNode(flags), flags, async (client) => {
+    note(await forecastParams(client, [transaction.message]));
     const { fee, forecast: first } = await readForecast(client, transaction);
     const forecast = await refuseFailure(client, transaction, first, flags);
     await showCost(client, transaction, { fee, forecast }, false);
@@ -229,9 +232,10 @@ export async function submitSigned(transaction: SignedTransaction, flags: Broadc
 
 /** Prints what a transaction from a file would do. @throws TX_REFUSED, and node errors */
 export async function dryRunFile(transaction: UnsignedTransaction, flags: BroadcastFlags): Promise<void> {
-  await withReadyNode(resolveNode(flags), flags, async (client) =>
-    printDryRun(client, await requestDryRun(client, transaction), { shown: {} }, flags.json),
-  );
+  await withReadyNode(resolveNode(flags), flags, async (client) => {
+    note(await forecastParams(client, [transaction.message]));
+    await printDryRun(client, await requestDryRun(client, transaction), { shown: {} }, flags.json);
+  });
 }
 
 /** Prints a transaction file: indented for people, or on one line with --json. */

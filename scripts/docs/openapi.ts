@@ -32,6 +32,7 @@ export async function openapiReference(built: string): Promise<string> {
     networkId: '',
     addressPrefix: '',
     txWindowBlocks: 0,
+    blockIntervalMs: 0,
     crashes: '',
     home: '',
     log: pino({ level: 'silent' }),

@@ -158,6 +158,7 @@ export interface RpcStart {
   readonly addressPrefix: string;
   /** How far ahead the last valid height of a transaction may be. */
   readonly txWindowBlocks: number;
+  readonly blockIntervalMs: number;
   /** Heights whose activations the node cancels. */
   readonly skipUpgrades?: readonly number[] | undefined;
   /** `output_addresses` of the configuration. */

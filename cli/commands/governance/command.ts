@@ -1,20 +1,20 @@
 import { Argument } from 'commander';
 import { type Governance, getGovernance, listSessions } from '../../../actors/pocket/api/routes/governance.ts';
+import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { sessionStartFrom } from '../../../actors/pocket/chain/activation/conditions.ts';
-import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
-import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { missingOwnerError, newOwnerGroupOf } from '../../../actors/pocket/chain/transactions/new-owner.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { ADDRESS_FORMS, EXAMPLE_ADDRESS, prefixFor, resolveAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress } from '../../client/address.ts';
+import { AMOUNT_FORMS } from '../../client/amount.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import { describeTakeover, readTakeoverCost } from '../../client/takeover.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
+import { resolveParamValue, withoutReferendum } from './param-value.ts';
 import { removeRateLimitCommand, setRateLimitCommand } from './rate-limit-commands.ts';
 import { type GovernanceFlags, signedCommand, submitGovernance } from './signed-command.ts';
 import { requireSafeActivation } from './unreleased.ts';
@@ -29,7 +29,7 @@ type ActivationFlags = GovernanceFlags & { unreleased: boolean };
 export function governanceCommand(): Command {
   return new Command('governance')
     .description('Change parameters, schedule upgrades and features, spend DAO funds, and limit IBC channels')
-    .examples('potoroo governance change-parameter owner message_send_fee 20000 --wait')
+    .examples('potoroo governance change-parameter owner message_send_fee 0.02pokt --wait')
     .addCommand(changeParameterCommand())
     .addCommand(setOwnersCommand())
     .addCommand(upgradeCommand())
@@ -42,22 +42,26 @@ export function governanceCommand(): Command {
 
 function changeParameterCommand(): Command {
   return signedCommand('change-parameter', 'Change a parameter, or its owner. `potoroo query params` lists them', [
-    'owner message_send_fee 20000 --wait',
-    'alice message_send_fee 5000 --referendum "Halve the transfer fee" --wait',
-    'owner message_send_fee_owner 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa --wait',
+    'owner message_send_fee 0.02pokt --wait',
+    'owner validator_unstaking_blocks 28d --dry-run',
+    'alice message_send_fee 0.005pokt --referendum "Halve the transfer fee" --wait',
+    'owner message_send_fee_owner bob --wait',
   ])
     .argument('<name>', 'name of the parameter')
-    .argument('<value>', 'a whole number, an address, addresses separated by commas, or `referendum` as an owner')
-    .action(async (wanted: string, name: string, text: string, flags: GovernanceFlags) => {
-      const prefix = await prefixFor([text], flags);
-      const value = normalizeParamValue(name, name.endsWith('_owner') ? ownerOf(text.trim()) : text.trim(), (one) =>
-        convertIfBech32(one, prefix),
-      );
-      return submitGovernance(wanted, flags, async (signer, client) => ({
-        message: await withExistingOwner(client, messages.changeParameter({ name, value, signer })),
-        shown: { name, value },
-      }));
-    });
+    .argument(
+      '<value>',
+      'such as 0.01pokt, 21d, 5% or 2GiB; a bare number; addresses or key names separated by commas; or `referendum` as an owner',
+    )
+    .notes('A period is converted to blocks at the fastest pace of the chain. See docs/reference/parameters.md.')
+    .action((wanted: string, name: string, text: string, flags: GovernanceFlags) =>
+      submitGovernance(wanted, flags, async (signer, client) => {
+        const value = await resolveParamValue(client, name, text.trim(), flags);
+        return {
+          message: await withExistingOwner(client, messages.changeParameter({ name, value, signer })),
+          shown: { name, value },
+        };
+      }),
+    );
 }
 
 function setOwnersCommand(): Command {
@@ -67,16 +71,12 @@ function setOwnersCommand(): Command {
     .argument('<owner>', `\`referendum\`, or the address of a group or key: ${ADDRESS_FORMS}`)
     .notes('acl_owner signs, and is replaced too. It needs protocol version 5.')
     .action(async (wanted: string, given: string, flags: GovernanceFlags) => {
-      const owner = await resolveAddress(ownerOf(given), flags);
+      const owner = await resolveAddress(withoutReferendum(given), flags);
       return submitGovernance(wanted, flags, async (signer, client) => ({
         message: await withExistingOwner(client, messages.setOwners({ owner, signer })),
         shown: { owner },
       }));
     });
-}
-
-function ownerOf(text: string): string {
-  return text === 'referendum' ? messages.REFERENDUM_ADDRESS : text;
 }
 
 /** Nodes of earlier releases accept a missing group as an owner. @throws PARAM_VALUE_INVALID */
@@ -169,25 +169,23 @@ async function resolveActivation(
 }
 
 function daoSendCommand(): Command {
-  return signedCommand('dao-send', 'Transfer uPOKT from the DAO pool', [
-    'owner 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1000 --wait',
-  ])
+  return signedCommand('dao-send', 'Transfer funds from the treasury (the DAO pool)', ['owner bob 1000pokt --wait'])
     .argument('<to>', `recipient address: ${ADDRESS_FORMS}`)
-    .argument('<amount>', 'amount in uPOKT, a whole number')
+    .argument('<amount>', `amount, ${AMOUNT_FORMS}`)
     .action(async (wanted: string, to: string, amount: string, flags: GovernanceFlags) =>
       spend(wanted, flags, {
         action: 'send',
         to: fromHex(await resolveAddress(to, flags)),
-        amount: parseAmount(amount),
+        amount: parseTokens(amount),
       }),
     );
 }
 
 function daoBurnCommand(): Command {
-  return signedCommand('dao-burn', 'Burn uPOKT of the DAO pool', ['owner 1000 --wait'])
-    .argument('<amount>', 'amount in uPOKT, a whole number')
+  return signedCommand('dao-burn', 'Burn funds of the treasury (the DAO pool)', ['owner 1000pokt --wait'])
+    .argument('<amount>', `amount, ${AMOUNT_FORMS}`)
     .action((wanted: string, amount: string, flags: GovernanceFlags) =>
-      spend(wanted, flags, { action: 'burn', to: new Uint8Array(), amount: parseAmount(amount) }),
+      spend(wanted, flags, { action: 'burn', to: new Uint8Array(), amount: parseTokens(amount) }),
     );
 }
 

@@ -1,7 +1,7 @@
-import { InvalidArgumentError, Option } from 'commander';
-import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
+import { Option } from 'commander';
 import { denomOf, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
+import { AMOUNT_FORMS, parseAmountOf } from '../../client/amount.ts';
 import { parseDenom } from '../../client/denom.ts';
 import type { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';
@@ -17,27 +17,27 @@ interface TokenFlags extends GovernanceFlags {
 }
 
 interface LimitFlags extends TokenFlags {
-  maxInflow: bigint | typeof NO_LIMIT;
-  maxOutflow: bigint | typeof NO_LIMIT;
+  maxInflow: string;
+  maxOutflow: string;
   window: number;
 }
 
 export function setRateLimitCommand(): Command {
   const command = signedCommand('set-rate-limit', 'Limit the net flow of a token through an IBC channel', [
-    'owner channel-0 --max-inflow 5000000000 --max-outflow 5000000000 --wait',
+    'owner channel-0 --max-inflow 5000pokt --max-outflow 5000pokt --wait',
     'owner channel-0 --denom transfer/channel-0/uatom --max-inflow 1000000 --max-outflow none --window 6h --wait',
   ]);
   // Both are required, so that changing one cannot lift the other by accident.
   return withToken(command)
-    .requiredOption('--max-inflow <amount>', `the most that may arrive in a window, or ${NO_LIMIT}`, parseMax)
-    .requiredOption('--max-outflow <amount>', `the most that may leave in a window, or ${NO_LIMIT}`, parseMax)
+    .requiredOption('--max-inflow <amount>', `the most that may arrive in a window (${AMOUNT_FORMS}), or ${NO_LIMIT}`)
+    .requiredOption('--max-outflow <amount>', `the most that may leave in a window (${AMOUNT_FORMS}), or ${NO_LIMIT}`)
     .addOption(
       new Option('--window <duration>', 'length of the sliding window').argParser(parseDuration).default(DAY_MS, '24h'),
     )
     .action((wanted: string, channel: string, flags: LimitFlags) => {
       const { denom, window: windowMs } = flags;
       const [maxInflow, maxOutflow] = [flags.maxInflow, flags.maxOutflow].map((max) =>
-        max === NO_LIMIT ? undefined : max,
+        max === NO_LIMIT ? undefined : parseAmountOf(max, denom),
       );
       if (maxInflow === undefined && maxOutflow === undefined)
         throw usageError('limit at least one direction, or use `potoroo governance remove-rate-limit`');
@@ -69,10 +69,4 @@ function withToken(command: Command): Command {
 /** A path can name a voucher before the first one has arrived. */
 function parseToken(text: string): string {
   return /^transfer\/channel-\d+\/./.test(text) ? denomOf(text) : parseDenom(text);
-}
-
-function parseMax(text: string): bigint | typeof NO_LIMIT {
-  if (text === NO_LIMIT) return text;
-  if (/^\d+$/.test(text)) return parseAmount(text);
-  throw new InvalidArgumentError(`Expected a whole number in the token's smallest unit, or ${NO_LIMIT}.`);
 }

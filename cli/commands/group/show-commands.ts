@@ -3,6 +3,7 @@ import type { Group, Proposal } from '../../../sdk/client/queries/types.ts';
 import { approve } from '../../../sdk/client/transactions/messages.ts';
 import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { forecastParams } from '../../client/params/read-changes.ts';
 import { readGroup } from '../../client/propose.ts';
 import { type QueryFlags, queryAtOneHeight, queryNode, withQuery } from '../../client/query-node.ts';
 import { addDates } from '../../client/text/dates.ts';
@@ -87,6 +88,7 @@ async function showProposal(group: string, id: bigint, flags: QueryFlags): Promi
     ['status', addDates(statusOf(proposal), display.height)],
   ];
   print([...formatColumns(rows), '', ...describeMessage(proposal.message)]);
+  print(await queryNode(flags, (client, height) => forecastParams(client, [proposal.message], height)));
 }
 
 function statusOf({ executableHeight, lastHeight }: Proposal): string {

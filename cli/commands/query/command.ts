@@ -15,7 +15,7 @@ import { readAddressFormat, withBech32, withPokt } from '../../client/text/displ
 import { Command } from '../../command.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { note, print, printJsonText } from '../../terminal/terminal.ts';
-import { formatGovernance } from '../governance/state.ts';
+import { explainParam, formatGovernance } from '../governance/state.ts';
 import { balanceChangesCommand } from './balance-changes-command.ts';
 import { balancesCommand } from './balances-command.ts';
 import { epochCommand } from './epoch-command.ts';
@@ -131,14 +131,15 @@ const queryCommands = (): Command[] => [
   }),
   commandOf({
     name: 'param',
-    description: 'Show the value of a parameter, and the height of its last change',
+    description: "Show a parameter's value, meaning and range, and the height of its last change",
     argument: { name: 'name', description: 'name of the parameter', read: (text) => text },
     atHeight: true,
     example: 'param message_send_fee --height 12',
     route: () => getParam,
     request: (name, height) => ({ param_name: name, height }),
-    show: ({ parameter_value, height }) => [
+    show: async ({ parameter_name, parameter_value, height }, client) => [
       ['value', parameter_value],
+      ...(await explainParam(client, parameter_name, parameter_value)),
       ['height', String(height)],
     ],
   }),

@@ -8,6 +8,7 @@ import type { Referendum } from '../../../sdk/client/queries/types.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { resolveOptionalAddress } from '../../client/address.ts';
+import { forecastParams } from '../../client/params/read-changes.ts';
 import { requireHeight } from '../../client/require-height.ts';
 import { runsAtOnce, type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
@@ -102,8 +103,8 @@ async function vote(
 ): Promise<void> {
   const named = flags.validator === true || (await resolveOptionalAddress(flags.validator, flags));
   await submitMessage(wanted, flags, async (key, client) => {
-    const { title, endHeight, validatorEndHeight } = await readReferendum(client, id);
-    note(`referendum ${id} is ${quoted(title)}`);
+    const { title, endHeight, validatorEndHeight, messages: changes } = await readReferendum(client, id);
+    note([`referendum ${id} is ${quoted(title)}`, ...(await forecastParams(client, changes))]);
     const last = named === undefined ? endHeight : validatorEndHeight;
     if ((await client.height()) >= last) throw new CodedError('VOTING_CLOSED', `this vote was due by height ${last}`);
     if (named === undefined && runsAtOnce(flags) && (await client.delegations({ delegator: key.address }).next()).done)

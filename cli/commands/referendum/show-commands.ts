@@ -9,6 +9,8 @@ import { decodeMessage } from '../../../actors/pocket/chain/transactions/message
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { executeReferendum } from '../../../sdk/client/transactions/holder-messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { describeNewValues, paramChangesIn } from '../../client/params/describe-changes.ts';
+import { forecastParams } from '../../client/params/read-changes.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { type Display, displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
@@ -63,8 +65,16 @@ export function showCommand(): Command {
         return height === 0 ? withExecution(client, found) : found;
       });
       if (flags.json) printJson(referendum);
-      else print(formatReferendum(referendum, await displayOf(flags)));
+      else
+        print([...formatReferendum(referendum, await displayOf(flags)), ...(await describeParams(referendum, flags))]);
     });
+}
+
+/** Today's values say nothing about a referendum that has ended. */
+async function describeParams(one: Shown, flags: QueryFlags): Promise<string[]> {
+  const messages = messagesOf(one);
+  if (one.status !== 'voting' && one.status !== 'passed') return describeNewValues(messages.flatMap(paramChangesIn));
+  return queryNode(flags, (client, height) => forecastParams(client, messages, height));
 }
 
 /** Adds what the messages of an open referendum would do today, if the node can tell. */

@@ -3,6 +3,7 @@ import type { UnsignedTransaction } from '../../../actors/pocket/chain/transacti
 import { escapeCodeUnit } from '../../../runtime/logging/printable.ts';
 import { type Json, messageFields, toTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
 import { mayAddService } from '../../client/forecast.ts';
+import { describeNewValues, paramChangesIn } from '../../client/params/describe-changes.ts';
 
 /** A longer value takes several lines of a terminal. */
 const LONG_VALUE = 200;
@@ -21,6 +22,7 @@ export function describeTransaction(transaction: UnsignedTransaction): string[] 
   return [
     ...formatFields({ network_id, valid_until_height, nonce, ...optional, signer, ...message }),
     `${UNITS} The signer also pays the network's fee, ${max_fee ? 'up to max_fee' : 'without a limit'}.`,
+    ...describeNewValues(paramChangesIn(transaction.message)),
     ...(mayAddService(transaction.message)
       ? ['A new service also costs add_service_fee, which max_fee does not limit.']
       : []),

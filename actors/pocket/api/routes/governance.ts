@@ -78,6 +78,11 @@ const governance = z
       }),
     ),
     state_size: stateSize,
+    block_interval_ms: z
+      .int()
+      .min(1)
+      .optional()
+      .describe('The shortest time between blocks, from the genesis file. Absent before 0.8.0.'),
     parameters: z.array(parameter).describe('By name, including the owner parameters.'),
   })
   .describe('The protocol version, features and parameters at a height. Extension of V1.');

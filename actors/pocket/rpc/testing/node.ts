@@ -141,6 +141,7 @@ export async function startNode(
       networkId,
       addressPrefix: 'test',
       txWindowBlocks: 100,
+      blockIntervalMs: 500,
       crashes,
       home: crashes,
     }),

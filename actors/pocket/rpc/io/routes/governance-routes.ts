@@ -8,7 +8,8 @@ import { register } from '../register.ts';
 const MAX_HISTORY = 1_000;
 
 /** Routes for parameters, upgrades and features. */
-export function registerGovernanceRoutes(app: FastifyInstance, { database, queries, persistence }: ApiContext): void {
+export function registerGovernanceRoutes(app: FastifyInstance, context: ApiContext): void {
+  const { database, queries, persistence, blockIntervalMs } = context;
   register(app, listParams, async () =>
     (await queries.params()).map(({ name, value }) => ({ parameter_name: name, parameter_value: value })),
   );
@@ -23,7 +24,7 @@ export function registerGovernanceRoutes(app: FastifyInstance, { database, queri
       'state_size',
       (sql) => sql<{ bytes: bigint }[]>`select state_bytes as bytes from v_state_size where height = ${at}`,
     );
-    return renderGovernance(rows, at, size && Number(size.bytes));
+    return { ...renderGovernance(rows, at, size && Number(size.bytes)), block_interval_ms: blockIntervalMs };
   });
   register(app, listParamChanges, async ({ param_name: name, height }) => {
     const at = await queries.resolve(height);
