@@ -10,6 +10,7 @@ import { basename, dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { COMMAND_SOURCE, commandPlugins, mainModule } from './command-script.mjs';
+import { UNBUNDLED } from './installed-packages.mjs';
 import { leanPackages } from './lean-packages.mjs';
 import { patchedPostgres } from './patched-postgres.mjs';
 
@@ -30,9 +31,6 @@ const ENTRIES = {
 const LIBRARY = { actors: 'runtime/index.ts' };
 const LIBRARY_WORKER = `import { serveProgram } from './runtime/library/serve-program.ts';
 serveProgram(importModule, keepCode);`;
-
-/** Packages that load files from their own directory at run time. They are installed as `dependencies`. */
-const UNBUNDLED = ['piscina'];
 
 /** The main file of jsonc-parser loads its parts in a way that a bundler cannot follow. */
 const MODULES = { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' };

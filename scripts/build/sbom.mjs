@@ -1,9 +1,10 @@
 /**
- * Builds the CycloneDX software bill of materials. `npm audit` cannot see bundled packages; a scanner that reads this
- * file can.
+ * Builds the CycloneDX software bill of materials. In an installation, `npm audit` cannot see bundled packages; a
+ * scanner that reads this file can.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { installedPackages } from './installed-packages.mjs';
 
 function packageUrl(name, version) {
   return `pkg:npm/${name.replace('@', '%40')}@${version}`;
@@ -32,13 +33,14 @@ function component(directory, { name, version, license, integrity, optional }, i
  * @param bundled the result of `bundledPackages`
  */
 export function sbom(root, bundled) {
-  const { '': project, ...locked } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages;
-  const shipped = Object.entries(locked)
-    .filter(([directory, { dev }]) => bundled.has(directory) || !dev)
+  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
+  const installed = installedPackages(packages);
+  const shipped = Object.entries(packages)
+    .filter(([directory]) => bundled.has(directory) || installed.has(directory))
     .map(([directory, entry]) => component(directory, entry, bundled.has(directory)));
   // One version may be installed in several directories.
   const components = new Map(shipped.map((one) => [one.purl, one]));
-  const { name, version, license } = project;
+  const { name, version, license } = packages[''];
   const purl = packageUrl(name, version);
   const document = {
     bomFormat: 'CycloneDX',

@@ -2,6 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { installedPackages } from '../build/installed-packages.mjs';
+import { stagePackage } from './stage-package.mjs';
 
 /** Where Node.js keeps its licence: in its own archives, and in Linux packages. */
 const NODE_LICENCES = ['LICENSE', 'share/doc/nodejs/LICENSE'];
@@ -20,12 +22,11 @@ export function copyNode(installation) {
 }
 
 export function copyPackage(root, installation) {
-  const listing = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { cwd: root });
-  for (const { path } of JSON.parse(listing)[0].files) cpSync(join(root, path), join(installation, path));
+  stagePackage(root, installation);
 
   const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
-  for (const [path, { dev }] of Object.entries(packages)) {
-    if (path === '' || dev || !existsSync(join(root, path))) continue;
+  for (const path of installedPackages(packages)) {
+    if (!existsSync(join(root, path))) continue;
     cpSync(join(root, path), join(installation, path), { recursive: true, verbatimSymlinks: true });
   }
 

@@ -78,8 +78,9 @@ export async function installProject(scratch: string): Promise<Project> {
 async function pack(checkout: string): Promise<Project['packed']> {
   cpSync(ROOT, checkout, { recursive: true, filter: (path) => !NOT_COPIED.test(relative(ROOT, path)) });
   for (const path of PRIVATE) writeWithParents(join(checkout, path), 'secret');
-  // Skip the scripts, because this checkout is already built.
+  // Skip the build, because this checkout is already built.
   const stdout = await outputOf(['npm', 'pack', '--ignore-scripts', '--json'], { cwd: checkout });
+  await outputOf(['npm', 'run', 'postpack'], { cwd: checkout });
   const [{ filename, files }] = JSON.parse(stdout) as [{ filename: string; files: { path: string }[] }];
   return { checkout, tarball: join(checkout, filename), files: files.map(({ path }) => path) };
 }
