@@ -4,9 +4,20 @@ import { join } from 'node:path';
 import { beforeEach, describe, it } from 'node:test';
 import { homeLayout } from '../../actors/home-layout.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import { localnetLayout, type NodeStatus, writeStatus } from '../../local-network/files.ts';
+import { nameAccounts } from '../../local-network/account-names.ts';
+import { localnetLayout, type NodeStatus, readStatus, writeStatus } from '../../local-network/files.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { findKey, keysDirectory, resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './resolve-node.ts';
+import { withoutName } from './address.ts';
+import {
+  findKey,
+  findNamedKey,
+  keysDirectory,
+  listNamedKeys,
+  resolveHome,
+  resolveNode,
+  resolveNodeUrl,
+  type TargetFlags,
+} from './resolve-node.ts';
 
 describe('resolving the target node of a command', () => {
   /** A local network of two nodes, of which the second runs. */
@@ -17,6 +28,7 @@ describe('resolving the target node of a command', () => {
   beforeEach(() => {
     own = join(temporaryDirectory(), 'own');
     process.env.POTOROO_HOME = own;
+    process.chdir(temporaryDirectory());
     const network = localnetLayout(dir);
     const node = (number: number, state: NodeStatus['state']): NodeStatus => {
       makeHome(network.home(number));
@@ -83,6 +95,32 @@ describe('resolving the target node of a command', () => {
     assert.equal(resolveHome({ dir }).home, localnetLayout(dir).home(2));
     makeHome(own, { rpc: { port: 4712 } });
     assert.equal(resolveNodeUrl({ dir, home: own }), 'http://127.0.0.1:4712');
+  });
+
+  it("knows a local network's names only on that network", async () => {
+    const network = localnetLayout(dir);
+    const { address, path } = await createKey(network.accounts, { unencrypted: true });
+    await nameAccounts(network);
+    const alice = async (flags: TargetFlags): Promise<string | undefined> => {
+      const found = (await findNamedKey('alice', flags))?.address;
+      assert.equal((await listNamedKeys(flags)).findLast(({ name }) => name === 'alice')?.address, found);
+      return found;
+    };
+    symlinkSync(dir, 'localnet');
+    assert.equal(await alice({}), undefined, 'the network is stopped');
+    writeStatus(network, { ...readStatus(network), pid: process.pid });
+    const [local, other] = ['http://127.0.0.1:20002', 'https://rpc.example.org'];
+    assert.equal(resolveNodeUrl({}), local);
+    assert.equal((await findKey('alice', { dir })).path, path);
+    for (const flags of [{}, { dir }, { node: '1' }, { node: local }]) assert.equal(await alice(flags), address);
+    for (const flags of [{ node: other }, { node: `${local},${other}` }, { home: own }, { networkId: 'main' }])
+      assert.deepEqual([await alice(flags), await alice({ ...flags, dir })], [undefined, undefined]);
+    makeHome(own);
+    assert.equal(await alice({}), undefined, 'a home selects its own network');
+    const mine = await createKey(join(own, 'keys'), { name: 'alice', unencrypted: true });
+    assert.deepEqual([await alice({ node: local }), await alice({ dir })], [mine.address, address]);
+    await createKey(join(own, 'keys'), { name: address, unencrypted: true });
+    assert.equal(await withoutName(address, {}), address, 'a name cannot hide an address');
   });
 
   it('finds keys in the home, or with the accounts of the local network', async () => {

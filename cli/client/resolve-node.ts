@@ -305,6 +305,14 @@ export function findNamedKey(name: string, flags: TargetFlags): Promise<KeyInfo 
   return searchKeys(name, { keysDir: keysDirectory({ keysDir: flags.keysDir, home: flags.home }) });
 }
 
+/** The keys that `findNamedKey` knows. Of two with one name, the later one applies. */
+export async function listNamedKeys(flags: TargetFlags): Promise<KeyInfo[]> {
+  const own = keysDirectory({ keysDir: flags.keysDir, home: flags.home });
+  const local = flags.keysDir === undefined ? targetLocalnet(flags) : null;
+  const [{ keys }, accounts] = [await listKeys(own), local === null ? [] : (await listAccounts(local)).keys];
+  return keysDirectory(flags) === own ? [...accounts, ...keys] : [...keys, ...accounts];
+}
+
 /** On a local network, both its accounts and the user's own keys are known. Those of `keysDirectory` come first. */
 async function searchKeys(wanted: string, flags: TargetFlags): Promise<KeyInfo | undefined> {
   const hex = normalizeHex(await keyWithoutBech32(wanted, flags));

@@ -14,14 +14,25 @@ const NOTATIONS = {
 /** A spreadsheet writes a long number like this, and drops its last digits. */
 export const SCIENTIFIC = /^\d(?:[.,]\d+)?E[+-]\d+$/i;
 
+const UNIT = /\s?([uµ]?)pokt$/i;
+
+/** The unit that a cell names after its number, if any. */
+export function unitOfCell(cell: string): Unit | undefined {
+  const prefix = UNIT.exec(cell)?.[1];
+  if (prefix === undefined) return undefined;
+  return prefix === '' ? 'pokt' : 'upokt';
+}
+
 /**
  * Reads a number as a spreadsheet formats it. It never guesses or rounds.
+ * @param columnUnit applies to a cell without a unit of its own
  * @param mark if absent, a number must mean the same with either mark
  * @returns uPOKT
  * @throws AMOUNT_INVALID
  */
-export function parseCellAmount(text: string, unit: Unit, mark?: DecimalMark): bigint {
-  const invalid = (reason: string) => new CodedError('AMOUNT_INVALID', `the amount "${text.slice(0, 60)}" ${reason}`);
+export function parseCellAmount(cell: string, columnUnit: Unit, mark?: DecimalMark): bigint {
+  const [text, unit] = [cell.replace(UNIT, ''), unitOfCell(cell) ?? columnUnit];
+  const invalid = (reason: string) => new CodedError('AMOUNT_INVALID', `the amount "${cell.slice(0, 60)}" ${reason}`);
   if (SCIENTIFIC.test(text)) throw invalid('may have lost digits. Format the column as text, and enter it again');
   const notations = mark === undefined ? Object.values(NOTATIONS) : [NOTATIONS[mark]];
   const [reading, other] = notations.map((notation) => notation.exec(text)?.groups).filter(Boolean);

@@ -8,7 +8,7 @@ import { readBytes } from '../../../../runtime/io/files/file.ts';
 import { fetchNetworkId } from '../../../../sdk/client/transactions/prepare.ts';
 import { nodeAddressPrefix } from '../../../client/address.ts';
 import { groupMemoError, readGroup } from '../../../client/propose.ts';
-import { defaultHome } from '../../../client/resolve-node.ts';
+import { defaultHome, listNamedKeys } from '../../../client/resolve-node.ts';
 import { prepareOptionsOf, type SubmitFlags, withSender, withSubmit } from '../../../client/submit.ts';
 import { Command } from '../../../command.ts';
 import { confirmSigning, note, usageError } from '../../../terminal/terminal.ts';
@@ -54,7 +54,8 @@ export function sendManyCommand(): Command {
     .option('--journal <directory>', 'where runs are recorded (default: payments in $POTOROO_HOME or ~/.potoroo)')
     .option('--output-dir <directory>', 'where --generate-only writes the unsigned transactions')
     .option('--yes', 'do not ask for confirmation', false)
-    .notes(`Amounts are in uPOKT, unless their column is named "amount (POKT)". The command always waits for the commits.
+    .notes(`An address may be a key's name. An amount such as 1.5pokt has its own unit. A bare number is uPOKT, unless its
+column is named "amount (POKT)". The command always waits for the commits.
 --max-fee applies to each transaction, which has up to ${MAX_BATCH_MESSAGES} payments. Here its default is the cost that the command shows.`)
     .examples(
       'potoroo account send-many alice payouts.csv --dry-run',
@@ -92,7 +93,8 @@ async function readPayments(name: string, flags: Flags): Promise<Payment[]> {
   const fd = openSync(name, 'r');
   try {
     const bytes = readBytes(fd, { name, code: 'PAYMENTS_INVALID', maxBytes: MAX_FILE_BYTES });
-    const notation = { prefix: await nodeAddressPrefix(flags), decimalMark: flags.decimalMark };
+    const names = new Map((await listNamedKeys(flags)).map((key) => [key.name, key.address]));
+    const notation = { names, prefix: await nodeAddressPrefix(flags), decimalMark: flags.decimalMark };
     const { payments, ignoredColumns } = parsePayments(decodeTable(bytes, flags.encoding), notation);
     if (ignoredColumns.length > 0) note(`these columns are ignored: ${ignoredColumns.join(', ')}`);
     return payments;

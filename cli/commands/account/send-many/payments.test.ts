@@ -9,12 +9,20 @@ const [A, B] = ['a1'.repeat(20), 'b2'.repeat(20)];
 const PLAIN = `address,amount,memo\n${A},1234500000,\n${B},7,"café, 1"\n`;
 
 function read(file: string | Buffer, encoding?: string) {
-  return parsePayments(decodeTable(Buffer.from(file), encoding), { prefix: 'poto' }).payments;
+  return parsePayments(decodeTable(Buffer.from(file), encoding), {
+    prefix: 'poto',
+    names: new Map([
+      ['bob', B],
+      [A, B],
+    ]),
+  }).payments;
 }
 
 test('a list is the same however a spreadsheet has saved it', () => {
   const lists = [
     read(PLAIN),
+    read(`to,amount,memo\n${A},"1,234.5 POKT"\nbob,7upokt,"café, 1"`),
+    read(`to;amount (POKT);memo\n${A};1234,5pokt\nbob;7 µPOKT;café, 1`),
     read(`\ufeff${PLAIN.replaceAll('\n', '\r\n')}`),
     read(PLAIN.replaceAll('\n', '\r')),
     read(Buffer.from(PLAIN, 'latin1'), 'windows-1252'),
@@ -55,6 +63,9 @@ test('a bad row is refused with its line', () => {
     [`to,amount,POKT\n${A},1,2`, /^line 1: both "amount" and "POKT"/],
     [Buffer.from(PLAIN, 'latin1'), /^line 3: .*--encoding/],
     [`to,amount ($)\n${A},1`, /no header/],
+    [`to,amount,memo\n${A},1,5pokt`, /^line 2: 1,5pokt may be one amount/],
+    [`to,amount,unit\n${A},1pokt,upokt`, /^line 2: .* the amount is in pokt/],
+    [`to,amount\n${A},1mpokt\ncarol,1`, /^line 2: the amount .*; line 3: .* no key's name/],
     ['to,amount\n', /has 0 payments/],
     ['PK\x03\x04', /workbook/],
   ];

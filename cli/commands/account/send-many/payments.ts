@@ -3,7 +3,7 @@ import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../../../../actors/pocket/chain/encoding/memo.ts';
 import { checkPayee } from '../../../../actors/pocket/chain/transactions/payees.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { type DecimalMark, parseCellAmount, SCIENTIFIC } from './amount.ts';
+import { type DecimalMark, parseCellAmount, SCIENTIFIC, type Unit, unitOfCell } from './amount.ts';
 import { findTable, invalidPayments, type Row, type Table } from './table.ts';
 
 /** The journal, which is rewritten for each round, then stays within a few megabytes. */
@@ -30,12 +30,17 @@ export interface Payment {
   readonly memo: string;
 }
 
+/** One amount that a comma has split into two cells. */
+const SPLIT_AMOUNT = /^\d{1,3},\d{3}(?:\.\d+)?$|^[\d.]+,[\d.]+\s?[uµ]?pokt$/i;
+
 /** A mistyped address still has a longer word than any label. */
 const RESEMBLES_ADDRESS = /\w{20}/;
 
 interface Notation {
   /** Of Bech32 addresses. */
   readonly prefix: string;
+  /** The addresses of keys, by their names. */
+  readonly names?: ReadonlyMap<string, string>;
   readonly decimalMark?: DecimalMark | undefined;
 }
 
@@ -89,30 +94,44 @@ function findColumn({ line, cells }: Row, name: keyof typeof COLUMNS): number {
   throw invalidPayments(`line ${line}: both "${first}" and "${second}" could be the ${name}. Rename one`);
 }
 
-function rowParser({ header, separator }: Table, { prefix, decimalMark }: Notation): (row: Row) => Payment {
+function rowParser({ header, separator }: Table, notation: Notation): (row: Row) => Payment {
+  const { decimalMark } = notation;
   const amountColumn = findColumn(header, 'amount');
   const columns = [amountColumn, ...(['address', 'memo', 'unit'] as const).map((name) => findColumn(header, name))];
   const unit = /(?<!u)pokt/.test(normalizeTitle(header.cells[amountColumn]!)) ? 'pokt' : 'upokt';
   return ({ line, cells }) => {
     const [amount = '', address = '', memo = '', ownUnit = ''] = columns.map((column) => cells[column]);
-    if (!RESEMBLES_ADDRESS.test(address) && !SCIENTIFIC.test(address))
-      throw invalidPayments('this row has no address, so it is not a payment. If it is a total or a note, remove it');
-    const to = normalizeAddress(address, prefix);
+    const to = parseRecipient(address, notation);
     checkPayee(fromHex(to));
     if (cells.some((cell, column) => cell !== '' && column > amountColumn && !header.cells[column]))
       throw invalidPayments('a cell has no column title. Put a value that contains the separator in double quotes');
     if (cells.some((cell) => cell.includes('\n') && CONTAINS_ADDRESS.test(cell)))
       throw invalidPayments('a quoted cell seems to contain other rows. Check its double quotes');
     const withNext = `${amount},${cells[amountColumn + 1]}`;
-    if (separator === ',' && decimalMark === undefined && /^\d{1,3},\d{3}(?:\.\d+)?$/.test(withNext))
+    if (separator === ',' && decimalMark === undefined && SPLIT_AMOUNT.test(withNext))
       throw invalidPayments(`${withNext} may be one amount. Remove its comma, or pass --decimal-mark for two cells`);
-    if (ownUnit !== '' && normalizeTitle(ownUnit) !== unit)
-      throw invalidPayments(`the unit is "${ownUnit.slice(0, 60)}", but the title of the amounts means ${unit}`);
+    checkUnit(ownUnit, amount, unit);
     if ((amount + memo).includes('\ufffd'))
       throw invalidPayments('a character cannot be read. Save the file as UTF-8, or pass --encoding');
     checkMemo(memo);
     return { line, to, amount: parseCellAmount(amount, unit, decimalMark), memo };
   };
+}
+
+function parseRecipient(cell: string, { prefix, names }: Notation): string {
+  const named = CONTAINS_ADDRESS.test(cell) ? undefined : names?.get(cell);
+  if (named !== undefined) return named;
+  if (RESEMBLES_ADDRESS.test(cell) || SCIENTIFIC.test(cell)) return normalizeAddress(cell, prefix);
+  const lacking = names === undefined ? 'no address' : "no address and no key's name";
+  throw invalidPayments(`this row has ${lacking}, so it is not a payment. If it is a total or a note, remove it`);
+}
+
+/** A column of units must agree with how the amount is read. */
+function checkUnit(stated: string, amount: string, columnUnit: Unit): void {
+  const own = unitOfCell(amount);
+  if (stated === '' || normalizeTitle(stated) === (own ?? columnUnit)) return;
+  const other = own === undefined ? `the title of the amounts means ${columnUnit}` : `the amount is in ${own}`;
+  throw invalidPayments(`the unit is "${stated.slice(0, 60)}", but ${other}`);
 }
 
 function checkMemo(memo: string): void {
