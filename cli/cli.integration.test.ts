@@ -6,10 +6,11 @@ import { acquireLock } from '../runtime/io/files/file-lock.ts';
 import { identityOf } from '../runtime/io/files/process-identity.ts';
 import { refusingPort } from '../runtime/testing/refusing-port.ts';
 import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
-import { cliReference } from '../scripts/docs/cli.ts';
+import { helpOf, withDescendants } from '../scripts/docs/cli.ts';
 import { BIN, potoroo, runProgram } from '../test/support/command.ts';
 import { ROOT } from '../test/support/pages.ts';
 import { StopSignals } from './process/signals.ts';
+import { program } from './program.ts';
 import { runCommand } from './testing/in-process.ts';
 
 const DOWN_PORT = await refusingPort();
@@ -18,12 +19,26 @@ const directory = temporaryDirectory();
 
 describe('potoroo', () => {
   it('has a description and an example for every command', async () => {
-    const sections = (await cliReference()).split(/^## /m).slice(1);
+    const sections = withDescendants(await program()).map(helpOf);
     assert.ok(sections.length > 100);
     for (const help of sections) {
       assert.match(help, /Examples?:\n {2}\$ potoroo/);
       assert.match(help, /^Usage: .*\n\n(?!Options:|Arguments:).{11}/m, 'the description follows the usage');
     }
+  });
+
+  it('groups its help, and prints its version', async () => {
+    const headings = async (...words: string[]) => (await runCommand(...words, '--help')).stdout.match(/^\w.*(?=:$)/gm);
+    assert.ok(!(await headings())!.includes('Commands'), 'every command has a group');
+    assert.deepEqual(await headings('account', 'send'), [
+      'Arguments',
+      'Options',
+      'Transaction options',
+      'Node and key options',
+      'Output options',
+      'Examples',
+    ]);
+    assert.deepEqual(await runCommand('version'), await runCommand('--version'));
   });
 
   it('checks and shows a configuration with its environment', async () => {

@@ -1,46 +1,64 @@
 import { Command, Option } from 'commander';
 import { versionWithCommit } from '../runtime/io/process/version.ts';
+import { groupOptions, HELP } from './help.ts';
 import { beginOutput, usageText } from './terminal/terminal.ts';
 
 /** Flags that need no command to be loaded. */
 const VERSION = ['-V', '--version'];
 
-/** In the order of the help text. */
-const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
-  init: async () => (await import('./commands/init/command.ts')).initCommand(),
-  genesis: async () => (await import('./commands/genesis/command.ts')).genesisCommand(),
-  config: async () => (await import('./commands/config/command.ts')).configCommand(),
-  start: async () => (await import('./commands/start/command.ts')).startCommand(),
-  status: async () => (await import('./commands/status/command.ts')).statusCommand(),
-  db: async () => (await import('./commands/db/command.ts')).dbCommand(),
-  rollback: async () => (await import('./commands/rollback/command.ts')).rollbackCommand(),
-  snapshot: async () => (await import('./commands/snapshot/command.ts')).snapshotCommand(),
-  localnet: async () => (await import('./commands/localnet/command.ts')).localnetCommand(),
-  kubernetes: async () => (await import('./commands/kubernetes/command.ts')).kubernetesCommand(),
-  actor: async () => (await import('./commands/actor/command.ts')).actorCommand(),
-  peer: async () => (await import('./commands/peer/command.ts')).peerCommand(),
-  signer: async () => (await import('./commands/signer/command.ts')).signerCommand(),
-  keys: async () => (await import('./commands/keys/command.ts')).keysCommand(),
-  account: async () => (await import('./commands/account/command.ts')).accountCommand(),
-  group: async () => (await import('./commands/group/command.ts')).groupCommand(),
-  tx: async () => (await import('./commands/tx/command.ts')).txCommand(),
-  validator: async () => (await import('./commands/staking/command.ts')).validatorCommand(),
-  stake: async () => (await import('./commands/stake/command.ts')).stakeCommand(),
-  application: async () => (await import('./commands/staking/command.ts')).applicationCommand(),
-  servicer: async () => (await import('./commands/staking/command.ts')).servicerCommand(),
-  gateway: async () => (await import('./commands/gateway/command.ts')).gatewayCommand(),
-  fisherman: async () => (await import('./commands/fisherman/command.ts')).fishermanCommand(),
-  service: async () => (await import('./commands/service/command.ts')).serviceCommand(),
-  governance: async () => (await import('./commands/governance/command.ts')).governanceCommand(),
-  referendum: async () => (await import('./commands/referendum/command.ts')).referendumCommand(),
-  session: async () => (await import('./commands/session/command.ts')).sessionCommand(),
-  relay: async () => (await import('./commands/relay/command.ts')).relayCommand(),
-  ibc: async () => (await import('./commands/ibc/command.ts')).ibcCommand(),
-  query: async () => (await import('./commands/query/command.ts')).queryCommand(),
-  verify: async () => (await import('./commands/verify/command.ts')).verifyCommand(),
-  trace: async () => (await import('./commands/trace/command.ts')).traceCommand(),
-  debug: async () => (await import('./commands/debug/command.ts')).debugCommand(),
-  byron: async () => (await import('./commands/byron/command.ts')).byronCommand(),
+type Loaders = Readonly<Record<string, () => Promise<Command>>>;
+
+/** By heading, in the order of the help text. */
+const COMMANDS: Readonly<Record<string, Loaders>> = {
+  'Hold and use tokens:': {
+    keys: async () => (await import('./commands/keys/command.ts')).keysCommand(),
+    account: async () => (await import('./commands/account/command.ts')).accountCommand(),
+    stake: async () => (await import('./commands/stake/command.ts')).stakeCommand(),
+    referendum: async () => (await import('./commands/referendum/command.ts')).referendumCommand(),
+    group: async () => (await import('./commands/group/command.ts')).groupCommand(),
+    tx: async () => (await import('./commands/tx/command.ts')).txCommand(),
+    ibc: async () => (await import('./commands/ibc/command.ts')).ibcCommand(),
+  },
+  'Read the chain:': {
+    query: async () => (await import('./commands/query/command.ts')).queryCommand(),
+    verify: async () => (await import('./commands/verify/command.ts')).verifyCommand(),
+  },
+  'Start and govern a network:': {
+    localnet: async () => (await import('./commands/localnet/command.ts')).localnetCommand(),
+    genesis: async () => (await import('./commands/genesis/command.ts')).genesisCommand(),
+    governance: async () => (await import('./commands/governance/command.ts')).governanceCommand(),
+  },
+  'Run a node:': {
+    init: async () => (await import('./commands/init/command.ts')).initCommand(),
+    config: async () => (await import('./commands/config/command.ts')).configCommand(),
+    start: async () => (await import('./commands/start/command.ts')).startCommand(),
+    status: async () => (await import('./commands/status/command.ts')).statusCommand(),
+    validator: async () => (await import('./commands/staking/command.ts')).validatorCommand(),
+    signer: async () => (await import('./commands/signer/command.ts')).signerCommand(),
+    peer: async () => (await import('./commands/peer/command.ts')).peerCommand(),
+    db: async () => (await import('./commands/db/command.ts')).dbCommand(),
+    snapshot: async () => (await import('./commands/snapshot/command.ts')).snapshotCommand(),
+    rollback: async () => (await import('./commands/rollback/command.ts')).rollbackCommand(),
+    kubernetes: async () => (await import('./commands/kubernetes/command.ts')).kubernetesCommand(),
+  },
+  'Call and serve relays:': {
+    application: async () => (await import('./commands/staking/command.ts')).applicationCommand(),
+    gateway: async () => (await import('./commands/gateway/command.ts')).gatewayCommand(),
+    servicer: async () => (await import('./commands/staking/command.ts')).servicerCommand(),
+    fisherman: async () => (await import('./commands/fisherman/command.ts')).fishermanCommand(),
+    service: async () => (await import('./commands/service/command.ts')).serviceCommand(),
+    session: async () => (await import('./commands/session/command.ts')).sessionCommand(),
+    relay: async () => (await import('./commands/relay/command.ts')).relayCommand(),
+  },
+  'Look inside a node:': {
+    actor: async () => (await import('./commands/actor/command.ts')).actorCommand(),
+    trace: async () => (await import('./commands/trace/command.ts')).traceCommand(),
+    debug: async () => (await import('./commands/debug/command.ts')).debugCommand(),
+  },
+  'Other:': {
+    byron: async () => (await import('./commands/byron/command.ts')).byronCommand(),
+    version: async () => (await import('./commands/version/command.ts')).versionCommand(),
+  },
 };
 
 /**
@@ -51,6 +69,7 @@ export async function program(asked = ''): Promise<Command> {
   const potoroo = new Command('potoroo')
     .description('A blockchain node that restarts its own modules')
     .version(versionWithCommit())
+    .configureHelp(HELP)
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(usageText(text)) })
     .showHelpAfterError('(run with --help for usage)')
@@ -59,17 +78,26 @@ export async function program(asked = ''): Promise<Command> {
       `
 Examples:
   $ potoroo localnet                                     run four validators on this machine
+  $ potoroo account send alice bob 1.5pokt --wait        pay on that network, from another terminal
   $ potoroo init --join https://rpc.example.org …        create a node home, then: potoroo start
   $ potoroo query height                                 query it; --node or --home selects another node
 
+An amount is 1.5pokt, 1000upokt, or a bare number of uPOKT. An address is Bech32, hex, or the name of a key.
 Exit codes: 0 success, 1 failure, 2 usage error. Every error message begins with a stable code.
 `,
     );
-  const names = Object.hasOwn(COMMANDS, asked) ? [asked] : VERSION.includes(asked) ? [] : Object.keys(COMMANDS);
-  const commands = await Promise.all(names.map((name) => COMMANDS[name]!()));
+  const all = Object.entries(COMMANDS).flatMap(([heading, loaders]) =>
+    Object.entries(loaders).map(([name, load]) => ({ heading, name, load })),
+  );
+  const named = all.filter(({ name }) => name === asked);
+  const needed = named.length > 0 || VERSION.includes(asked) ? named : all;
+  const commands = await Promise.all(needed.map(async ({ heading, load }) => (await load()).helpGroup(heading)));
   for (const command of commands) potoroo.addCommand(command);
   inheritAll(potoroo);
   addFieldOptions(potoroo);
+  groupOptions(potoroo);
+  // Last, because the subcommands would inherit its heading.
+  potoroo.commandsGroup('Other:').helpCommand('help [command]', 'Show the help of a command');
   potoroo.hook('preAction', (_, command) => beginOutput(command.optsWithGlobals<{ field?: string }>().field));
   return potoroo;
 }

@@ -13,7 +13,6 @@ import { findNamedKey, localAddressPrefix, resolveNode, type TargetFlags, unknow
 /** Address arguments. Hex needs no request, and Bech32 must have the prefix of the node's network. */
 
 export const ADDRESS_FORMS = "a key's name, Bech32, or 40 hex digits";
-export const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
 /** @returns 40 lower-case hex digits. @throws ADDRESS_INVALID, and the node's errors */
 export async function resolveAddress(text: string, flags: TargetFlags): Promise<string> {

@@ -77,10 +77,7 @@ export function withBroadcast(command: Command): Command {
   return withNode(command)
     .option('--wait', 'wait until the node is ready, and until the transaction is committed or expires', false)
     .addOption(new Option('--dry-run', dryRun).conflicts(['wait', 'generateOnly']))
-    .option(
-      '--allow-failure',
-      'send it even if it would fail and pay its fee; without --wait or a terminal, that is the default',
-    )
+    .option('--allow-failure', 'send it even if it would fail and pay its fee, as a script without --wait does')
     .jsonOption();
 }
 

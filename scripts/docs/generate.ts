@@ -36,7 +36,7 @@ const GENERATED: Readonly<Record<string, Generator>> = {
   'docs/reference/ibc-config.md': ibcConfigReference,
   'docs/reference/byron-config.md': byronConfigReference,
   'docs/reference/config.schema.json': configSchemaReference,
-  'docs/reference/cli.md': cliReference,
+  ...Object.fromEntries(Object.entries(await cliReference()).map(([name, text]) => [name, () => text])),
   'docs/reference/sql.md': sqlReference,
   'docs/reference/alerts.md': () => alertsReference(ROOT),
   'docs/reference/health.md': healthReference,

@@ -1,22 +1,26 @@
 /** Programs that were written against a release keep working, so a reference may gain names but never lose one. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { hasCommit } from '../../test/e2e/git.ts';
-import { ROOT } from '../../test/support/pages.ts';
+import { ROOT, readPage } from '../../test/support/pages.ts';
 
 const LAST_RELEASE = '5cf04651';
 const skip = !hasCommit(ROOT, LAST_RELEASE) && `it needs commit ${LAST_RELEASE} in the Git history`;
 
 const captures = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map((match) => match[1]!);
 
-/** Each command, alone and with each of its options. */
-function listCommands(page: string): string[] {
-  return page.split(/^## /m).flatMap((section) => {
+/** Each command, alone and with each of its options. Earlier releases have all of them in the index. */
+function listCommands(index: string, read: (file: string) => string): string[] {
+  const listOptions = (text: string): string[] => captures(text, /^(?: {2}|\| `)(?:-\w, )?(--[\w-]+)/gm);
+  const [general = '', ...sets] = index.split('## Shared options')[1]?.split(/^### /m) ?? [];
+  const shared = new Map(sets.map((set) => [set.split('\n')[0], set]));
+  const pages = captures(index, /\]\((cli\/[\w-]+\.md)\)/g).map((page) => read(`docs/reference/${page}`));
+  const sections = [index, ...pages].flatMap((page) => page.split(/^##? (?=potoroo)/m).slice(1));
+  return ['potoroo', ...sections].flatMap((section) => {
     const [command] = section.split('\n');
-    return [command!, ...captures(section, /^ {2}(?:-\w, )?(--[\w-]+)/gm).map((option) => `${command} ${option}`)];
+    const linked = captures(section, /\(\.\.\/cli\.md#(\w+)\)/g).map((name) => shared.get(name));
+    return [command!, ...listOptions([section, general, ...linked].join('\n')).map((option) => `${command} ${option}`)];
   });
 }
 
@@ -57,9 +61,10 @@ for (const [file, listNames] of Object.entries({
 })) {
   test(`${file} has every name of the last release`, { skip }, () => {
     const options = { cwd: ROOT, encoding: 'utf8', maxBuffer: 2 ** 24 } as const;
-    const released = new Set(listNames(execFileSync('git', ['show', `${LAST_RELEASE}:${file}`], options)));
+    const readReleased = (path: string): string => execFileSync('git', ['show', `${LAST_RELEASE}:${path}`], options);
+    const released = new Set(listNames(readReleased(file), readReleased));
     assert.ok(released.size > 50, `only ${released.size} names were found`);
-    const current = new Set(listNames(readFileSync(join(ROOT, file), 'utf8')));
+    const current = new Set(listNames(readPage(file), readPage));
     assert.deepEqual(
       [...released].filter((name) => !current.has(name)),
       [],

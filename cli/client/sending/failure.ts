@@ -16,7 +16,6 @@ const MAX_PENDING = 100;
 interface FailureFlags {
   readonly wait: boolean;
   readonly allowFailure?: boolean;
-  readonly force?: boolean;
 }
 
 /**
@@ -29,9 +28,9 @@ export async function refuseFailure(
   client: NodeClient,
   transaction: UnsignedTransaction,
   forecast: DryRunResult | null,
-  { wait, allowFailure, force }: FailureFlags,
+  { wait, allowFailure }: FailureFlags,
 ): Promise<DryRunResult | null> {
-  if (!wouldFail(forecast) || allowFailure || force || !(wait || process.stdout.isTTY)) return forecast;
+  if (!wouldFail(forecast) || allowFailure || !(wait || process.stdout.isTTY)) return forecast;
   if (!(await unlessUnavailable(waitForPending(client)))) return forecast;
   const latest = await tryDryRun(client, transaction);
   if (latest?.accepted) requireSuccess(latest, 'nothing was sent without --allow-failure, because the transaction');

@@ -8,7 +8,7 @@ import type { Message } from '../../../actors/pocket/chain/transactions/messages
 import { missingOwnerError, newOwnerGroupOf } from '../../../actors/pocket/chain/transactions/new-owner.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { AMOUNT_FORMS } from '../../client/amount.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import { describeTakeover, readTakeoverCost } from '../../client/takeover.ts';
@@ -66,7 +66,7 @@ function changeParameterCommand(): Command {
 
 function setOwnersCommand(): Command {
   return signedCommand('set-owners', 'Give every parameter, upgrades and the treasury to one owner', [
-    `owner ${EXAMPLE_ADDRESS} --wait`,
+    'owner GROUP --wait',
   ])
     .argument('<owner>', `\`referendum\`, or the address of a group or key: ${ADDRESS_FORMS}`)
     .notes('acl_owner signs, and is replaced too. It needs protocol version 5.')

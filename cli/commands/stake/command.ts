@@ -1,3 +1,4 @@
+import { Option } from 'commander';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -66,7 +67,7 @@ function delegateCommand(): Command {
 function undelegateCommand(): Command {
   return positionCommand('undelegate', 'Start to unbond delegated tokens. `stake withdraw` pays them out later')
     .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
-    .option('--force', FORCE, false)
+    .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
     .notes('They are released validator_unstaking_blocks after the end of the epoch.')
     .examples('potoroo stake undelegate alice VALIDATOR all --wait')
     .action(async (wanted: string, given: string, asked: bigint | 'all', flags: LeavingFlags) => {
@@ -88,7 +89,7 @@ function redelegateCommand(): Command {
   return positionCommand('redelegate', 'Move delegated tokens to another validator')
     .argument('<destination>', 'address of the new validator')
     .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
-    .option('--force', FORCE, false)
+    .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
     .notes('What a slash could take (double_sign_burn_percentage) stays behind and unbonds. Withdraw it later.')
     .examples('potoroo stake redelegate alice OLD_VALIDATOR NEW_VALIDATOR all --wait')
     .action(async (wanted: string, from: string, to: string, asked: bigint | 'all', flags: LeavingFlags) => {

@@ -53,7 +53,7 @@ export async function reviewAmount(
 
 /** Other failures, such as an unknown delegation, usually wait for a pending transaction. @throws TX_REFUSED */
 export function refuseFailingExit(forecast: DryRunResult | null, flags: LeavingFlags): void {
-  if (forecast === null || flags.force || flags.allowFailure || !runsAtOnce(flags)) return;
+  if (forecast === null || flags.allowFailure || !runsAtOnce(flags)) return;
   if (/^(?:DELEGATION_EXCEEDED|DELEGATION_TOO_SMALL|UNBONDINGS_TOO_MANY):/.test(forecast.error))
     requireSuccess(forecast, 'nothing was sent without --force, because the transaction');
 }

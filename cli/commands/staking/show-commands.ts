@@ -105,7 +105,7 @@ function statusLines(actor: ReturnType<typeof actorJson>, display: Display): str
 
 function formatValue(label: string, value: StakedActor[keyof StakedActor], display: Display): string {
   if (label === 'address' || label === 'output_addr') return withBech32(String(value), display.address);
-  if (label === 'staked_amount' || label.endsWith('_tokens')) return withPokt(String(value));
+  if (/_(?:amount|tokens|stake)$/.test(label)) return withPokt(String(value));
   if (label.endsWith('_height') && typeof value === 'number') return display.height(value);
   if (label === 'name') return quoted(String(value));
   if (label.endsWith('commission')) return formatCommission(Number(value));
