@@ -1,16 +1,16 @@
 import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint64 } from '../encoding/canonical.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { ParamSchema } from '../gen/state_pb.ts';
+import { ACL_OWNER, isOwnerParam, ownerOf } from '../governance/owners.ts';
 import type { ParamSpec } from '../governance/param-spec.ts';
 import { PARAM_SPECS } from '../governance/parameters.ts';
 import { isProtocolState, type Params } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
 
+export { ACL_OWNER, isOwnerParam, ownerOf };
+
 /** The default owner of parameters. It is a test account with a published private key, so it can never govern. */
 export const DEFAULT_OWNER = 'da034209758b78eaea06dd99c07909ab54c99b45';
-/** Owns the owners, and signs upgrades, features and DAO transfers. */
-export const ACL_OWNER = 'acl_owner';
-const OWNER_SUFFIX = '_owner';
 
 /** The governance parameters of a network without relays, with their defaults, by ascending name. */
 export const DEFAULT_PARAMS: ReadonlyMap<string, string> = byName([...defaults('genesis'), [ACL_OWNER, DEFAULT_OWNER]]);
@@ -62,11 +62,6 @@ export function addedByRelays(params: ReadonlyMap<string, string>): [string, str
 
 const PARAM = defineFormat(ParamSchema, 'parameter', 'STATE', MAX_VALUE_BYTES);
 
-/** True for a parameter whose value is an address. */
-export function isOwnerParam(name: string): boolean {
-  return name.endsWith(OWNER_SUFFIX);
-}
-
 /** The parameters that name an owner. The entry of a feature can have the same suffix. */
 export function ownerParamsIn(params: Params): string[] {
   return [...params.keys()].filter((name) => isOwnerParam(name) && !isProtocolState(name));
@@ -99,10 +94,4 @@ function defaults(since: ParamSpec['since']): [string, string][] {
 
 function byName(values: readonly [string, string][]): ReadonlyMap<string, string> {
   return new Map([...new Map(values)].sort(([a], [b]) => (a < b ? -1 : 1)));
-}
-
-/** The parameter that holds this one's owner. The published name of one owner differs from its parameter's. */
-export function ownerOf(name: string): string {
-  if (isOwnerParam(name)) return ACL_OWNER;
-  return name.replace(/_max_pause_blocks$/, '_max_paused_blocks') + OWNER_SUFFIX;
 }
