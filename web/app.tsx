@@ -12,22 +12,25 @@ import { Loading } from './components/results/query-result.tsx';
 import { ChainText } from './components/values.tsx';
 import { connection, hasDiagnostics, health, networkId } from './data/live.ts';
 import { HOME, parseRoute, type Route, toHref } from './data/route.ts';
+import { isUsed } from './data/usage.ts';
 import { formatCount } from './text/format.ts';
 import { Account } from './views/account.tsx';
 import { Balances } from './views/balances.tsx';
 import { Block } from './views/block.tsx';
 import { Broadcasts } from './views/broadcasts.tsx';
 import { Crash } from './views/crash.tsx';
-import { Blocks, Explore, LatestTransactions } from './views/explore.tsx';
 import { Find } from './views/find.tsx';
 import { Groups, Proposals } from './views/groups.tsx';
 import { Ibc } from './views/ibc.tsx';
+import { Blocks, LatestTransactions } from './views/latest.tsx';
 import { Network } from './views/network.tsx';
 import { Node } from './views/node.tsx';
+import { Overview } from './views/overview.tsx';
 import { Parameters } from './views/parameters.tsx';
 import { Referenda, Referendum } from './views/referenda.tsx';
 import { Relays } from './views/relays.tsx';
 import { Reports } from './views/reports.tsx';
+import { SearchResults } from './views/search.tsx';
 import { Services } from './views/services.tsx';
 import { Staked, Supply, TopHolders } from './views/state.tsx';
 import { Transaction } from './views/transaction.tsx';
@@ -38,7 +41,7 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   node: Node,
   crash: Crash,
   broadcasts: Broadcasts,
-  explore: Explore,
+  explore: Overview,
   blocks: Blocks,
   block: Block,
   transactions: LatestTransactions,
@@ -58,6 +61,7 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   supply: Supply,
   parameters: Parameters,
   find: Find,
+  search: SearchResults,
 };
 
 /** The navigation tab of a view. All other views belong to Explore. */
@@ -110,11 +114,11 @@ export function App() {
 }
 
 const LINKS = [
-  ['Network', HOME],
+  ['Explore', HOME],
+  ['Network', 'network'],
   ['Node', 'node'],
   ['Broadcasts', 'broadcasts'],
   ['Relays', 'relays'],
-  ['Explore', 'explore'],
 ] as const;
 
 function Bar({ tab, onSkip }: { tab: string; onSkip: () => void }) {
@@ -139,11 +143,13 @@ function Bar({ tab, onSkip }: { tab: string; onSkip: () => void }) {
         )}
       </div>
       <nav aria-label="Main">
-        {LINKS.filter(([, view]) => isServed(view)).map(([name, view]) => (
-          <a key={view} href={toHref(view)} aria-current={tab === view ? 'page' : undefined}>
-            {name}
-          </a>
-        ))}
+        {LINKS.filter(([, view]) => isServed(view) && (view !== 'relays' || view === tab || isUsed(view))).map(
+          ([name, view]) => (
+            <a key={view} href={toHref(view)} aria-current={tab === view ? 'page' : undefined}>
+              {name}
+            </a>
+          ),
+        )}
       </nav>
       <Search />
       <State />
@@ -192,7 +198,7 @@ function NotFound({ view }: Route) {
     <>
       <Title>Page not found</Title>
       <p class="lead">
-        There is no view named <code>{view}</code>. Go to <a href={toHref(HOME)}>Network</a>.
+        There is no view named <code>{view}</code>. Go to <a href={toHref(HOME)}>Explore</a>.
       </p>
     </>
   );

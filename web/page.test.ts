@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 const PAGE = new URL('../page/', import.meta.url);
-/** Importing the chain's codecs or cryptography would exceed this. */
-const MAX_SCRIPT_BYTES = 400_000;
+/** Importing the chain's codecs, which have about 65 kB, or its cryptography would exceed this. */
+const MAX_SCRIPT_BYTES = 430_000;
 
 test('the script of the page is small, and uses no Node.js API', () => {
   const [, script] = /<script type="module" src="([^"]+)"/.exec(readFileSync(new URL('index.html', PAGE), 'utf8'))!;

@@ -1,4 +1,5 @@
 import { type Browser, chromium, type Page } from 'playwright-core';
+import { addressToBech32 } from '../../sdk/client.ts';
 import { findChromium } from '../support/programs.ts';
 
 const executablePath = findChromium();
@@ -43,3 +44,6 @@ export async function findCutContent(page: Page): Promise<string[]> {
     );
   });
 }
+
+export const region = (page: Page, name: string) => page.getByRole('region', { name });
+export const linkTo = (address: string): string => `a[title="${addressToBech32(address)}"]`;

@@ -43,6 +43,10 @@ export async function commitExamples(network: TestNetwork): Promise<Examples> {
   return { results, holderHashes, wallet };
 }
 
+export function keyFileOf(network: TestNetwork, account: number): string {
+  return join(network.directory, 'accounts', `${network.accounts[account]}.json`);
+}
+
 /** Sends a message, and waits for its block. @param key the index of a funded account, or a key file */
 export async function commit(
   network: TestNetwork,
@@ -50,9 +54,7 @@ export async function commit(
   build: (signer: LocalSigner) => Message,
   memo = '',
 ) {
-  const { seed } = await loadKey(
-    typeof key === 'string' ? key : join(network.directory, 'accounts', `${network.accounts[key]}.json`),
-  );
+  const { seed } = await loadKey(typeof key === 'string' ? key : keyFileOf(network, key));
   const [client, signer] = [new Client(network.node(1).rpc_url), signerFromKey(seed)];
   const signed = await signTransaction(await client.prepare(build(signer), { memo }), signer);
   return client.waitForCommit(await client.broadcast(signed));

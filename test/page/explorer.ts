@@ -3,16 +3,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import type { Page } from 'playwright-core';
 import { homeLayout } from '../../actors/home-layout.ts';
 import { CSV_HEADER } from '../../actors/pocket/api/client/balance-changes-csv.ts';
 import { listValidatorChanges } from '../../actors/pocket/api/routes/proofs.ts';
 import { addressToBech32, Client, messages } from '../../sdk/client.ts';
+import { linkTo, region } from './browser.ts';
 import { commit, type Examples, GROUP_PAYEE, MARKUP, PAYEE, WEBSITE } from './examples.ts';
 import { PHONE, type Site } from './site.ts';
-
-const region = (page: Page, name: string) => page.getByRole('region', { name });
-const linkTo = (address: string): string => `a[title="${addressToBech32(address)}"]`;
 
 export async function testExplorer(suite: TestContext, { network, url, open }: Site, examples: Examples) {
   const { results, holderHashes, wallet } = examples;
@@ -38,7 +35,10 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
     await page.getByRole('link', { name: 'Referendum 1' }).click();
     await page.locator('tr', { hasText: /^No57[67]/ }).waitFor();
     await page.locator('.messages').getByText('message_send_fee').waitFor();
-    await page.locator('tr', { hasText: MARKUP }).getByRole('cell', { name: 'yes' }).waitFor();
+    await region(page, 'Votes of validators')
+      .locator('tr', { hasText: MARKUP })
+      .getByRole('cell', { name: 'yes' })
+      .waitFor();
   });
 
   await suite.test("a group's payment shows its payer, memo and fee, and the lists label their accounts", async (t) => {
@@ -59,7 +59,7 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
       Proposals: /1: Transfer1 of 2with more approvals/,
       'Top holders': /^1poto1.*\d POKT/,
       Parameters: /^acl_owner.*ownerpoto1/,
-      Validators: /poto1.*\d %\d+ %/,
+      Validators: /poto1.*\d %[\d.]+ %/,
     })) {
       await page.getByRole('link', { name, exact: true }).click();
       await page.locator('tr', { hasText }).first().waitFor();
@@ -84,9 +84,9 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
     await hasRows(5);
     const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Export CSV').click()]);
     const [header, ...lines] = readFileSync(await download.path(), 'utf8')
-      .trim()
+      .trimEnd()
       .split('\n');
-    assert.deepEqual([header, lines.length], [CSV_HEADER, 30]);
+    assert.deepEqual([header, lines.length], [`\ufeff${CSV_HEADER}`, 30]);
     for (const line of lines) assert.match(line, new RegExp(`,${address},-1000000,transfer,poto1\\w+,"'=Invoice 7",`));
     await page.getByRole('link', { name: 'Previous' }).click();
     await hasRows(25);

@@ -24,7 +24,7 @@ export async function testLiveUpdates(suite: TestContext, { network, url, open }
     await network.advanceDuring(sampled, { pauseMs: 1_000 });
     const silent = await open(t, 'about:blank');
     await silent.route(/subscribe/, () => undefined);
-    await silent.goto(url);
+    await silent.goto(`${url}#/network`);
     await silent.waitForFunction(() => {
       const labels = [...document.querySelectorAll('.chart')].map((chart) => chart.getAttribute('aria-label')!);
       return labels.length === 5 && labels.every((label) => /\d+ values?,/.test(label));

@@ -14,6 +14,7 @@ import { chooseParts } from '../support/scenario.ts';
 import { launchBrowser, skip } from './browser.ts';
 import { commitExamples, type Examples } from './examples.ts';
 import { testExplorer } from './explorer.ts';
+import { testHolders } from './holders.ts';
 import { testLiveUpdates } from './live.ts';
 import { testNavigation } from './navigation.ts';
 import { testRelays } from './relays.ts';
@@ -32,6 +33,7 @@ const PARTS: Record<string, (suite: TestContext, site: Site, examples: Examples)
   navigation: testNavigation,
   live: testLiveUpdates,
   explorer: testExplorer,
+  holders: testHolders,
   views: (suite, site, examples) => testViews(suite, site, examples, values.short),
   relays: testRelays,
   restarts: testRestarts,

@@ -10,7 +10,7 @@ export async function testNavigation(suite: TestContext, { network, url, open }:
     const page = await open(t);
     const { network_id: networkId } = network.status;
     await page.getByRole('banner').getByText(networkId).waitFor();
-    await page.waitForFunction((title) => document.title === title, `Network · ${networkId} · Potoroo`);
+    await page.waitForFunction((title) => document.title === title, `Explore · ${networkId} · Potoroo`);
     await page.locator('.block-bars a').nth(2).waitFor();
     const colorsOf = (selector: string) =>
       page.$$eval(selector, (all) =>
@@ -24,7 +24,7 @@ export async function testNavigation(suite: TestContext, { network, url, open }:
   await suite.test(
     'on a phone the validators come before the charts, and each navigation takes one line',
     async (t) => {
-      const page = await open(t);
+      const page = await open(t, '#/network');
       const topsOf = (selector: string) =>
         page.$$eval(selector, (all) => all.map((one) => one.getBoundingClientRect().top));
       const areValidatorsFirst = async () => (await topsOf('.validators'))[0]! < (await topsOf('.figures'))[0]!;
@@ -65,7 +65,7 @@ export async function testNavigation(suite: TestContext, { network, url, open }:
     await page.locator('.state.up').waitFor();
     await page.keyboard.press('Tab');
     assert.equal(await page.evaluate(() => document.activeElement?.textContent?.trim()), 'Skip to content');
-    for (const name of ['Potoroo', 'Network', 'Node']) {
+    for (const name of ['Potoroo', 'Explore', 'Network', 'Node']) {
       await page.keyboard.press('Tab');
       assert.equal(await page.evaluate(() => document.activeElement?.textContent?.trim()), name);
     }
@@ -78,6 +78,6 @@ export async function testNavigation(suite: TestContext, { network, url, open }:
     await page.keyboard.press('/');
     await page.keyboard.type('nothing like it');
     await page.keyboard.press('Enter');
-    await page.getByRole('alert').waitFor();
+    await page.getByText("No validator's name contains").waitFor();
   });
 }

@@ -51,7 +51,7 @@ export async function testRestarts(suite: TestContext, { network, open }: Site) 
       // A request for diagnostics would be refused, and fail the test.
       const page = await open(t, '#/relays', { viewport: PHONE });
       await page.locator('.state.up').waitFor();
-      assert.deepEqual(await page.locator('.bar nav a').allTextContents(), ['Network', 'Relays', 'Explore']);
+      assert.deepEqual(await page.locator('.bar nav a').allTextContents(), ['Explore', 'Network', 'Relays']);
       await page.getByRole('link', { name: 'Network' }).click();
       await page.getByRole('link', { name: '7 d' }).click();
       await page.getByRole('img', { name: /^Transactions over the last 7 d: .* highest [1-9]/ }).waitFor();

@@ -55,7 +55,7 @@ export function siteOf(browser: Browser, network: TestNetwork): Site {
   return { network, url, open };
 }
 
-/** Resolves when the Network view shows this height or a later one. */
+/** Resolves when the first view or the Network view shows this height or a later one. */
 export async function waitForHeight(page: Page, height: number): Promise<void> {
   await page.waitForFunction((goal) => Number(document.querySelector('.latest .huge')?.textContent) >= goal, height);
 }

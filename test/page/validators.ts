@@ -3,9 +3,12 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
+import { homeLayout } from '../../actors/home-layout.ts';
 import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { JoinedBroadcast } from '../../cli/commands/debug/join.ts';
-import { findCutContent } from './browser.ts';
+import { messages } from '../../sdk/client.ts';
+import { findCutContent, linkTo } from './browser.ts';
+import { commit } from './examples.ts';
 import { PHONE, type Site, waitForHeight } from './site.ts';
 
 export async function testValidators(suite: TestContext, { network, url, open }: Site) {
@@ -70,6 +73,28 @@ export async function testValidators(suite: TestContext, { network, url, open }:
     const joined = (await network.json('debug', 'broadcast', '--id', id)) as JoinedBroadcast;
     assert.deepEqual(joined.nodes.map(({ node }) => node).sort(), [1, 2, 3, 4]);
     assert.equal(joined.nodes.find(({ parent }) => parent === null)?.address, author);
+  });
+
+  await suite.test('a chain without relays, IBC, groups and referenda has no tabs for them', async () => {
+    await show('explore');
+    await page.locator('.sections[aria-busy="false"]').waitFor();
+    assert.equal(
+      (await page.locator('.bar nav a, .sections a').allTextContents()).join(),
+      'Explore,Network,Node,Broadcasts,Overview,Blocks,Transactions,Balance changes,Top holders,Validators,Supply,Parameters',
+    );
+  });
+
+  await suite.test('a search lists every validator that has taken a name', async () => {
+    const twins = [network.node(2), network.node(3)];
+    for (const { home, address } of twins) {
+      await commit(network, 0, (signer) => messages.send({ from: signer.address, to: address, amount: 1_000_000n }));
+      await commit(network, homeLayout(home).validatorKey, () =>
+        messages.validatorProfile({ signer: address, name: 'Acme Staking', commission: 0 }),
+      );
+    }
+    await show('search?name=acme');
+    for (const { address } of twins) await page.locator(linkTo(address)).waitFor();
+    await page.getByText('2 validators with').waitFor();
   });
 
   await suite.test('no view clips its content at 390 px', async () => {

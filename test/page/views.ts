@@ -39,14 +39,14 @@ export async function testViews(suite: TestContext, { network, url, open }: Site
           `balances/${validator}`,
         ],
         ...['staked/validators', 'staked/apps', 'relays', 'supply', 'parameters', 'nothing'],
-        ...['services', 'reports', 'broadcasts', 'ibc'],
+        ...['services', 'reports', 'broadcasts', 'ibc', 'search?name=bold'],
         ...['groups', 'proposals', 'holders', 'referenda', 'referendum/1', `transaction/${holderHashes.batch}`],
       ];
       for (const view of views) {
         await page.goto(`${url}#/${view}`);
         assert.deepEqual(await findCutContent(page), [], view);
         if (screenshots !== '') {
-          const file = `${name} ${view}`.replaceAll(/[ /]/g, '-').slice(0, 60);
+          const file = `${name} ${view}`.replaceAll(/\W/g, '-').slice(0, 60);
           await page.screenshot({ path: join(screenshots, `${file}.png`), fullPage: true });
         }
         assert.deepEqual(await findAccessibilityViolations(page), [], view);

@@ -1,5 +1,5 @@
 import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
-import { movedBy } from '../data/message.ts';
+import { movedBy, stakeRecipientOf } from '../data/message.ts';
 import { formatPokt, UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 import { type Column, Table } from './table.tsx';
@@ -45,7 +45,7 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
     ...COLUMNS,
     {
       name: 'Amount',
-      class: 'end',
+      class: 'end sum',
       hasLabel: false,
       cell: (row) => (
         <>
@@ -85,6 +85,11 @@ function Fee({ cost, tx }: CommittedTx) {
   );
 }
 
-function Recipient({ recipient_addr, payees = [] }: CommittedTx) {
-  return payees.length > 1 ? `${payees.length} accounts` : <Address value={payees[0] ?? recipient_addr} />;
+function Recipient(transaction: CommittedTx) {
+  const { recipient_addr, payees = [] } = transaction;
+  return payees.length > 1 ? (
+    `${payees.length} accounts`
+  ) : (
+    <Address value={payees[0] ?? (recipient_addr || stakeRecipientOf(transaction))} />
+  );
 }

@@ -1,4 +1,6 @@
 import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
+import type { ActivityPeriod } from '../../actors/pocket/api/routes/explorer.ts';
+import { measurePace } from '../../actors/pocket/api/text/height-dates.ts';
 
 /** Number of recent blocks that the page keeps. */
 export const KEPT_BLOCKS = 60;
@@ -38,4 +40,22 @@ export function getSignedShare(address: string, blocks: readonly BlockSummary[])
   const signed = blocks.filter(({ signers, missed }) => missed !== null && signers.includes(address)).length;
   const due = signed + blocks.filter(({ missed }) => missed?.includes(address)).length;
   return due === 0 ? null : signed / due;
+}
+
+/** Among fewer periods, one outage could decide the median. */
+const MIN_PERIODS = 5;
+
+/** The usual time between blocks: in these consecutive periods, or on a young or restarted chain among the recent blocks. */
+export function measureIntervalMs(
+  periods: readonly Pick<ActivityPeriod, 'blocks' | 'duration_ms'>[],
+  recent: readonly Pick<BlockSummary, 'height' | 'timestamp_ms'>[],
+): number {
+  if (periods.length < MIN_PERIODS)
+    return measurePace(recent.map(({ height, timestamp_ms }) => ({ height, timeMs: timestamp_ms }))).intervalMs;
+  const ends = [{ height: 1, timeMs: 0 }];
+  for (const { blocks, duration_ms } of periods) {
+    const { height, timeMs } = ends.at(-1)!;
+    ends.push({ height: height + blocks, timeMs: timeMs + duration_ms });
+  }
+  return measurePace(ends).intervalMs;
 }

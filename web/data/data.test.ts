@@ -4,7 +4,8 @@ import { setImmediate as settled } from 'node:timers/promises';
 import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
 import type { ActorStats } from '../../actors/pocket/api/routes/diagnostics.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { getParticipation, getSignedShare, KEPT_BLOCKS, refreshBlocks } from './blocks.ts';
+import { isNameMatch } from '../text/names.ts';
+import { getParticipation, getSignedShare, KEPT_BLOCKS, measureIntervalMs, refreshBlocks } from './blocks.ts';
 import { Query, type QueryState } from './query.ts';
 import { parseRoute, resolveSearch, toHref } from './route.ts';
 import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
@@ -15,7 +16,7 @@ const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const HASH = 'ab'.repeat(32);
 
 test('a route encodes the view, the ID and the page number', () => {
-  assert.deepEqual(parseRoute(''), { view: 'network', id: '', page: 1, params: {} });
+  assert.deepEqual(parseRoute(''), { view: 'explore', id: '', page: 1, params: {} });
   assert.deepEqual(parseRoute(toHref('account', ADDRESS, 3, { to: 'a&b?', from: '' })), {
     view: 'account',
     id: ADDRESS,
@@ -44,7 +45,23 @@ test('search recognizes heights, addresses and hashes in any notation', () => {
   assert.equal(resolveSearch('1234567890'.repeat(4)), `#/account/${'1234567890'.repeat(4)}`);
   assert.equal(resolveSearch(`0x${HASH.toUpperCase()}`), `#/find/${HASH}`);
   assert.equal(resolveSearch('message_send_fee'), '#/parameters/message_send_fee');
-  for (const text of ['', 'hello', '0x12', `${HASH}00`, '<b>']) assert.equal(resolveSearch(text), null);
+  assert.equal(resolveSearch(' '), null);
+});
+
+test('any other search term is a name, whose imitations match too', () => {
+  for (const text of ['hello', '0x12', `${HASH}00`, '<b>', 'Node1Staking', 'my_node', 'a/b?c&d=#%', 'CAFE'])
+    assert.deepEqual(parseRoute(resolveSearch(text)!), { view: 'search', id: '', page: 1, params: { name: text } });
+  assert.equal(resolveSearch('"812"'), '#/search?name=812');
+  for (const name of ['The ACME One', 'Ácme\u200b one', 'ａｃｍｅone']) assert.ok(isNameMatch(name, 'acme one'), name);
+  for (const term of ['acne', '.*', '\u200b']) assert.ok(!isNameMatch('Acme', term), term);
+});
+
+test('the usual block interval ignores an outage', () => {
+  const usual = { blocks: 100, duration_ms: 50_000 };
+  const outage = { blocks: 1, duration_ms: 9e6 };
+  const recent = [0, 700, 9e6, 9e6 + 700].map((timestamp_ms, index) => ({ height: index + 1, timestamp_ms }));
+  assert.equal(measureIntervalMs([usual, outage, usual, usual, usual], recent), 500);
+  assert.equal(measureIntervalMs([outage], recent), 700);
 });
 
 test('a query has one request in flight, and repeats once if it was refreshed meanwhile', async (t) => {

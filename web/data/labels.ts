@@ -7,18 +7,16 @@ import { Query } from './query.ts';
 /** "Group:Referendum" and "DAO" in ASCII. Importing them would add the chain's codecs to the page. */
 export const REFERENDUM_ADDRESS = '47726f75703a5265666572656e64756d00000000';
 const DAO_ADDRESS = '44414f'.padEnd(40, '0');
-/** Names, powers and the owner seldom change. */
-const REFRESH_MS = 15_000;
 
 /** The validator set, by address. */
 const validators = signal<ReadonlyMap<string, { name: string; voting_power: string }>>(new Map());
+export const validatorCount = computed(() => validators.value.size);
 const totalPower = computed(() =>
   [...validators.value.values()].reduce((sum, one) => sum + Number(one.voting_power), 0),
 );
 const owner = signal('');
-let nextRefreshMs = 0;
 
-const loader = new Query(
+export const labelLoader = new Query(
   () => Promise.all([api.call(listVotingPowers), api.call(getParam, { param_name: 'acl_owner' })]),
   ({ value }) => {
     if (value === undefined) return;
@@ -26,12 +24,6 @@ const loader = new Query(
     owner.value = value[1].parameter_value;
   },
 );
-
-export function refreshLabelsIfDue(): void {
-  if (performance.now() < nextRefreshMs) return;
-  nextRefreshMs = performance.now() + REFRESH_MS;
-  void loader.refresh();
-}
 
 /** True for the addresses that are reserved for groups: "Group:" in ASCII, and a hash. */
 export function isGroup(address: string): boolean {
@@ -56,4 +48,12 @@ export function nameOf(address: string): string {
 export function powerShareOf(address: string): number | null {
   const validator = validators.value.get(address);
   return validator === undefined ? null : Number(validator.voting_power) / totalPower.value;
+}
+
+/**
+ * Whether to offer a transfer to an address. One to a validator could be mistaken for a delegation. The pools and the
+ * referendum address, which are names padded with zeros, have no key.
+ */
+export function isPayee(address: string): boolean {
+  return !validators.value.has(address) && !/^(?:[3-7][0-9a-f])*(?:00)+$/.test(address);
 }

@@ -9,13 +9,16 @@ import { getHealth, type Health } from '../../actors/pocket/api/routes/node.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { api } from './api.ts';
 import { refreshBlocks } from './blocks.ts';
-import { refreshLabelsIfDue } from './labels.ts';
+import { labelLoader } from './labels.ts';
 import { Query } from './query.ts';
 import { mergeSamples, type Sample, toSample } from './samples.ts';
 import { type Outage, updateOutages } from './timeline.ts';
+import { usageLoader } from './usage.ts';
 
 /** Minimum time between two refreshes of the blocks, and therefore of the views. */
 const REFRESH_MS = 900;
+/** Names, powers and summaries of the chain change slowly. */
+const SUMMARY_MS = 15_000;
 const RESUBSCRIBE_MS = 2_000;
 const TICK_MS = 500;
 /** The node sends an event every second. Shorter gaps, such as a restart of the rpc actor, are not shown. */
@@ -41,6 +44,8 @@ export const outages = signal<Readonly<Record<string, readonly Outage[]>>>({});
 export const blocks = signal<readonly BlockSummary[]>([]);
 /** Incremented after each refresh of the blocks. Views reload their data when it changes. */
 export const refreshCount = signal(0);
+/** Likewise for data that changes slowly. */
+export const summaryCount = signal(0);
 /** Current time by the node's clock, which also dates the blocks. */
 export const nowMs = signal(Date.now());
 
@@ -49,6 +54,7 @@ let clockOffsetMs = 0;
 /** The latest height that an event reported. */
 let tip = 0;
 let nextRefreshMs = 0;
+let nextSummaryMs = 0;
 let nextPollMs = 0;
 let lastEventMs = 0;
 let subscriptions = new AbortController();
@@ -93,7 +99,7 @@ const healthLoader = new Query(
 export function follow(): void {
   void healthLoader.refresh();
   void blockLoader.refresh();
-  refreshLabelsIfDue();
+  refreshSummariesIfDue();
   lastEventMs = performance.now();
   document.addEventListener('visibilitychange', resubscribe);
   setInterval(onTick, TICK_MS);
@@ -114,11 +120,19 @@ function resubscribe(): void {
   void historyLoader.refresh();
 }
 
+function refreshSummariesIfDue(): void {
+  if (performance.now() < nextSummaryMs) return;
+  nextSummaryMs = performance.now() + SUMMARY_MS;
+  summaryCount.value++;
+  void labelLoader.refresh();
+  void usageLoader.refresh();
+}
+
 function onTick(): void {
   if (document.hidden) return;
   nowMs.value = Date.now() - clockOffsetMs;
   if (performance.now() - lastEventMs > SILENCE_MS) connection.value = 'disconnected';
-  refreshLabelsIfDue();
+  refreshSummariesIfDue();
   // Without live events, the page polls.
   if ((hasDiagnostics.value && connection.value !== 'disconnected') || performance.now() < nextPollMs) return;
   nextPollMs = performance.now() + REFRESH_MS;

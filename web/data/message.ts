@@ -36,6 +36,14 @@ export function movedBy(transaction: CommittedTx, account?: string): (Tokens & {
   return { amount, denom, sign: own.length === 0 ? '' : from === account ? '-' : '+' };
 }
 
+/** The validator that a delegation's tokens go to or leave, or the delegator that a withdrawal pays. Otherwise empty. */
+export function stakeRecipientOf(transaction: CommittedTx): string {
+  const { type, fields } = executedBy(transaction) ?? messageOf(transaction);
+  if (type === 'utility.MessageStakeRedelegate') return fields.destination;
+  if (type === 'utility.MessageStakeWithdraw') return fields.delegator;
+  return type === 'utility.MessageStakeDelegate' || type === 'utility.MessageStakeUndelegate' ? fields.validator : '';
+}
+
 /** The group's message that a member's transaction has executed, if any. */
 function executedBy(transaction: CommittedTx): TypedMessageJson | null {
   const { type, fields } = messageOf(transaction);

@@ -1,3 +1,4 @@
+import { paramMeaning } from '../../actors/pocket/api/text/params.ts';
 import { HEX_ADDRESS, looksLikeBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
 
@@ -17,7 +18,10 @@ export interface Route {
 
 export type Params = Readonly<Record<string, string | undefined>>;
 
-export const HOME = 'network';
+export const HOME = 'explore';
+
+/** An address has at least 41 characters. Much shorter text, such as Node1Staking, is a name and not a mistyped address. */
+const MIN_BECH32_LENGTH = 30;
 
 export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#?\/?/, '').split('?', 2);
@@ -47,15 +51,17 @@ function decoded(text: string): string {
   }
 }
 
-/** The route for a search term; null if the term has no known format. */
+/** The route for a search term; null if it is empty. A term in quotes, or of no other format, is a validator's name. */
 export function resolveSearch(typed: string): string | null {
   const text = typed.trim();
+  if (text === '') return null;
   const height = text.replace(/^#|[\s.,'’_]/g, '');
   if (/^\d{1,15}$/.test(height)) return toHref('block', BigInt(height));
   const hex = normalizeHex(text);
-  if (HEX_ADDRESS.test(hex) || looksLikeBech32(text)) return toHref('account', hex);
+  if (HEX_ADDRESS.test(hex) || (text.length >= MIN_BECH32_LENGTH && looksLikeBech32(text)))
+    return toHref('account', hex);
   // A transaction or block hash. The view asks the node which.
   if (/^[0-9a-f]{64}$/.test(hex)) return toHref('find', hex);
-  if (/^[a-z]+(?:_[a-z]+)+$/.test(text)) return toHref('parameters', text);
-  return null;
+  if (paramMeaning(text) !== '') return toHref('parameters', text);
+  return toHref('search', '', 1, { name: text.replace(/^"(.+)"$/, '$1') });
 }

@@ -8,6 +8,7 @@ import {
   formatDuration,
   formatNumber,
   formatPokt,
+  formatUptime,
   shortenHex,
 } from './format.ts';
 
@@ -34,6 +35,12 @@ test('durations are formatted in a human-readable unit', () => {
 
 test('invisible characters are shown as escapes', () => {
   assert.equal(escapeInvisible('é\u202eevil\n<b>'), 'é\\u{202e}evil\\u{a}<b>');
+  for (const text of ['👩\u200d💻', 'می\u200cخواهم']) assert.equal(escapeInvisible(text), text);
+  assert.equal(escapeInvisible('Ac\u200dme'), 'Ac\\u{200d}me');
+});
+
+test('uptime is 100 % only without a missed block', () => {
+  assert.deepEqual([1, 0.999_999, 0.57].map(formatUptime).map(digits), ['100', '9999', '57']);
 });
 
 test('sizes, counts and hashes are abbreviated', () => {

@@ -1,11 +1,22 @@
+import { replaceInvisible } from '../../runtime/logging/printable.ts';
+
 /** Formats numbers and times for display. Digits follow the user's locale, and units are in the page's language. */
 
 const whole = new Intl.NumberFormat();
 const exact = new Intl.NumberFormat(undefined, { maximumFractionDigits: 6 });
+const significant = new Intl.NumberFormat(undefined, { maximumSignificantDigits: 3 });
 const fixed = [0, 1, 2, 3].map(
   (digits) => new Intl.NumberFormat(undefined, { minimumFractionDigits: digits, maximumFractionDigits: digits }),
 );
 const dateAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'long' });
+const dateAndMinute = new Intl.DateTimeFormat(undefined, {
+  year: 'numeric',
+  month: 'short',
+  day: 'numeric',
+  hour: 'numeric',
+  minute: '2-digit',
+  timeZoneName: 'short',
+});
 const timeOfDay = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
 
 /** Placeholder for an unknown value. */
@@ -34,7 +45,12 @@ export function formatBasisPoints(points: number): string {
 
 /** A share with three significant digits, so that a very small one is not shown as 0. */
 export function formatShare(share: number): string {
-  return `${Number((share * 100).toPrecision(3))} %`;
+  return `${significant.format(share * 100)} %`;
+}
+
+/** Shows 100 % only if no block was missed. */
+export function formatUptime(share: number): string {
+  return formatBasisPoints(Math.min(Math.round(share * 10_000), share < 1 ? 9_999 : 10_000));
 }
 
 /** Formats a uPOKT amount of any size as POKT, without rounding. */
@@ -85,6 +101,10 @@ export function formatDateTime(atMs: number): string {
   return dateAndTime.format(atMs);
 }
 
+export function formatMinute(atMs: number): string {
+  return dateAndMinute.format(atMs);
+}
+
 /** @param ns since 1970, in base 10 */
 export function formatNsTime(ns: string): string {
   return formatDateTime(Number(BigInt(ns) / 1_000_000n));
@@ -101,7 +121,7 @@ export function formatCount(value: number, one: string, many = `${one}s`): strin
 
 /** Makes control and formatting characters visible, so that text from the chain cannot hide or reorder anything. */
 export function escapeInvisible(text: string): string {
-  return text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (char) => `\\u{${char.codePointAt(0)!.toString(16)}}`);
+  return replaceInvisible(text, (char) => `\\u{${char.codePointAt(0)!.toString(16)}}`);
 }
 
 /** The start and end of a long hash. */

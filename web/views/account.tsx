@@ -1,13 +1,17 @@
-import { getAccount } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
+import { getHolding } from '../../actors/pocket/api/routes/explorer.ts';
 import { listAccountTxs } from '../../actors/pocket/api/routes/transactions.ts';
 import { ChangeTable, loadChanges } from '../components/changes/change-table.tsx';
+import { Commands } from '../components/commands.tsx';
+import { Deadline } from '../components/deadline.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { Delegations } from '../components/holders/delegations.tsx';
 import { GroupAccount } from '../components/holders/group.tsx';
+import { Holding } from '../components/holders/holding.tsx';
 import { profileEntries } from '../components/holders/profile.tsx';
 import { Proof } from '../components/holders/proof.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
+import { ValidatorOffer } from '../components/holders/validators.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Claims } from '../components/relays/claims.tsx';
@@ -18,18 +22,19 @@ import { QueryResult } from '../components/results/query-result.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, Amount, ChainText, Hex } from '../components/values.tsx';
 import { useLoaded, useQuery } from '../data/api.ts';
-import { isGroup } from '../data/labels.ts';
+import { isGroup, isPayee } from '../data/labels.ts';
 import { networkId, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
+import { command } from '../text/commands.ts';
 import { formatBasisPoints, formatNumber } from '../text/format.ts';
 
 const PER_PAGE = 25;
 /** The number of balance changes shown next to the transactions. The full history has its own view. */
 const PREVIEW_ROWS = 10;
 
-/** An account's balance, roles and history. */
+/** An account's holding, roles and history. */
 export function Account({ id: address, page }: Route) {
-  const account = useQuery(getAccount, { address }, refreshCount.value);
+  const account = useQuery(getHolding, { address }, refreshCount.value);
   return (
     <>
       <section>
@@ -42,11 +47,9 @@ export function Account({ id: address, page }: Route) {
         </p>
       </section>
       <QueryResult query={account} what="account">
-        {({ coins }) => (
+        {(holding) => (
           <>
-            <p class="huge">
-              <Amount value={coins[0]?.amount ?? '0'} />
-            </p>
+            <Holding holding={holding} />
             {networkId.value !== null && <Proof networkId={networkId.value} address={address} />}
             <Vouchers address={address} />
             {isGroup(address) && <GroupAccount address={address} />}
@@ -55,6 +58,9 @@ export function Account({ id: address, page }: Route) {
             ))}
             <Delegations address={address} side="delegator" />
             <Delegations address={address} side="validator" />
+            {isPayee(address) && (
+              <Commands actions={[['Pay this account', command`account send KEY ${address} AMOUNT`]]} />
+            )}
             <History address={address} page={page} />
             <RecentChanges address={address} />
           </>
@@ -134,8 +140,11 @@ function Role({ type, name, address }: { type: ActorTypeName; name: string; addr
           ['Public key', <Hex key="key" value={actor.public_key} what="public key" isWhole />],
           type === 'validator' && ['Consecutive missed blocks', formatNumber(actor.missed_blocks)],
           missed_blocks_limit !== undefined && ['Slashed at missed blocks', formatNumber(missed_blocks_limit)],
-          leads_from !== undefined && ['Leads from height', formatNumber(leads_from)],
-          slashed_until !== undefined && ['Stake can be raised from height', formatNumber(slashed_until + 1)],
+          leads_from !== undefined && ['Leads from height', <Deadline key="leads" height={leads_from} />],
+          slashed_until !== undefined && [
+            'Stake can be raised from height',
+            <Deadline key="raise" height={slashed_until + 1} />,
+          ],
           gateways.length > 0 && ['Gateways', gateways.map((one) => <Address key={one} value={one} />)],
           geo_zone !== undefined && ['Geo zone', <ChainText key="zone" value={geo_zone} />],
           ...revenue_shares.map(
@@ -149,6 +158,7 @@ function Role({ type, name, address }: { type: ActorTypeName; name: string; addr
           ),
         ]}
       />
+      {type === 'validator' && <ValidatorOffer {...actor} />}
       {type === 'application' && chains.map((chain) => <Session key={chain} application={address} chain={chain} />)}
       {(type === 'application' || type === 'servicer') && (
         <>

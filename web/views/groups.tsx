@@ -1,4 +1,5 @@
 import { type GroupSummary, listGroupSummaries } from '../../actors/pocket/api/routes/explorer.ts';
+import { Deadline } from '../components/deadline.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { CursorResult } from '../components/results/paged-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
@@ -6,7 +7,6 @@ import { Address, Amount } from '../components/values.tsx';
 import { api, useLoaded } from '../data/api.ts';
 import { fillPage } from '../data/fill-page.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { formatNumber } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 
 const PER_PAGE = 25;
@@ -58,9 +58,16 @@ const PROPOSAL_COLUMNS: readonly Column<GroupSummary & GroupSummary['proposals']
   { name: 'Approvals', cell: ({ approvals, threshold }) => `${approvals} of ${threshold}` },
   {
     name: 'Executable',
-    cell: ({ executable_height: at }) => (at === null ? 'with more approvals' : `from block ${formatNumber(at)}`),
+    cell: ({ executable_height: at }) =>
+      at === null ? (
+        'with more approvals'
+      ) : (
+        <>
+          from block <Deadline height={at} />
+        </>
+      ),
   },
-  { name: 'Expires after block', class: 'end', cell: ({ last_height }) => formatNumber(last_height) },
+  { name: 'Expires after block', class: 'end', cell: ({ last_height }) => <Deadline height={last_height} /> },
 ];
 
 export function Proposals(route: Route) {

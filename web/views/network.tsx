@@ -1,24 +1,17 @@
 import { getEpoch, listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { BlockBars } from '../components/charts/block-bars.tsx';
 import { Figures } from '../components/charts/figures.tsx';
+import { LatestBlock } from '../components/charts/latest-block.tsx';
 import { Legend } from '../components/charts/legend.tsx';
+import { Deadline } from '../components/deadline.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
-import { Address, Amount, Height } from '../components/values.tsx';
+import { Address, Amount } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';
 import { powerShareOf } from '../data/labels.ts';
-import { blocks, nowMs, refreshCount } from '../data/live.ts';
+import { blocks, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import {
-  formatCount,
-  formatDuration,
-  formatNumber,
-  formatPercent,
-  formatShare,
-  orUnknown,
-  UNKNOWN,
-} from '../text/format.ts';
+import { formatCount, formatNumber, formatPercent, formatShare, orUnknown, UNKNOWN } from '../text/format.ts';
 
 /** Validators shown here. The full list is paginated. */
 const SHOWN = 100;
@@ -27,29 +20,10 @@ export function Network({ params }: Route) {
   return (
     <>
       <Title isHidden>Network</Title>
-      <Head />
+      <LatestBlock />
       <Figures minutes={Number(params.minutes)} />
       <Validators />
     </>
-  );
-}
-
-/** The latest block, its age, and the blocks before it. */
-function Head() {
-  const latest = blocks.value[0];
-  const ageMs = latest === undefined ? null : Math.max(0, nowMs.value - latest.timestamp_ms);
-  return (
-    <section class="head" aria-label="Latest block">
-      <div class="latest">
-        <h2>Height</h2>
-        <p class="huge number">{latest === undefined ? UNKNOWN : <Height value={latest.height} />}</p>
-        <p class="soft">
-          <span class="number">{ageMs === null ? UNKNOWN : formatDuration(Math.floor(ageMs / 500) * 500)}</span> since
-          the last block
-        </p>
-      </div>
-      <BlockBars blocks={blocks.value} />
-    </section>
   );
 }
 
@@ -110,7 +84,10 @@ function Epoch() {
   return (
     <p class="soft">
       Epoch <span class="number">{formatNumber(epoch.number)}</span> ends at height{' '}
-      <span class="number">{formatNumber(epoch.last_height)}</span>.
+      <span class="number">
+        <Deadline height={epoch.last_height} />
+      </span>
+      .
     </p>
   );
 }

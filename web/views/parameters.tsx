@@ -1,8 +1,11 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { type Governance, getGovernance } from '../../actors/pocket/api/routes/governance.ts';
+import { paramMeaning } from '../../actors/pocket/api/text/params.ts';
 import { Copy } from '../components/copy.tsx';
+import { Deadline } from '../components/deadline.tsx';
 import { Title } from '../components/frame/title.tsx';
-import { Properties } from '../components/properties.tsx';
+import { ParameterValue } from '../components/governance/parameter.tsx';
+import { type Entry, Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Address, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
@@ -20,7 +23,7 @@ export function Parameters({ id }: Route) {
         {(governance) => (
           <>
             <Protocol governance={governance} />
-            <ParameterTable parameters={governance.parameters} wanted={id} />
+            <ParameterTable governance={governance} wanted={id} />
           </>
         )}
       </QueryResult>
@@ -36,7 +39,7 @@ function Protocol({ governance }: { governance: Governance }) {
       {upgrade_needed !== null && (
         <p class="notice down">
           This node lacks <ChainText value={upgrade_needed.needs} /> and will stop before block{' '}
-          {formatNumber(upgrade_needed.height || governance.height + 1)}. Install a release that has it.
+          <Deadline height={upgrade_needed.height || governance.height + 1} />. Install a release that has it.
         </p>
       )}
       <Properties
@@ -44,13 +47,27 @@ function Protocol({ governance }: { governance: Governance }) {
           ['Protocol version', protocol_version],
           [
             'Pending upgrade',
-            upgrade === null ? 'None' : `Version ${upgrade.version} from block ${formatNumber(upgrade.height)}`,
+            upgrade === null ? (
+              'None'
+            ) : (
+              <span key="upgrade">
+                Version {upgrade.version} from block <Deadline height={upgrade.height} />
+              </span>
+            ),
           ],
           ...(size === undefined ? [] : stateProperties(size)),
-          ...features.map(({ name, enabled, switch_height: at }): [string, string] => [
-            `Feature ${name}`,
-            onOff(enabled) + (at === null ? '' : `, ${onOff(!enabled)} from block ${formatNumber(at)}`),
-          ]),
+          ...features.map(
+            ({ name, enabled, switch_height: at }): Entry => [
+              `Feature ${name}`,
+              at === null ? (
+                onOff(enabled)
+              ) : (
+                <span key={name}>
+                  {onOff(enabled)}, {onOff(!enabled)} from block <Deadline height={at} />
+                </span>
+              ),
+            ],
+          ),
         ]}
       />
     </>
@@ -65,7 +82,8 @@ function stateProperties({ bytes, max_bytes, byte_price }: NonNullable<Governanc
   ];
 }
 
-function ParameterTable({ parameters, wanted }: { parameters: Governance['parameters']; wanted: string }) {
+function ParameterTable({ governance, wanted }: { governance: Governance; wanted: string }) {
+  const { parameters, block_interval_ms } = governance;
   const row = useRef<HTMLTableRowElement>(null);
   useEffect(() => row.current?.scrollIntoView({ block: 'center' }), [wanted]);
   // An owner is shown beside its parameter, and has its own row only if it is requested.
@@ -87,13 +105,15 @@ function ParameterTable({ parameters, wanted }: { parameters: Governance['parame
             </tr>
           </thead>
           <tbody>
-            {shown.map(({ name, value, owner, height }) => (
+            {shown.map(({ name, type, value, owner, height }) => (
               <tr key={name} ref={name === wanted ? row : undefined} class={name === wanted ? 'wanted' : undefined}>
-                <td>
+                <td class="parameter">
                   <code>{name}</code>
+                  <small class="soft">{paramMeaning(name).replaceAll('`', '')}</small>
                 </td>
                 <td class="written">
-                  <ChainText value={value} /> <Copy value={value} what={name} />
+                  <ParameterValue name={name} value={value} intervalMs={block_interval_ms} />{' '}
+                  {type !== 'address' && <Copy value={value} what={name} />}
                 </td>
                 <td>{owner === null ? <span class="soft">Nobody</span> : <Address value={owner} />}</td>
                 <td class="end wide">{height === 0 ? <span class="soft">Genesis</span> : <Height value={height} />}</td>

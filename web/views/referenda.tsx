@@ -1,41 +1,24 @@
-import {
-  type Referendum as Found,
-  getReferendum,
-  listReferenda,
-  type ValidatorVote,
-} from '../../actors/pocket/api/routes/referenda.ts';
+import { listBalanceChanges } from '../../actors/pocket/api/routes/balance-changes.ts';
+import { type Referendum as Found, getReferendum, listReferenda } from '../../actors/pocket/api/routes/referenda.ts';
+import { type Action, Commands } from '../components/commands.tsx';
+import { Deadline } from '../components/deadline.tsx';
 import { NestedMessages } from '../components/field.tsx';
 import { Title } from '../components/frame/title.tsx';
+import { SettledHeight } from '../components/governance/parameter.tsx';
+import { ReferendumTable, Status, shareOf } from '../components/governance/referendum-table.tsx';
+import { AllVotes, ValidatorVotes } from '../components/governance/votes.tsx';
 import { Properties } from '../components/properties.tsx';
 import { PagedResult } from '../components/results/paged-result.tsx';
 import { Empty, QueryResult } from '../components/results/query-result.tsx';
-import { type Column, Table } from '../components/table.tsx';
+import { Table } from '../components/table.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import { refreshCount } from '../data/live.ts';
-import { type Route, toHref } from '../data/route.ts';
-import { formatBasisPoints, formatNumber } from '../text/format.ts';
+import { blocks, refreshCount } from '../data/live.ts';
+import type { Route } from '../data/route.ts';
+import { command } from '../text/commands.ts';
+import { formatBasisPoints } from '../text/format.ts';
 
 const PER_PAGE = 25;
-const STATUS_COLORS: Readonly<Record<string, string>> = { voting: 'warn', passed: 'up', executed: 'up' };
-
-const COLUMNS: readonly Column<Found>[] = [
-  { name: 'Referendum', hasLabel: false, cell: ({ id }) => <a href={toHref('referendum', id)}>Referendum {id}</a> },
-  { name: 'Status', hasLabel: false, cell: ({ status }) => <Status status={status} /> },
-  { name: 'Title', cellClass: 'written', hasLabel: false, cell: ({ title }) => <ChainText value={title} /> },
-  { name: 'Yes', class: 'end', cell: ({ tally }) => formatBasisPoints(shareOf(tally.yes, tally)) },
-  { name: 'No', class: 'end', cell: ({ tally }) => formatBasisPoints(shareOf(tally.no, tally)) },
-  { name: 'Tally at block', class: 'end', cell: ({ end_height }) => formatNumber(end_height) },
-];
-
-const VOTE_COLUMNS: readonly Column<ValidatorVote>[] = [
-  {
-    name: 'Validator',
-    hasLabel: false,
-    cell: ({ validator, name }) => <Address value={validator} name={name ?? ''} />,
-  },
-  { name: 'Vote', cell: ({ option }) => option },
-];
 
 export function Referenda({ page }: Route) {
   const query = useQuery(listReferenda, { page, per_page: PER_PAGE }, refreshCount.value);
@@ -43,7 +26,7 @@ export function Referenda({ page }: Route) {
     <>
       <Title>Referenda</Title>
       <PagedResult query={query} what="referenda" view="referenda" page={page}>
-        {({ referenda }) => <Table rows={referenda} columns={COLUMNS} keyOf={({ id }) => id} empty="No referenda." />}
+        {({ referenda }) => <ReferendumTable referenda={referenda} />}
       </PagedResult>
     </>
   );
@@ -58,7 +41,7 @@ export function Referendum({ id }: Route) {
         {query.value && <Status status={query.value.status} />}
       </header>
       <QueryResult query={query} what="referendum">
-        {({ validator_votes, ...referendum }) => (
+        {(referendum) => (
           <>
             <Terms {...referendum} />
             <section>
@@ -66,21 +49,15 @@ export function Referendum({ id }: Route) {
               {referendum.messages.length === 0 ? (
                 <Empty>None. This is a poll.</Empty>
               ) : (
-                <NestedMessages messages={referendum.messages} />
+                <SettledHeight.Provider value={referendum.closed_height}>
+                  <NestedMessages messages={referendum.messages} />
+                </SettledHeight.Provider>
               )}
             </section>
             <Tally {...referendum} />
-            {validator_votes && (
-              <section>
-                <h2>Votes of validators</h2>
-                <Table
-                  rows={validator_votes}
-                  columns={VOTE_COLUMNS}
-                  keyOf={({ validator }) => validator}
-                  empty="None has voted."
-                />
-              </section>
-            )}
+            <Actions {...referendum} />
+            <ValidatorVotes {...referendum} />
+            <AllVotes {...referendum} />
           </>
         )}
       </QueryResult>
@@ -88,29 +65,54 @@ export function Referendum({ id }: Route) {
   );
 }
 
-function Status({ status }: { status: string }) {
-  return <span class={`tag ${STATUS_COLORS[status] ?? 'down'}`}>{status.replace('_', ' ')}</span>;
-}
-
-function Terms({ title, submitter, deposit, status, messages, tally, ...heights }: Found) {
+function Terms({ id, title, submitter, deposit, status, messages, tally, ...heights }: Found) {
+  // The chain stores no description, but the deposit leads to the memo of the submission.
+  const deposits = useQuery(listBalanceChanges, {
+    address: submitter,
+    height: heights.submit_height,
+    reason: 'deposit',
+  });
+  const memo = deposits.value?.changes.find(({ detail }) => detail === String(id))?.memo;
+  const block = (height: number) => (
+    <>
+      block <Deadline height={height} />
+    </>
+  );
   const canBeExecuted = messages.length > 0 && (status === 'voting' || tally.passes);
   const depositName = status === 'voting' ? 'Deposit' : `Deposit (${tally.has_quorum ? 'returned' : 'burned'})`;
   return (
     <Properties
       entries={[
         ['Title', <ChainText key="title" value={title} />],
+        !!memo && ["Submitter's memo", <ChainText key="memo" value={memo} />],
         ['Submitter', <Address key="submitter" value={submitter} isWhole />],
         [depositName, <Amount key="deposit" value={deposit} />],
         ['Submitted in block', <Height key="height" value={heights.submit_height} />],
-        ['Validators vote until', `block ${formatNumber(heights.validator_end_height)}`],
-        ['Delegators vote until', `block ${formatNumber(heights.end_height)}`],
-        canBeExecuted && [
-          'Executable in blocks',
-          `${formatNumber(heights.executable_height)} to ${formatNumber(heights.last_height)}`,
-        ],
+        ['Validators vote until', block(heights.validator_end_height)],
+        ['Delegators vote until', block(heights.end_height)],
+        canBeExecuted && ['Executable from', block(heights.executable_height)],
+        canBeExecuted && ['Executable until', block(heights.last_height)],
+        status === 'executed' && ['Executed in block', <Height key="executed" value={heights.closed_height!} />],
       ]}
     />
   );
+}
+
+/** The commands that the next block would accept. */
+function Actions({ id, status, closed_height, validator_end_height, executable_height }: Found) {
+  const next = (blocks.value[0]?.height ?? 0) + 1;
+  const votes: (Action | false)[] = [
+    ['Vote yes', command`referendum vote KEY ${id} yes`],
+    ['Vote no', command`referendum vote KEY ${id} no`],
+    ['Abstain', command`referendum vote KEY ${id} abstain`],
+    next <= validator_end_height && [
+      'Vote for your validator',
+      command`referendum vote KEY ${id} OPTION --validator ADDRESS`,
+    ],
+  ];
+  if (status === 'voting') return <Commands actions={votes} />;
+  const isExecutable = closed_height === undefined && next >= executable_height;
+  return <Commands actions={[isExecutable && ['Execute', command`referendum execute KEY ${id}`]]} />;
 }
 
 function Tally({ status, tally, quorum, threshold }: Found) {
@@ -147,9 +149,4 @@ function Tally({ status, tally, quorum, threshold }: Found) {
       </p>
     </section>
   );
-}
-
-/** In basis points. It rounds down, so that a vote just short of the quorum does not seem to have it. */
-function shareOf(amount: string, { total }: Found['tally']): number {
-  return total === '0' ? 0 : Number((BigInt(amount) * 10_000n) / BigInt(total));
 }

@@ -2,18 +2,15 @@ import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { listTopAccounts } from '../../actors/pocket/api/routes/explorer.ts';
 import { Title } from '../components/frame/title.tsx';
-import { formatCommission } from '../components/holders/profile.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
+import { ValidatorTable } from '../components/holders/validators.tsx';
 import { PagedResult, Pager } from '../components/results/paged-result.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import { getSignedShare, KEPT_BLOCKS } from '../data/blocks.ts';
-import { powerShareOf } from '../data/labels.ts';
-import { blocks, refreshCount } from '../data/live.ts';
+import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { formatPercent, formatShare, orUnknown } from '../text/format.ts';
 
 const PER_PAGE = 50;
 const HOLDERS_PER_PAGE = 25;
@@ -47,20 +44,6 @@ const COLUMNS: readonly Column<StakedActor>[] = [
   SERVICE_URL,
 ];
 
-const VALIDATOR_COLUMNS: readonly Column<StakedActor>[] = [
-  { name: 'Validator', hasLabel: false, cell: ({ address, name }) => <Address value={address} name={name ?? ''} /> },
-  STATUS,
-  { name: 'Voting power', class: 'end', cell: ({ address }) => orUnknown(powerShareOf(address), formatShare) },
-  {
-    name: `Uptime (${KEPT_BLOCKS} blocks)`,
-    class: 'end',
-    cell: ({ address }) => orUnknown(getSignedShare(address, blocks.value), formatPercent),
-  },
-  { name: 'Self-stake', class: 'end', cell: ({ staked_amount }) => <Amount value={staked_amount} /> },
-  { name: 'Delegated', class: 'end', cell: ({ delegated_tokens = '0' }) => <Amount value={delegated_tokens} /> },
-  { name: 'Commission', cell: formatCommission },
-];
-
 export function Staked({ id, page }: Route) {
   const list = Object.hasOwn(LISTS, id) ? id : 'validators';
   const [type, title] = LISTS[list]!;
@@ -69,14 +52,18 @@ export function Staked({ id, page }: Route) {
     <>
       <Title>{title}</Title>
       <PagedResult query={query} what={title.toLowerCase()} view="staked" id={list} page={page}>
-        {(found) => (
-          <Table
-            rows={actorsOn(type, found)}
-            columns={type === 'validator' ? VALIDATOR_COLUMNS : COLUMNS}
-            keyOf={(row) => row.address}
-            empty="None are staked."
-          />
-        )}
+        {(found) =>
+          type === 'validator' ? (
+            <ValidatorTable validators={actorsOn(type, found)} />
+          ) : (
+            <Table
+              rows={actorsOn(type, found)}
+              columns={COLUMNS}
+              keyOf={(row) => row.address}
+              empty="None are staked."
+            />
+          )
+        }
       </PagedResult>
     </>
   );
@@ -120,7 +107,12 @@ export function Supply() {
       <Title>Supply</Title>
       <QueryResult query={query} what="supply">
         {({ pools, accounts }) => (
-          <Holders holders={[{ address: '', name: 'All accounts', amount: accounts.amount }, ...pools]} />
+          <Holders
+            holders={[
+              { address: '', name: 'All accounts', amount: accounts.amount },
+              ...pools.filter(({ amount }) => amount !== '0'),
+            ]}
+          />
         )}
       </QueryResult>
     </>

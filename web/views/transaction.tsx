@@ -1,6 +1,7 @@
 import { type CommittedTx, getTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { Field } from '../components/field.tsx';
 import { Title } from '../components/frame/title.tsx';
+import { ParameterChange, SettledHeight } from '../components/governance/parameter.tsx';
 import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
@@ -23,7 +24,11 @@ export function Transaction({ id }: Route) {
         {query.value && <Result code={query.value.result_code} />}
       </header>
       <QueryResult query={query} what="transaction">
-        {(transaction) => <Contents transaction={transaction} />}
+        {(transaction) => (
+          <SettledHeight.Provider value={transaction.height}>
+            <Contents transaction={transaction} />
+          </SettledHeight.Provider>
+        )}
       </QueryResult>
     </>
   );
@@ -53,12 +58,16 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
           </p>
         </div>
       )}
-      <Properties
-        entries={fields.map(([field, value]) => [
-          fieldName(field),
-          <Field key={field} name={field} value={value} denom={tokens?.denom} />,
-        ])}
-      />
+      {message.type === 'utility.MessageChangeParameter' ? (
+        <ParameterChange {...message.fields} />
+      ) : (
+        <Properties
+          entries={fields.map(([field, value]) => [
+            fieldName(field),
+            <Field key={field} name={field} value={value} denom={tokens?.denom} />,
+          ])}
+        />
+      )}
       {message.type === 'utility.MessageIbc' && <IbcMessages messages={message.fields.messages} />}
       <section>
         <h2>Details</h2>

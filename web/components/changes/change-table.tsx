@@ -49,7 +49,7 @@ const EFFECT: readonly Column<Row>[] = [
         counterparty !== '' && <Address value={counterparty} />
       ),
   },
-  { name: 'Change', class: 'end', hasLabel: false, cell: (row) => <Change {...row} /> },
+  { name: 'Change', class: 'end sum', hasLabel: false, cell: (row) => <Change {...row} /> },
 ];
 const BALANCE: Column<Row> = {
   name: 'Balance after block',

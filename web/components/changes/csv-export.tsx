@@ -6,6 +6,9 @@ import { type ChangeRequest, collectCsv } from '../../data/changes.ts';
 import { formatCount } from '../../text/format.ts';
 import { formatAddress } from '../values.tsx';
 
+/** Without it, Excel does not read memos as UTF-8. */
+const BYTE_ORDER_MARK = '\ufeff';
+
 /** The time that a browser gets to begin saving the file. */
 const KEPT_MS = 60_000;
 
@@ -41,7 +44,7 @@ export function CsvExport({ request }: { request: ChangeRequest }) {
 }
 
 function save(name: string, lines: string[]): void {
-  const href = URL.createObjectURL(new Blob(lines, { type: 'text/csv;charset=utf-8' }));
+  const href = URL.createObjectURL(new Blob([BYTE_ORDER_MARK, ...lines], { type: 'text/csv;charset=utf-8' }));
   Object.assign(document.createElement('a'), { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), KEPT_MS);
 }

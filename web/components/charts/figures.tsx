@@ -6,7 +6,7 @@ import {
 } from '../../../actors/pocket/api/routes/explorer.ts';
 import { useQuery } from '../../data/api.ts';
 import { connection, hasDiagnostics, nowMs, samples } from '../../data/live.ts';
-import { HOME, toHref } from '../../data/route.ts';
+import { toHref } from '../../data/route.ts';
 import { type Sample, SPAN_MS, toPoints } from '../../data/samples.ts';
 import { formatDecimal, formatDuration, formatNumber, formatSpan, orUnknown } from '../../text/format.ts';
 import { Loading, QueryResult } from '../results/query-result.tsx';
@@ -48,7 +48,7 @@ export function Figures({ minutes }: { minutes: number }) {
         {spans.map((span) => (
           <a
             key={span}
-            href={toHref(HOME, '', 1, { minutes: String(span) })}
+            href={toHref('network', '', 1, { minutes: String(span) })}
             aria-current={span === shown || undefined}
           >
             {formatSpan(span * MINUTE_MS)}

@@ -1,10 +1,9 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { resolveSearch } from '../../data/route.ts';
 
 /** The search field. The / key focuses it. */
 export function Search() {
   const field = useRef<HTMLInputElement>(null);
-  const [isUnknown, setUnknown] = useState(false);
   useEffect(() => {
     const listen = (event: KeyboardEvent): void => {
       const isTyping = event.target instanceof HTMLInputElement;
@@ -21,7 +20,6 @@ export function Search() {
         onSubmit={(event) => {
           event.preventDefault();
           const target = resolveSearch(field.current!.value);
-          setUnknown(target === null);
           if (target === null) return;
           location.hash = target;
           field.current!.value = '';
@@ -31,20 +29,12 @@ export function Search() {
         <input
           ref={field}
           type="search"
-          aria-label="Search for a height, a hash or an address"
-          placeholder="Height, hash or address"
+          aria-label="Search for a height, a hash, an address or a validator's name"
+          placeholder="Height, hash, address or name"
           autocomplete="off"
           autocapitalize="off"
           spellcheck={false}
-          aria-invalid={isUnknown}
-          aria-describedby={isUnknown ? 'search-hint' : undefined}
-          onInput={() => setUnknown(false)}
         />
-        {isUnknown && (
-          <p id="search-hint" role="alert">
-            Enter a height (812), an address (Bech32, or 40 hex digits), a hash (64 hex digits) or a parameter name.
-          </p>
-        )}
       </form>
     </search>
   );

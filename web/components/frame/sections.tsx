@@ -1,27 +1,28 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { type Route, toHref } from '../../data/route.ts';
+import { type Feature, isUsed, usedFeatures } from '../../data/usage.ts';
 
-/** The views under Explore, with an id if a view has several lists. */
-const SECTIONS = [
+/** The views under Explore, with an id if a view has several lists, and the feature that the chain must use. */
+const SECTIONS: readonly (readonly [name: string, view: string, id: string, feature?: Feature])[] = [
   ['Overview', 'explore', ''],
   ['Blocks', 'blocks', ''],
   ['Transactions', 'transactions', ''],
   ['Balance changes', 'balances', ''],
   ['Top holders', 'holders', ''],
   ['Validators', 'staked', 'validators'],
-  ['Referenda', 'referenda', ''],
-  ['Groups', 'groups', ''],
-  ['Proposals', 'proposals', ''],
-  ['Applications', 'staked', 'apps'],
-  ['Servicers', 'staked', 'servicers'],
-  ['Gateways', 'staked', 'gateways'],
-  ['Fishermen', 'staked', 'fishermen'],
-  ['Services', 'services', ''],
-  ['Report cards', 'reports', ''],
-  ['IBC', 'ibc', ''],
+  ['Referenda', 'referenda', '', 'referenda'],
+  ['Groups', 'groups', '', 'groups'],
+  ['Proposals', 'proposals', '', 'groups'],
+  ['Applications', 'staked', 'apps', 'relays'],
+  ['Servicers', 'staked', 'servicers', 'relays'],
+  ['Gateways', 'staked', 'gateways', 'relays'],
+  ['Fishermen', 'staked', 'fishermen', 'relays'],
+  ['Services', 'services', '', 'relays'],
+  ['Report cards', 'reports', '', 'relays'],
+  ['IBC', 'ibc', '', 'ibc'],
   ['Supply', 'supply', ''],
   ['Parameters', 'parameters', ''],
-] as const;
+];
 
 /** The list that each detail view belongs to. */
 const LISTS: Readonly<Record<string, string>> = {
@@ -34,12 +35,14 @@ export function Sections({ view, id }: Route) {
   const nav = useRef<HTMLElement>(null);
   // On a phone the links scroll sideways, and the current one may be out of sight.
   useLayoutEffect(() => {
-    nav.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
-  }, [view, id]);
+    const link = nav.current?.querySelector('[aria-current]')?.getBoundingClientRect();
+    if (link !== undefined) nav.current!.scrollBy((link.left + link.right - innerWidth) / 2, 0);
+  }, [view, id, usedFeatures.value?.length]);
   return (
-    <nav ref={nav} class="sections" aria-label="Explore">
-      {SECTIONS.map(([name, linkView, linkId]) => {
+    <nav ref={nav} class="sections" aria-label="Explore" aria-busy={usedFeatures.value === null}>
+      {SECTIONS.map(([name, linkView, linkId, feature]) => {
         const isCurrent = linkView === (LISTS[view] ?? view) && (linkId === '' || linkId === id);
+        if (feature !== undefined && !isCurrent && !isUsed(feature)) return null;
         return (
           <a key={name} href={toHref(linkView, linkId)} aria-current={isCurrent ? 'page' : undefined}>
             {name}

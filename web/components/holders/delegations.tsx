@@ -3,11 +3,14 @@ import { type Delegation, listDelegations } from '../../../actors/pocket/api/rou
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';
-import { formatNumber, UNKNOWN } from '../../text/format.ts';
+import { command } from '../../text/commands.ts';
+import { shortenBech32, UNKNOWN } from '../../text/format.ts';
+import { type Action, Commands } from '../commands.tsx';
+import { Deadline } from '../deadline.tsx';
 import { CursorButton } from '../results/cursor-button.tsx';
 import { Failure } from '../results/query-result.tsx';
 import { type Column, Table } from '../table.tsx';
-import { Address, Amount } from '../values.tsx';
+import { Address, Amount, formatAddress } from '../values.tsx';
 
 const PER_PAGE = 25;
 
@@ -61,7 +64,17 @@ export function Delegations({ address, side }: { address: string; side: 'delegat
         keyOf={(row) => row.delegator + row.validator}
         columns={[side === 'delegator' ? VALIDATOR : DELEGATOR, ...COLUMNS]}
       />
+      {side === 'delegator' && <Commands actions={rows.map(toWithdrawal)} />}
     </section>
+  );
+}
+
+function toWithdrawal({ validator, withdrawable }: Delegation): Action | false {
+  return (
+    withdrawable !== '0' && [
+      `Withdraw from ${shortenBech32(formatAddress(validator))}`,
+      command`stake withdraw KEY ${validator}`,
+    ]
   );
 }
 
@@ -69,7 +82,9 @@ function Entry({ amount, at_risk, slashed, release_height }: Delegation['entries
   return (
     <div>
       <Amount value={slashed ? String(BigInt(amount) - BigInt(at_risk)) : amount} />{' '}
-      <span class="soft">until block {formatNumber(release_height)}</span>{' '}
+      <span class="soft">
+        until block <Deadline height={release_height} />
+      </span>{' '}
       {slashed && <span class="tag down">slashed</span>}
     </div>
   );

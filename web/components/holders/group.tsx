@@ -5,7 +5,8 @@ import { refreshCount } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';
 import { formatNumber } from '../../text/format.ts';
 import { messageName } from '../../text/message.ts';
-import { Field } from '../field.tsx';
+import { Deadline } from '../deadline.tsx';
+import { NestedMessage } from '../field.tsx';
 import { Properties } from '../properties.tsx';
 import { Empty, QueryResult } from '../results/query-result.tsx';
 import { Address } from '../values.tsx';
@@ -69,13 +70,13 @@ function OpenProposal({ proposal }: { proposal: Proposal }) {
       </h3>
       <Properties
         entries={[
-          ['Message', <Field key="message" name="message" value={message} />],
+          ['Message', <NestedMessage key="message" message_type={message_type} message={message} />],
           ['Approvals', <Addresses key="approvals" addresses={approvals} />],
           [
             'Executable from block',
-            executable_height === null ? 'needs more approvals' : formatNumber(executable_height),
+            executable_height === null ? 'needs more approvals' : <Deadline key="first" height={executable_height} />,
           ],
-          ['Expires after block', formatNumber(last_height)],
+          ['Expires after block', <Deadline key="last" height={last_height} />],
         ]}
       />
     </>

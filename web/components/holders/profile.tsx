@@ -1,5 +1,6 @@
 import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { formatBasisPoints, formatNumber } from '../../text/format.ts';
+import { Deadline } from '../deadline.tsx';
 import type { Entry } from '../properties.tsx';
 import { Amount, ChainText } from '../values.tsx';
 
@@ -9,15 +10,19 @@ export function profileEntries(actor: StakedActor): Entry[] {
   return [
     ['Name', <ChainText key="name" value={actor.name || 'none'} />],
     ['Website', <ChainText key="website" value={actor.website || 'none'} />],
-    ['Commission', formatCommission(actor)],
+    ['Commission', <Commission key="commission" {...actor} />],
     ['Delegated', <Amount key="delegated" value={actor.delegated_tokens ?? '0'} />],
     ['Delegators', formatNumber(actor.delegators ?? 0)],
   ];
 }
 
-export function formatCommission({ commission, pending_commission, pending_commission_height }: StakedActor): string {
+export function Commission({ commission, pending_commission, pending_commission_height }: StakedActor) {
   if (commission === undefined) return 'no profile';
   const now = formatBasisPoints(commission);
   if (pending_commission === undefined) return now;
-  return `${now}, ${formatBasisPoints(pending_commission)} from block ${formatNumber(pending_commission_height!)}`;
+  return (
+    <>
+      {now}, {formatBasisPoints(pending_commission)} from block <Deadline height={pending_commission_height!} />
+    </>
+  );
 }

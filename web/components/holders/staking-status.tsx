@@ -1,10 +1,15 @@
 import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { formatNumber } from '../../text/format.ts';
+import { Deadline } from '../deadline.tsx';
 
 /** The status of a staked actor. */
 export function StakingStatus({ actor: { unstaking_height, paused_height } }: { actor: StakedActor }) {
   if (unstaking_height >= 0)
-    return <span class="tag warn">unstaking until block {formatNumber(unstaking_height)}</span>;
+    return (
+      <span class="tag warn">
+        unstaking until block <Deadline height={unstaking_height} />
+      </span>
+    );
   if (paused_height >= 0) return <span class="tag warn">paused since block {formatNumber(paused_height)}</span>;
   return <span class="tag up">active</span>;
 }

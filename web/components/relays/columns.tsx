@@ -1,4 +1,4 @@
-import { formatNumber } from '../../text/format.ts';
+import { Deadline } from '../deadline.tsx';
 import type { Column } from '../table.tsx';
 import { Address, ChainText } from '../values.tsx';
 
@@ -20,7 +20,7 @@ export const SETTLEMENT: Column<{ proved: boolean; settle_height: number }> = {
   class: 'end',
   cell: ({ proved, settle_height }) => (
     <>
-      {proved && <span class="tag up">proved</span>} {formatNumber(settle_height)}
+      {proved && <span class="tag up">proved</span>} <Deadline height={settle_height} />
     </>
   ),
 };

@@ -3,42 +3,13 @@ import { listTxs } from '../../actors/pocket/api/routes/transactions.ts';
 import { BlockTable } from '../components/block-table.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { PagedResult } from '../components/results/paged-result.tsx';
-import { QueryResult } from '../components/results/query-result.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { useQuery } from '../data/api.ts';
-import { blocks, refreshCount } from '../data/live.ts';
+import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 
-/** Rows per list in the overview. */
-const PREVIEW_ROWS = 8;
 /** Rows per page. */
 const PER_PAGE = 25;
-
-/** The explorer's overview of recent activity. */
-export function Explore() {
-  const latest = useQuery(listTxs, { per_page: PREVIEW_ROWS }, refreshCount.value);
-  return (
-    <>
-      <Title isHidden>Explore</Title>
-      <section>
-        <header class="title">
-          <h2>Latest transactions</h2>
-          <a href={toHref('transactions')}>All transactions</a>
-        </header>
-        <QueryResult query={latest} what="transactions">
-          {({ txs }) => <Transactions transactions={txs} />}
-        </QueryResult>
-      </section>
-      <section>
-        <header class="title">
-          <h2>Latest blocks</h2>
-          <a href={toHref('blocks')}>All blocks</a>
-        </header>
-        <BlockTable blocks={blocks.value.slice(0, PREVIEW_ROWS)} />
-      </section>
-    </>
-  );
-}
 
 export function Blocks({ page }: Route) {
   // New blocks appear only on the first page.

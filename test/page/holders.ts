@@ -1,0 +1,117 @@
+/** What a token holder looks for. The commands that the page shows are run. */
+
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import type { Page } from 'playwright-core';
+import { homeLayout } from '../../actors/home-layout.ts';
+import { Client, messages } from '../../sdk/client.ts';
+import { potoroo } from '../support/command.ts';
+import { linkTo, region } from './browser.ts';
+import { commit, keyFileOf, MARKUP } from './examples.ts';
+import { PHONE, type Site } from './site.ts';
+
+const LOCALE = { locale: 'en-GB' };
+
+const property = (page: Page, name: string) => page.locator(`dt:text-matches("^${name}") + dd`);
+const pokt = (upokt: bigint) => `${(Number(upokt) / 1e6).toLocaleString('en-GB', { maximumFractionDigits: 6 })} POKT`;
+
+/** Runs a command of the page, with these words for its placeholders. */
+async function runShown(page: Page, name: string, placeholders: Record<string, string>): Promise<void> {
+  const text = (await property(page, name).locator('.command code').textContent())!;
+  assert.match(text, /^potoroo [\w :/.-]+$/);
+  const [, ...words] = text.split(' ');
+  const { code, stderr } = await potoroo(...words.map((word) => placeholders[word] ?? word));
+  assert.equal(code, 0, stderr);
+}
+
+export async function testHolders(suite: TestContext, { network, url, open }: Site) {
+  const client = new Client(url);
+  const { home, address: validator } = network.node(1);
+  const [holder, KEY] = [network.accounts[3]!, keyFileOf(network, 3)];
+
+  await suite.test('the first view has the supply, the staked share, open votes and transactions', async (t) => {
+    const page = await open(t, '', LOCALE);
+    await region(page, 'Totals')
+      .getByText(/^[\d,.]+ POKT$/)
+      .waitFor();
+    await region(page, 'Totals')
+      .getByText(/^[\d.]+ %$/)
+      .waitFor();
+    await region(page, 'Open referenda')
+      .getByRole('row', { name: /Referendum 1.*\(about \d+ \w+ \d{4}/ })
+      .waitFor();
+    await region(page, 'Latest transactions').locator('.fee').first().waitFor();
+    await page.setViewportSize(PHONE);
+    const edges = await page.$$eval('td.sum', (cells) =>
+      cells.map(({ children: [amount, fee] }) =>
+        [amount!.getBoundingClientRect().right, fee!.getBoundingClientRect().left].map(Math.round).join(),
+      ),
+    );
+    assert.equal(new Set(edges).size, 1, 'on a phone, amounts and fees keep their sides');
+  });
+
+  await suite.test('a holder finds a validator by name, delegates, withdraws, and sees its rewards', async (t) => {
+    const page = await open(t, '', LOCALE);
+    await page.getByRole('searchbox').fill('<B>Bold');
+    await page.keyboard.press('Enter');
+    await page.locator('[data-label="Annual yield"]', { hasText: /\d %/ }).waitFor();
+    await page.locator(linkTo(validator)).click();
+    await runShown(page, 'Delegate', { KEY, AMOUNT: '50pokt' });
+    await runShown(page, 'Undelegate', { KEY, AMOUNT: '20pokt' });
+    await property(page, 'Validator rewards').getByText('since genesis').waitFor();
+
+    const position = async () => (await client.delegations({ delegator: holder }).next()).value!;
+    await network.advanceTo(Number((await position()).entries[0]!.releaseHeight));
+    await page.goto(`${url}#/account/${holder}`);
+    await page
+      .locator('tr', { hasText: 'Delegation' })
+      .locator(`[data-label="To"] ${linkTo(validator)}`)
+      .first()
+      .waitFor();
+    await runShown(page, 'Withdraw from', { KEY });
+    await runShown(page, 'Pay this account', { KEY: keyFileOf(network, 0), AMOUNT: '1pokt' });
+    await network.until("the client's figures on the page", async () => {
+      const { value, entries } = await position();
+      const unbonding = entries.reduce((sum, { amount }) => sum + amount, 0n);
+      const total = (await client.balance(holder)) + value + unbonding + (await client.referendum(1))!.deposit;
+      // It has delegated 750 POKT, and undelegated 143.
+      const expected = [`Total holding${pokt(total)}`, `slashes${pokt(value - 607_000_000n)} since genesis`];
+      const shown = (await region(page, 'Holding').textContent())!;
+      return expected.every((text) => shown.includes(text));
+    });
+  });
+
+  await suite.test('an ended referendum shows who voted, and what it changed', async (t) => {
+    await commit(network, network.status.governance!.owner, ({ address }) =>
+      messages.changeParameter({ signer: address, name: 'referendum_blocks', value: '24' }),
+    );
+    const change = messages.changeParameter({
+      signer: messages.REFERENDUM_ADDRESS,
+      name: 'message_send_fee',
+      value: '7000',
+    });
+    // The holder's vote alone must reach the quorum, however many validators there are.
+    await commit(network, 3, () => messages.delegateStake({ signer: holder, validator, amount: 200_000_000_000n }));
+    const terms = { signer: holder, title: '$(id); Lower the fee', messages: [change], maxDeposit: 2_000_000_000n };
+    await commit(network, 3, () => messages.submitReferendum(terms), 'For 👩\u200d💻');
+    const page = await open(t, '#/referendum/2', LOCALE);
+    await page.getByText('For 👩\u200d💻').waitFor();
+    await property(page, 'Current value').getByText('0.01 POKT').waitFor();
+    await runShown(page, 'Vote for your validator', {
+      KEY: homeLayout(home).validatorKey,
+      OPTION: 'no',
+      ADDRESS: validator,
+    });
+    await runShown(page, 'Vote yes', { KEY });
+    await network.advanceTo(Number((await client.referendum(2))!.executableHeight));
+    await runShown(page, 'Execute', { KEY });
+
+    await page.reload();
+    await property(page, 'Value before block').getByText('0.01 POKT').waitFor();
+    await property(page, 'New value').getByText('0.007 POKT').waitFor();
+    const ofValidator = region(page, 'Votes of validators').locator('tr', { hasText: MARKUP });
+    await ofValidator.getByRole('cell', { name: 'no', exact: true }).waitFor();
+    await region(page, 'All votes').getByRole('row', { name: 'delegator yes' }).locator(linkTo(holder)).waitFor();
+    assert.equal(await page.locator('.command').count(), 0);
+  });
+}

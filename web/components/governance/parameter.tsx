@@ -1,0 +1,72 @@
+import { createContext } from 'preact';
+import { useContext } from 'preact/hooks';
+import { getGovernance, listParamChanges } from '../../../actors/pocket/api/routes/governance.ts';
+import { formatParam, formatPeriod, paramMeaning } from '../../../actors/pocket/api/text/params.ts';
+import { HEX_ADDRESS } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
+import { useQuery } from '../../data/api.ts';
+import { summaryCount } from '../../data/live.ts';
+import { formatNumber, formatPokt, UNKNOWN } from '../../text/format.ts';
+import { Properties } from '../properties.tsx';
+import { Address, ChainText } from '../values.tsx';
+
+/** The block that has settled the messages below it. Undefined while they can still be executed. */
+export const SettledHeight = createContext<number | undefined>(undefined);
+
+interface ParameterProps {
+  readonly name: string;
+  readonly value: string;
+  /** The chain's shortest time between blocks. */
+  readonly intervalMs: number | undefined;
+}
+
+/** A value with its unit. Amounts and heights follow the user's locale, as everywhere on the page. */
+export function ParameterValue({ name, value, intervalMs = 0 }: ParameterProps) {
+  if (HEX_ADDRESS.test(value)) return <Address value={value} isWhole />;
+  const unit = /^(?:0|[1-9]\d{0,38})$/.test(value) ? PARAM_SPECS.get(name)?.unit : undefined;
+  if (unit === 'upokt') return `${formatPokt(value)} POKT`;
+  if (unit !== 'blocks') return <ChainText value={formatParam(name, value)} />;
+  const periodMs = Number(value) * intervalMs;
+  return (
+    <>
+      {formatNumber(BigInt(value))} {value === '1' ? 'block' : 'blocks'}
+      {periodMs >= 1_000 && <span class="soft"> (at least {formatPeriod(periodMs)})</span>}
+    </>
+  );
+}
+
+/** It reads the parameter's history, which a pruned node keeps. */
+export function ParameterChange({
+  parameter_name: name,
+  parameter_value: value,
+  signer,
+}: Record<'parameter_name' | 'parameter_value' | 'signer', string>) {
+  const settled = useContext(SettledHeight);
+  const meaning = paramMeaning(name);
+  const history = useQuery(
+    listParamChanges,
+    meaning === '' ? null : { param_name: name },
+    `${settled} ${summaryCount.value}`,
+  );
+  const isPeriod = PARAM_SPECS.get(name)?.unit === 'blocks';
+  const intervalMs = useQuery(getGovernance, isPeriod ? {} : null).value?.block_interval_ms;
+  const old = history.value?.changes.find(({ height }) => settled === undefined || height < settled);
+  return (
+    <Properties
+      entries={[
+        ['Parameter', <ChainText key="name" value={name} />],
+        meaning !== '' && ['Meaning', meaning.replaceAll('`', '')],
+        [
+          settled === undefined ? 'Current value' : `Value before block ${formatNumber(settled)}`,
+          old === undefined ? (
+            UNKNOWN
+          ) : (
+            <ParameterValue key="old" intervalMs={intervalMs} name={name} value={old.parameter_value} />
+          ),
+        ],
+        ['New value', <ParameterValue key="new" intervalMs={intervalMs} name={name} value={value} />],
+        ['Signer', <Address key="signer" value={signer} isWhole />],
+      ]}
+    />
+  );
+}

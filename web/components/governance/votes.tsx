@@ -1,0 +1,80 @@
+import { useState } from 'preact/hooks';
+import {
+  type CastVote,
+  getReferendum,
+  listReferendumVotes,
+  type ValidatorVote,
+} from '../../../actors/pocket/api/routes/referenda.ts';
+import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+import { useQuery } from '../../data/api.ts';
+import { refreshCount } from '../../data/live.ts';
+import { formatNumber } from '../../text/format.ts';
+import { CursorButton } from '../results/cursor-button.tsx';
+import { QueryResult } from '../results/query-result.tsx';
+import { type Column, Table } from '../table.tsx';
+import { Address, Height } from '../values.tsx';
+
+type Referendum = ResponseOf<typeof getReferendum>;
+
+const PER_PAGE = 25;
+
+const VALIDATOR_COLUMNS: readonly Column<ValidatorVote>[] = [
+  { name: 'Validator', hasLabel: false, cell: ({ validator, name }) => <Address value={validator} name={name} /> },
+  { name: 'Vote', cell: ({ option }) => option },
+];
+
+const COLUMNS: readonly Column<CastVote>[] = [
+  { name: 'Voter', hasLabel: false, cell: ({ validator, voter }) => <Address value={validator || voter} /> },
+  { name: 'As', cell: ({ validator }) => (validator === '' ? 'delegator' : 'validator') },
+  { name: 'Vote', cell: ({ option, replaced }) => (replaced ? <span class="soft">{option} (replaced)</span> : option) },
+  { name: 'Block', class: 'end', cell: ({ height }) => <Height value={height} /> },
+];
+
+/** The tally removes the votes from the state. No validator can vote in its block, so the state before it has all. */
+export function ValidatorVotes({ id, end_height, validator_votes }: Referendum) {
+  const ended = useQuery(getReferendum, validator_votes ? null : { id, height: end_height - 1 });
+  return (
+    <section aria-label="Votes of validators">
+      <h2>Votes of validators</h2>
+      <QueryResult<Pick<Referendum, 'validator_votes'>>
+        query={validator_votes ? { value: { validator_votes }, error: undefined } : ended}
+        what="votes"
+      >
+        {({ validator_votes: rows = [] }) => (
+          <Table rows={rows} columns={VALIDATOR_COLUMNS} keyOf={({ validator }) => validator} empty="None has voted." />
+        )}
+      </QueryResult>
+      <p class="soft">A validator also votes for those of its delegators who do not.</p>
+    </section>
+  );
+}
+
+export function AllVotes({ id, status }: Referendum) {
+  const [cursor, setCursor] = useState<string>();
+  const query = useQuery(
+    listReferendumVotes,
+    { id, cursor, per_page: PER_PAGE },
+    status === 'voting' && refreshCount.value,
+  );
+  return (
+    <section aria-label="All votes">
+      <header class="title">
+        <h2>All votes</h2>
+        <CursorButton current={cursor} next={query.value?.next_cursor} onChange={setCursor} />
+      </header>
+      <QueryResult query={query} what="votes">
+        {({ votes, pruned_below }) => (
+          <>
+            {pruned_below !== undefined && (
+              <p class="notice">
+                This node lacks the blocks before {formatNumber(pruned_below)}, so their votes may be missing. The tally
+                is complete.
+              </p>
+            )}
+            <Table rows={votes} columns={COLUMNS} keyOf={(_, index) => index} empty="No votes found." />
+          </>
+        )}
+      </QueryResult>
+    </section>
+  );
+}
