@@ -28,6 +28,7 @@ export const CLI_ERRORS = {
   ORDER_UNANSWERED:
     'The process exited before it responded, or has too many clients. The command may or may not have been executed.',
   ACTOR_NOT_RECOVERED: 'The actor did not recover in time. The message shows its state.',
+  SQL_QUERY_FAILED: 'The statement of `db query` is not one valid SELECT, took too long, or returned too many rows.',
   TRACE_MISSING:
     'The node has no trace of this transaction. It is too old, was sent to another node, or was not sampled.',
   BROADCAST_UNKNOWN: 'No node lists such a tree broadcast. It is too old, or the messages are sent directly.',

@@ -5,6 +5,7 @@ import { Command } from '../../command.ts';
 import { displayPath, EXIT_FAILED, print, printJson, programName, progressNotes } from '../../terminal/terminal.ts';
 import { backupCommand, restoreCommand, verifyBackupCommand } from './backup-commands.ts';
 import { pruneCommand } from './prune-command.ts';
+import { sqlQueryCommand } from './query-command.ts';
 import { readerCommand } from './reader-command.ts';
 import { statsCommand } from './stats-command.ts';
 
@@ -13,7 +14,7 @@ const LIMIT_MS = 24 * 3_600_000;
 
 export function dbCommand(): Command {
   return new Command('db')
-    .description("Check, back up, measure and prune a node's database, and create read-only roles")
+    .description("Query, check, back up, measure and prune a node's database, and create read-only roles")
     .examples(
       'potoroo db check --home ./node',
       'potoroo db backup --home ./node --out ./backup',
@@ -27,6 +28,7 @@ export function dbCommand(): Command {
     .addCommand(restoreCommand())
     .addCommand(statsCommand())
     .addCommand(pruneCommand())
+    .addCommand(sqlQueryCommand())
     .addCommand(readerCommand());
 }
 

@@ -294,3 +294,21 @@ test('roles of other owners are not changed, and a removed reader has no access'
   assert.equal(await queryValue(server.url, limits), true, 'limits that are not given stay');
   assert.deepEqual(await inTransaction((tx) => removeReader(tx, named('second'))), { isDropped: true });
 });
+
+test('db query prints exact values, and refuses writes and large results', async (t) => {
+  t.after(await lockHome(homeLayout(server.home)));
+  const query = (...words: string[]) => potoroo('db', 'query', ...words, '--home', server.home);
+  const values = String.raw`select max(height) a, 9007199254740993 b, null c, '\x01'::bytea d from v_blocks;`;
+  assert.deepEqual(JSON.parse((await query(values, '--json')).stdout), [
+    { a: `${BLOCKS}`, b: '9007199254740993', c: null, d: '\\x01' },
+  ]);
+  assert.equal((await query('select height, time from v_blocks where false')).stdout, 'height  time\n');
+  for (const [statement, reason] of [
+    ['create table mine ()', 'syntax error'],
+    ['select 1; commit; create table mine ()', 'multiple commands'],
+    ['select * from pg_class for update', 'read-only'],
+    ['select generate_series(0, 10000)', 'more than 10000 rows'],
+  ] as const) {
+    assert.match((await query(statement)).stderr, new RegExp(`^error SQL_QUERY_FAILED: .*${reason}`));
+  }
+});
