@@ -3,7 +3,7 @@ export const CLI_ERRORS = {
   USAGE: 'The command line is invalid; see --help. The exit code is 2.',
   NODE_VERSION_UNSUPPORTED: 'This version of Node.js lacks features that Potoroo uses. Install a current LTS release.',
   PLATFORM_UNSUPPORTED:
-    'A default node cannot run on this platform. The message and docs/operate/install.md say what to use instead.',
+    'A default node cannot run on this platform. The message and docs/start.md#platforms say what to use instead.',
   WASM_UNAVAILABLE: 'Node.js was started without WebAssembly. Remove `--jitless`.',
   INSTALLATION_BROKEN: 'Potoroo is not built, or its files are missing or unreadable. Build or install it again.',
   HOME_IN_USE:

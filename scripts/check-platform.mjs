@@ -44,7 +44,7 @@ requireSupportedNode();
 // scripts/prepare.mjs sets the variable after its own check.
 const problem = env.POTOROO_BUILD_LATER ? null : findProblem();
 if (problem !== null && lacksShell()) {
-  console.error(`error PLATFORM_UNSUPPORTED: ${problem} See docs/operate/install.md.`);
+  console.error(`error PLATFORM_UNSUPPORTED: ${problem} See docs/start.md#platforms.`);
   process.exit(1);
 }
-if (problem !== null) console.error(`warning PLATFORM_UNSUPPORTED: ${problem} See docs/operate/install.md.`);
+if (problem !== null) console.error(`warning PLATFORM_UNSUPPORTED: ${problem} See docs/start.md#platforms.`);

@@ -1,23 +1,18 @@
 /** The recipes for token holders and owners. Each uses its own account, so they can run at once. */
 
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { openSql } from '../support/checks/chain-audit.ts';
 import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { codeBlocks, pasteIntoShell, shellBlocks } from '../support/pages.ts';
+import { Reader } from './reader.ts';
 
-async function pastePage(network: LocalNetwork, page: string): Promise<string> {
-  const directory = dirname(network.directory);
-  const variables = { POTOROO_HOME: join(directory, 'holder') };
-  let output = '';
-  for (const block of shellBlocks(page)) output += await pasteIntoShell(directory, block, variables);
-  return output;
-}
+const STAKE_AND_VOTE = 'docs/hold/stake-and-vote.md';
 
 /** The sums by reason, from the manual's query. They must explain the account's whole balance. */
-async function balanceChanges(network: LocalNetwork, key: number): Promise<Record<string, bigint>> {
-  const { address } = (await network.json('keys', 'list'))[key];
-  const query = codeBlocks('docs/operate/delegate.md', 'sql').get('Keep accounts')!;
+async function balanceChanges(network: LocalNetwork, address: string): Promise<Record<string, bigint>> {
+  const query = codeBlocks(STAKE_AND_VOTE, 'sql').get('Keep accounts')!;
   const sql = openSql(network.node(1).psql_url!);
   const rows = await sql.unsafe(query.replace('ADDRESS', address)).finally(() => sql.end());
   const { balance } = await network.query<{ balance: number }>(1, '/v1/query/balance', { address });
@@ -30,24 +25,52 @@ async function balanceChanges(network: LocalNetwork, key: number): Promise<Recor
 
 /** Delegates, earns, moves the delegation and withdraws it. */
 export async function delegate(network: LocalNetwork): Promise<void> {
-  assert.match(await pastePage(network, 'docs/operate/delegate.md'), / \d+(,\d{3})+(\.\d+)? POKT +10% +"Node 1"$/m);
-  const { delegation, undelegation } = await balanceChanges(network, 1);
+  const reader = new Reader(network, 'delegator', STAKE_AND_VOTE);
+  const address = await reader.takeKey(1, 'bob');
+  assert.match(await reader.follow('Choose a validator'), / \d+(,\d{3})+(\.\d+)? POKT +10% +"Node 1"$/m);
+  await reader.follow('Delegate');
+  // The validator earns once it proposes a block with a fee.
+  await reader.paste(`while [ "$(potoroo stake list bob --field 0.value)" -le 1000000000 ]; do
+  potoroo account send bob "$VALIDATOR" 1
+done`);
+  assert.match(await reader.follow('See your rewards'), / 1,000\.\d+ /);
+  await reader.follow('Move to another validator');
+  await reader.follow('Leave');
+  const { delegation, undelegation } = await balanceChanges(network, address);
   assert.equal(delegation, -1_000_000_000n);
   assert.ok(undelegation! > 1_000_000_000n);
 }
 
-/** Changes a fee by a vote. */
+/** Changes a fee by a vote. The voter and its validator together have about half of all stake. */
 export async function holdReferendum(network: LocalNetwork): Promise<void> {
-  assert.match(await pastePage(network, 'docs/operate/referenda.md'), /^value +5000$.*^ +1 +executed /ms);
-  const { deposit, deposit_refund } = await balanceChanges(network, 2);
+  const reader = new Reader(network, 'voter', STAKE_AND_VOTE);
+  const address = await reader.takeKey(2, 'bob');
+  await reader.paste(`potoroo stake delegate bob "$VALIDATOR" 30000pokt
+potoroo account send bob "$VALIDATOR" 1pokt`);
+  await reader.follow('Hand a network to referenda');
+  await reader.follow('Submit a referendum');
+  await Promise.all([
+    reader.paste('potoroo referendum vote validator 1 yes --validator --home localnet/node-1 --wait'),
+    reader.follow('Vote'),
+  ]);
+  assert.match(await reader.follow('Execute it'), /^value +5000$/m);
+  assert.match(await reader.paste('potoroo referendum list'), /^ +1 +executed /m);
+  await reader.paste('potoroo stake undelegate bob "$VALIDATOR" all --wait');
+  const { deposit, deposit_refund } = await balanceChanges(network, address);
   assert.deepEqual([deposit, deposit_refund], [-1_000_000_000n, 1_000_000_000n]);
 }
 
-/** Pays a list, and sends a batch. */
-export async function sendBatches(network: LocalNetwork): Promise<void> {
-  assert.equal((await pastePage(network, 'docs/operate/batches.md')).match(/ paid /g)?.length, 3);
-  const { transfer, delegation } = await balanceChanges(network, 3);
-  assert.deepEqual([transfer, delegation], [-52_751_000n, -5_000_000n]);
+/** Sends a transfer, pays a list, and sends a batch. */
+export async function pay(network: LocalNetwork): Promise<void> {
+  const reader = new Reader(network, 'payer', 'docs/hold/pay.md');
+  const address = await reader.takeKey(3, 'alice');
+  await reader.takeKey(0, 'bob');
+  assert.match(await reader.follow('Send a transfer'), /would succeed.*committed at height/s);
+  writeFileSync(join(reader.directory, 'payouts.csv'), reader.code('Pay a CSV file', 'csv'));
+  assert.equal((await reader.follow('Pay a CSV file')).match(/ paid /g)?.length, 3);
+  await reader.follow('Combine other messages');
+  const { transfer, delegation } = await balanceChanges(network, address);
+  assert.deepEqual([transfer, delegation], [-56_250_000n, -5_000_000n]);
 }
 
 /** Changes a parameter and a feature, and burns funds. */

@@ -11,26 +11,31 @@ import { LocalNetwork } from '../support/networks/local-network.ts';
 import { ROOT } from '../support/pages.ts';
 import { chooseParts, runScenario } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
+import { followReadme, followStart } from './first-steps.ts';
 import { halveNetwork } from './halve-network.ts';
-import { delegate, govern, holdReferendum, sendBatches } from './holders.ts';
-import { addValidator, useLocalnet } from './operators.ts';
+import { delegate, govern, holdReferendum, pay } from './holders.ts';
+import { recoverKey, signOffline } from './keys.ts';
 import { hideValidator, joinBehindSentry } from './sentries.ts';
+import { addValidator } from './validator.ts';
 
 /** The recipes wait for the end of an epoch, of unbonding and of a vote. */
 const SHORT_WAITS = {
   validator_epoch_blocks: '4',
   validator_unstaking_blocks: '8',
-  referendum_blocks: '28',
+  referendum_blocks: '36',
   referendum_delay_blocks: '1',
 };
 
 const PARTS = {
+  readme: followReadme,
+  keys: recoverKey,
+  offline: signOffline,
   delegate,
   referenda: holdReferendum,
-  batches: sendBatches,
+  pay,
   governance: govern,
   validator: addValidator,
-  localnet: useLocalnet,
+  start: followStart,
   'sentries-join': joinBehindSentry,
   'sentries-hide': hideValidator,
 };
@@ -41,12 +46,14 @@ await runScenario('manual', async ({ directory, defer }) => {
   const network = LocalNetwork.withGenesis(join(directory, 'localnet'), { params: SHORT_WAITS });
   defer(() => network.end());
   await step('start the network', () => network.allRunning());
-  const run = (name: keyof typeof PARTS) => chosen.includes(name) && step(name, () => PARTS[name](network));
+  const run = async (name: keyof typeof PARTS) => chosen.includes(name) && step(name, () => PARTS[name](network));
 
-  await run('validator');
+  await run('readme');
+  await Promise.all([run('validator'), run('keys'), run('offline')]);
   await step('pause two validators', () => halveNetwork(network));
-  await Promise.all([run('delegate'), run('referenda'), run('batches'), run('governance')]);
+  // Governance raises the fee of a transfer, which would stop a list of payments.
+  await Promise.all([run('delegate'), run('referenda'), run('pay').then(() => run('governance'))]);
   await run('sentries-join');
-  await run('localnet');
+  await run('start');
   await run('sentries-hide');
 });

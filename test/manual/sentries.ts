@@ -1,4 +1,4 @@
-/** The recipes of docs/operate/sentries.md. No quorum is possible without the hidden validator, so it must vote. */
+/** The sentries of docs/operate/validator.md. No quorum is possible without the hidden validator, so it must vote. */
 
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
@@ -6,9 +6,9 @@ import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import type { Health } from '../../actors/pocket/api/routes/node.ts';
 import { editConfig, setConfig } from '../support/edit-config.ts';
 import type { LocalNetwork } from '../support/networks/local-network.ts';
-import { pasteIntoShell, readPage, shellBlocks } from '../support/pages.ts';
+import { pasteIntoShell, readPage } from '../support/pages.ts';
 
-const PAGE = 'docs/operate/sentries.md';
+const PAGE = 'docs/operate/validator.md';
 const [OPEN, HIDDEN, SENTRY_A, SENTRY_B] = [1, 2, 3, 4];
 
 /** The blocks of the numbered steps, which are indented. */
@@ -21,14 +21,20 @@ function blocksOf(language: string): string[] {
 /** A new validator joins behind a new sentry, and is unstaked again. */
 export async function joinBehindSentry(network: LocalNetwork): Promise<void> {
   const directory = dirname(network.directory);
-  const [start, check, unstake] = shellBlocks(PAGE);
   // The new validator has over a third of the stake, so a transfer is committed only with its votes.
   const script = `trap 'kill $(jobs -p); wait' EXIT
-${start}
+ACCOUNT=$(potoroo keys list --dir localnet --field 0.path)
+SENTRY=$(potoroo init --home sentry --join 1 --unencrypted --field listen)
+VALIDATOR=$(potoroo init --home hidden --join 1 --unencrypted --field validator)
+POTOROO_P2P__PRIVATE_PEERS=$VALIDATOR potoroo start --home sentry > sentry.log 2>&1 &
+until potoroo status --home sentry > /dev/null 2>&1; do sleep 2; done
+POTOROO_P2P__SENTRIES=$SENTRY potoroo start --home hidden > hidden.log 2>&1 &
+POTOROO_P2P__SENTRIES=$SENTRY potoroo validator stake "$ACCOUNT" 20000000000 --home hidden --wait
 potoroo account send "$ACCOUNT" "$VALIDATOR" 1 --dir localnet --wait
 until potoroo status --home hidden > /dev/null; do sleep 0.5; done
-${check}
-${unstake}`;
+potoroo status --home hidden
+potoroo peer list --node 1
+potoroo validator unstake "$ACCOUNT" --home hidden --wait`;
   const output = await pasteIntoShell(directory, script);
   assert.match(output, /^state +voting.*\npeers +1$/m);
   assert.match(output, /is a sentry of/);

@@ -10,19 +10,32 @@ import { addressToBech32, Client, type Message, messages, signerFromKey } from '
 import { editGenesis } from '../support/edit-config.ts';
 import { killAtFirstBroadcast } from '../support/faults/intercepted-sender.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
-import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
+import { codeBlocks, confirmed, pasteIntoShell } from '../support/pages.ts';
 import { startHome } from './start-home.ts';
 
 const directory = temporaryDirectory();
 const layout = homeLayout(join(directory, 'home'));
-const [setUp, propose, approve, replace, pay] = shellBlocks('docs/operate/groups.md');
+const recipes = codeBlocks('docs/hold/groups.md', 'sh');
+/** A network of one validator that a 2-of-3 group owns. */
+const SET_UP = `new_key() {
+  potoroo keys create --name "$1" --keys-dir home/keys --unencrypted --field "$2"
+}
+VALIDATOR=$(new_key validator public_key)
+ALICE=$(new_key alice address)
+BOB=$(new_key bob address)
+CAROL=$(new_key carol address)
+DAVE=$(new_key dave address)
+GROUP=$(potoroo genesis genesis.json --chain-id groups-1 --validator "$VALIDATOR@localhost:42069" \
+  --account "$ALICE=1000000000" --account "$BOB=1000000000" --account "$CAROL=1000000000" --account "$DAVE=1000000000" \
+  --owner "2/$ALICE,$BOB,$CAROL" --owner-delay 10 --field owner)
+potoroo init --genesis genesis.json --unencrypted`;
 let network: TestNetwork;
 let client: Client;
 
 const paste = (commands: string) => pasteIntoShell(directory, commands, { POTOROO_HOME: layout.home });
 
 before(async () => {
-  await paste(setUp!);
+  await paste(SET_UP);
   editGenesis(layout, { address_prefix: 'test' });
   network = await startHome(layout);
   client = new Client(network.node(1).rpc_url);
@@ -41,7 +54,7 @@ async function keyOf(name: string) {
   return signerFromKey((await loadKey(join(layout.keys, `${name}.json`))).seed);
 }
 
-test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member alone can do nothing', async (t) => {
+test('a 2-of-3 group owns a network, works as in docs/hold/groups.md, and one member alone can do nothing', async (t) => {
   const [alice, bob, carol, dave] = await Promise.all([keyOf('alice'), keyOf('bob'), keyOf('carol'), keyOf('dave')]);
   const group: string = JSON.parse(readFileSync(layout.genesis, 'utf8')).groups[0].address;
   const owners = [...(await client.params())].filter(([name]) => name.endsWith('_owner'));
@@ -49,7 +62,8 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
   const refuses = (key: typeof alice, message: Message, reason: RegExp) =>
     assert.rejects(client.send(key, message), { code: 'TX_REFUSED', message: reason });
 
-  const proposed = await paste(propose!);
+  const proposed = await paste(`potoroo governance change-parameter alice message_send_fee 20000 --group "$GROUP" --wait
+potoroo group show "$GROUP"`);
   assert.match(proposed, /^result +proposal 1 has 1 of the 2 approvals that it needs$/m);
   assert.match(proposed, /^proposal 1 +utility\.MessageChangeParameter, approvals: 1, below the threshold/m);
   const first = { proposal: (await client.proposal(group, 1))!, signer: alice.address };
@@ -66,7 +80,10 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
 
   const tried = await paste(`potoroo group approve ${bob.address} ${group} 1 --dry-run`);
   assert.match(tried, /^result +would succeed: approval-1$/m);
-  const output = await pasteThroughDelay(approve!, group, 1);
+  const approve = `potoroo group approve bob "$GROUP" 1 --yes --wait
+potoroo group execute bob "$GROUP" 1 --wait
+potoroo query param message_send_fee`;
+  const output = await pasteThroughDelay(approve, group, 1);
   assert.equal(/^fee +(.*)/m.exec(output)![1], /^cost +(.*)/m.exec(tried)![1]);
   const [approved, executed] = [...output.matchAll(/committed at height (\d+)/g)].map(([, height]) => Number(height));
   assert.ok(executed! >= approved! + 10, output);
@@ -77,15 +94,15 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
   assert.match(output, /proposal 1 was executed\n.*^value +20000$/ms);
 
   assert.match(
-    await pasteThroughDelay(replace!, group, 2),
+    await pasteThroughDelay(confirmed(recipes.get('Replace a member')!), group, 2),
     new RegExp(`^${addressToBech32(group, 'test')} +2 of 3 +10$`, 'm'),
   );
   assert.deepEqual((await client.group(group))!.members, [alice, bob, dave].map(({ address }) => address).sort());
   await refuses(carol, messages.propose({ message: first.proposal.message, signer: carol.address }), /NOT_MEMBER/);
 
   const funds = await client.balance(carol.address);
-  assert.match(await paste(pay!), /proposal 1 was executed/);
-  assert.equal(await client.balance(carol.address), funds + 3_000n);
+  assert.match(await paste(confirmed(recipes.get('Pay from a group')!)), /proposal 1 was executed/);
+  assert.equal(await client.balance(carol.address), funds + 30_000_000n);
 
   // This step leaves a proposal open, and the page expects a group without one.
   await t.test(

@@ -1,22 +1,13 @@
 /** The programs of the manual and the examples, run in the project against its network. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import {
-  decodeTransaction,
-  isSigned,
-  parseTransactionFile,
-  signerFromKey,
-  signerFromMnemonic,
-} from '../../sdk/client.ts';
-import { seedsIn } from '../support/networks/account-seeds.ts';
+import { decodeTransaction, signerFromMnemonic } from '../../sdk/client.ts';
 import { shellBlocks } from '../support/pages.ts';
 import { step } from '../support/step.ts';
 import { MNEMONIC, type Network } from './network.ts';
 
 export async function checkPrograms(network: Network): Promise<void> {
-  const { client, genesisHash, layout } = network;
-  const { directory, shellEnv, run } = network.project;
+  const { client, genesisHash } = network;
+  const { shellEnv, run } = network.project;
   const runScript = (script: string) => run([process.execPath, '--input-type=module', '-e', script]);
 
   /** Runs the shell blocks of a page. */
@@ -44,20 +35,6 @@ console.log(await pay('${client.url}', '${genesisHash}', '${MNEMONIC}', '${'a1'.
     const output = await runPage('examples/README.md', 'ln -s node_modules/potoroo/examples examples');
     assert.match(output, /has 250 uPOKT\.\nBlock \d+: 250 uPOKT from \w+\nReceived 250 uPOKT\.\n/);
     assert.match(output, /^height,.*\n.*,250,upokt,\d+,0\n.*,1000000,upokt,\d+,0\n$/m);
-  });
-
-  await step('offline signing works as the manual says', async () => {
-    const from = signerFromKey(seedsIn(layout.accounts)[1]!).address;
-    const to = 'a3'.repeat(20);
-    // Only `tx sign` gets the keys.
-    const setup = `export POTOROO_HOME=$PWD/nobody FROM=${from} TO=${to}
-potoroo() { if [ "$2" = sign ]; then command potoroo "$@" --yes --dir localnet 2>shown; else command potoroo "$@"; fi; }`;
-    assert.match(await runPage('docs/operate/offline-signing.md', setup), /^state +committed/m);
-    assert.match(readFileSync(join(directory, 'shown'), 'utf8'), new RegExp(`^to +${to}\\namount +1000$`, 'm'));
-    const signed = parseTransactionFile(JSON.parse(readFileSync(join(directory, 'signed.json'), 'utf8')));
-    assert.ok(isSigned(signed));
-    assert.equal((await client.waitForCommit(await client.broadcast(signed))).hash, signed.hash);
-    assert.equal(await client.balance(to), 1_000n);
   });
 
   await step('the node answers every typed query', () => checkQueries(network));

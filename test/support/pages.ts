@@ -43,6 +43,11 @@ export function pasteIntoShell(directory: string, commands: string, variables = 
   return outputOf(['bash', '-c', script], { cwd: directory, env, timeout: PASTE_LIMIT_MS });
 }
 
+/** Answers the questions that these commands would ask on a terminal. */
+export function confirmed(commands: string): string {
+  return commands.replaceAll(/potoroo (?:tx sign|tx batch|group approve|account send-many)/g, '$& --yes');
+}
+
 /** The code blocks of one language, by the heading above them. */
 export function codeBlocks(page: string, language: string): Map<string, string> {
   const blocks = new Map<string, string>();

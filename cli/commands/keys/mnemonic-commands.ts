@@ -73,7 +73,8 @@ export function recoverCommand(): Command {
     .option('--password-file <file>', 'file with the password for the key file on its first line')
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
     .jsonOption()
-    .notes('The words cannot be passed as arguments, because process lists and the shell history would expose them.')
+    .notes(`A mnemonic has 12 to 24 English words, in any letter case.
+The words cannot be passed as arguments, because process lists and the shell history would expose them.`)
     .examples(
       'potoroo keys recover --name alice',
       'potoroo keys recover --name alice-1 --index 1 --mnemonic-file ./words --password-file ./secret',

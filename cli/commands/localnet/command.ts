@@ -121,6 +121,14 @@ Examples:
   $ potoroo localnet --dir ./ethereum --service 0021=http://127.0.0.1:8545 --sample 0021
   $ potoroo localnet --ibc --dir ./localnet-ibc
 
+The directory has a home for each node (node-1, …), funded keys (accounts/), the key that governs the network
+(owner.json), and localnet.json with each node's process, URLs, log and psql command. Ports are picked at random,
+and kept while they are free.
+
+Periods are short: a session has 10 blocks, unstaking 20 and a referendum 60. A validator can miss 1000 blocks.
+Validators take a commission of 10%, and the owner has delegated 1000 POKT to the first. The service 0001 is the
+network's own HTTP API.
+
 Each start rewrites the ports, peers and database settings in every node's config.json. Other settings
 are preserved.
 

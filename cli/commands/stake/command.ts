@@ -68,7 +68,9 @@ function undelegateCommand(): Command {
   return positionCommand('undelegate', 'Start to unbond delegated tokens. `stake withdraw` pays them out later')
     .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
     .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
-    .notes('They are released validator_unstaking_blocks after the end of the epoch.')
+    .notes(`They are released validator_unstaking_blocks after the end of the epoch.
+You can have 7 unbonding amounts with a validator. The command warns at the sixth, and sends no eighth without --force.
+Rounding can make a delegation worth 1 uPOKT less than you paid. If you ask for what you paid, all of it is taken.`)
     .examples('potoroo stake undelegate alice VALIDATOR all --wait')
     .action(async (wanted: string, given: string, asked: bigint | 'all', flags: LeavingFlags) => {
       const validator = await resolveAddress(given, flags);

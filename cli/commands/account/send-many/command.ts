@@ -56,7 +56,28 @@ export function sendManyCommand(): Command {
     .option('--yes', 'do not ask for confirmation', false)
     .notes(`An address may be a key's name. An amount such as 1.5pokt has its own unit. A bare number is uPOKT, unless its
 column is named "amount (POKT)". The command always waits for the commits.
---max-fee applies to each transaction, which has up to ${MAX_BATCH_MESSAGES} payments. Here its default is the cost that the command shows.`)
+--max-fee applies to each transaction, which has up to ${MAX_BATCH_MESSAGES} payments. Here its default is the cost that the command shows.
+That includes new accounts, and any rise of their price that the list causes. If something else raises a price, the
+run stops, and the next command shows the new sum.
+
+The file:
+  The columns are address (or to, recipient), amount, and optionally memo (or tag), whose outer spaces are dropped.
+  A column unit (or denom, currency, token, asset) must agree with the amounts; IBC vouchers cannot be sent.
+  Other columns are ignored, and so are empty rows and a title above the header. Any other row that is not a
+  payment, such as a total, is refused with its line, and nothing is signed.
+  Commas, semicolons, tabs or | separate the cells. 1,234.5 and 1.234,5 and 1 234,5 are the same amount.
+
+Resuming:
+  Rows are signed again only once their transaction has failed in a block or has expired. The node must still
+  have the blocks since then. A list is compared with the last 100 runs. Without its journal, a run is noticed
+  only among the signer's last 1000 transactions, and is then refused.
+
+Offline keys and groups:
+  --generate-only writes a file for each transaction. Run it again to see which rows are paid, and to replace
+  the transactions that have failed or expired.
+  With --group, each transaction is a proposal, and rows cannot have memos. A member can have four open proposals,
+  so a list stops after 256 rows until they are executed. Rows stay "proposed" in the journal. If a proposal is
+  cancelled or expires, pay its rows from a new file, in a new run.`)
     .examples(
       'potoroo account send-many alice payouts.csv --dry-run',
       'potoroo account send-many alice payouts.csv --run payroll-march',
