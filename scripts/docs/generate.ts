@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cliReference } from './cli.ts';
+import { clientReference } from './client/reference.ts';
 import { byronConfigReference, configReference, configSchemaReference, ibcConfigReference } from './config.ts';
 import { CHAIN_DASHBOARD } from './dashboards/chain.ts';
 import { DASHBOARDS } from './dashboards/dashboards.ts';
@@ -40,6 +41,7 @@ const GENERATED: Readonly<Record<string, Generator>> = {
   'docs/reference/sql.md': sqlReference,
   'docs/reference/alerts.md': () => alertsReference(ROOT),
   'docs/reference/health.md': healthReference,
+  'docs/reference/client.md': () => clientReference(ROOT),
   'docs/reference/chart.md': () => chartReference(ROOT),
   // Not in the chart, which sets up no PostgreSQL data source.
   'deploy/grafana/chain.json': () => grafanaJson('chain', CHAIN_DASHBOARD),

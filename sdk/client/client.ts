@@ -38,7 +38,8 @@ export class Client extends QueryClient {
   }
 
   /**
-   * Executes a message on the latest state, without a key and without any effect. Check `resultCode`.
+   * Executes a message on the latest state, without a key and without any effect. Check `resultCode`. `cost` is the
+   * full cost in the next block. A committed transaction has `cost` too, and its `fee` is only the fixed part.
    * @param subject a message, which is prepared with these options, or a transaction, which is taken as it is
    * @throws DRY_RUN_UNSUPPORTED, and the errors of `prepare`
    */
@@ -79,7 +80,8 @@ export class Client extends QueryClient {
   }
 
   /**
-   * Makes the transaction for a message, ready to be signed here or elsewhere.
+   * Makes the transaction for a message, ready to be signed here or elsewhere. It waits until the node is in sync, and
+   * adds the network ID, a random nonce and a last valid height.
    * @throws NODE_SYNCING, NETWORK_UNKNOWN, TX_UNKNOWN_MESSAGE
    */
   async prepare(message: Message, options: PrepareOptions = {}): Promise<UnsignedTransaction> {
@@ -95,7 +97,8 @@ export class Client extends QueryClient {
   }
 
   /**
-   * Waits for a transaction's block. Check `resultCode`: it may have failed there.
+   * Waits for a transaction's block. Check `resultCode`: it may have failed there. It submits the transaction again
+   * every five blocks.
    * @param transaction the result of `broadcast`, or a hash alone, which is never reported as expired
    * @throws TX_EXPIRED, TX_NOT_COMMITTED
    */
@@ -124,13 +127,16 @@ export class Client extends QueryClient {
     return (await loadProofs()).fetchVerifiedBalance(this, await this.resolveAddress(address, options), trust, options);
   }
 
-  /** An account's delegations with their values, proven like a balance. */
+  /** All delegations of an account with their values and unbonding entries, from one block, proven like a balance. */
   async verifiedDelegations(address: Hex, trust: Trust, options: VerifyOptions = {}): Promise<VerifiedDelegations> {
     const delegator = await this.resolveAddress(address, options);
     return (await loadProofs()).fetchVerifiedDelegations(this, delegator, trust, options);
   }
 
-  /** An open referendum, proven like a balance. A vote signs only the ID, so this shows what it is a vote for. */
+  /**
+   * The messages and terms of an open referendum, without a tally, proven like a balance. A vote signs only the ID, so
+   * check this before you vote.
+   */
   async verifiedReferendum(
     id: bigint | number,
     trust: Trust,

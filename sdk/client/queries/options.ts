@@ -10,7 +10,9 @@ export interface QueryOptions extends RequestOptions {
 }
 
 export interface ClaimsOptions extends QueryOptions {
+  /** Only the claims of this servicer. */
   readonly servicer?: Hex | undefined;
+  /** Only the claims for this application. */
   readonly application?: Hex | undefined;
 }
 
@@ -21,7 +23,9 @@ export interface GroupsOptions extends QueryOptions {
 
 /** Set `delegator`, `validator` or both. */
 export interface DelegationsOptions extends QueryOptions {
+  /** The account that has delegated. Set this, `validator` or both. */
   readonly delegator?: Hex | undefined;
+  /** The validator that holds the delegations. */
   readonly validator?: Hex | undefined;
 }
 
@@ -46,6 +50,7 @@ export interface BalanceChangesOptions extends RequestOptions {
   readonly address?: Hex | undefined;
   /** Only this block. 0 means the latest. */
   readonly height?: bigint | number | undefined;
+  /** The first block. */
   readonly fromHeight?: bigint | number | undefined;
   /** Default, and 0: the latest block when the first page is read. */
   readonly toHeight?: bigint | number | undefined;
@@ -53,6 +58,7 @@ export interface BalanceChangesOptions extends RequestOptions {
   readonly fromTimeMs?: number | undefined;
   /** Only blocks before this time. The chain must have reached it. */
   readonly toTimeMs?: number | undefined;
+  /** Only changes with this reason, such as `transfer`. */
   readonly reason?: string | undefined;
   /** Only credits, or only debits. */
   readonly direction?: 'in' | 'out' | undefined;
@@ -65,6 +71,7 @@ export interface BalanceChangesOptions extends RequestOptions {
 }
 
 export interface SubscribeOptions<Name extends ChainEvent['event']> extends Abortable {
+  /** Any of `block`, `transaction`, `balance_change`, `validators` and `consensus`. */
   readonly events: readonly Name[];
   /** The first height, in the past or the future. Default: the next one. */
   readonly from?: bigint | number | undefined;

@@ -49,6 +49,7 @@ export class QueryClient extends Connection {
   protected override missingCodes = ['BLOCK_NOT_FOUND'];
   #addressPrefix: string | undefined;
 
+  /** Whether the node is ready, and why not. */
   async health(options?: RequestOptions): Promise<Health> {
     const { getHealth, toHealth } = await loadApi();
     return toHealth(await this.call(getHealth, undefined, options));
@@ -68,12 +69,13 @@ export class QueryClient extends Connection {
     return addressToHex(address, isBech32 ? await this.addressPrefix(options) : undefined);
   }
 
+  /** The heights that the node has. */
   async retention(options?: RequestOptions): Promise<Retention> {
     const { getRetention, toRetention } = await loadApi();
     return toRetention(await this.call(getRetention, undefined, options));
   }
 
-  /** @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
+  /** A block, with its transactions as bytes. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
   async block(options?: QueryOptions): Promise<Block> {
     const { getBlock, toBlock } = await loadApi();
     return toBlock(await this.call(getBlock, atHeight(options), options));
@@ -113,7 +115,11 @@ export class QueryClient extends Connection {
     yield* followCursor(this, listTokenBalances, request, (page) => page.balances.map(toTokenBalance), options);
   }
 
-  /** Every transaction that an address signed or received, newest first. */
+  /**
+   * Every transaction that an address signed or received, newest first. It has no length limit, and fetches a page when
+   * the loop needs it. A node that was pruned or started from a snapshot gives `HEIGHT_PRUNED` after the last item,
+   * unless you pass `allowPruned`.
+   */
   async *history(address: Hex, options: HistoryOptions = {}): AsyncGenerator<CommittedTransaction, void> {
     const { followCursor, listAccountTxs, toTransaction } = await loadApi();
     const request = await this.#historyRequest(address, options);
@@ -121,7 +127,7 @@ export class QueryClient extends Connection {
     yield* newerThan(all, options.after);
   }
 
-  /** Every balance that an address has had, newest first. */
+  /** Every balance that an address has had, newest first. It pages and ends like `history`. */
   async *balanceHistory(address: Hex, options: HistoryOptions = {}): AsyncGenerator<BalanceChange, void> {
     const { followCursor, listBalances, toBalanceChange } = await loadApi();
     const request = await this.#historyRequest(address, options);
@@ -142,6 +148,7 @@ export class QueryClient extends Connection {
     yield* (await loadApi()).readBalanceChanges(this, address, options);
   }
 
+  /** The supply, in accounts and in each pool. */
   async supply(options?: QueryOptions): Promise<Supply> {
     const { getSupply, toSupply } = await loadApi();
     return toSupply(await this.call(getSupply, atHeight(options), options));
@@ -154,12 +161,13 @@ export class QueryClient extends Connection {
     return new Map(list.map((one) => [one.parameter_name, one.parameter_value]));
   }
 
+  /** The protocol version, the features, and the owners of the parameters. */
   async governance(options?: QueryOptions): Promise<Governance> {
     const { getGovernance, toGovernance } = await loadApi();
     return toGovernance(await this.call(getGovernance, atHeight(options), options));
   }
 
-  /** Null if the address is not staked as this type of actor. */
+  /** A validator, servicer, application, fisherman or gateway. Null if the address is not staked as that type. */
   async actor(type: ActorType, address: Hex, options?: QueryOptions): Promise<Actor | null> {
     const { ACTOR_ROUTES, toActor } = await loadApi();
     const request = await this.#addressAt(address, options);
@@ -174,20 +182,23 @@ export class QueryClient extends Connection {
     return readAllPages(this, list, request, (page) => actorsOn(type, page).map(toActor), options);
   }
 
-  /** The epoch of the block after `options.height`, or of the next block. Null before protocol version 5. */
+  /**
+   * The epoch of the block after `options.height`, or of the next block. Null before protocol version 5. It has the
+   * weights of the leaders.
+   */
   async epoch(options?: QueryOptions): Promise<Epoch | null> {
     const { getEpoch, toEpoch } = await loadApi();
     // A release without the route cannot run that version.
     return orNull(this.call(getEpoch, atHeight(options), options).then(toEpoch), 'EPOCH_NOT_FOUND', 'ROUTE_NOT_FOUND');
   }
 
-  /** The delegations of an account, or those to a validator, which can be very many. */
+  /** The delegations of an account, or those to a validator, which can be very many. Each has its value. */
   async *delegations(options: DelegationsOptions): AsyncGenerator<Delegation, void> {
     const [delegator, validator] = await this.#filters([options?.delegator, options?.validator], options);
     yield* (await loadApi()).readDelegations(this, { delegator, validator, ...atHeight(options) }, options);
   }
 
-  /** An open or ended referendum. Null if none has this ID. @throws HEIGHT_PRUNED */
+  /** An open or ended referendum with its tally. Null if none has this ID.  @throws HEIGHT_PRUNED */
   async referendum(id: bigint | number, options?: QueryOptions): Promise<Referendum | null> {
     const { getReferendum, toReferendum } = await loadApi();
     const request = { id: toJsonHeight('id', id), ...atHeight(options) };
@@ -199,13 +210,14 @@ export class QueryClient extends Connection {
     return (await loadApi()).readReferenda(this, { status: options.status, ...atHeight(options) }, options);
   }
 
+  /** The services with their prices. */
   async services(options?: QueryOptions): Promise<Service[]> {
     const { readAllPages, listServices, toService } = await loadApi();
     return readAllPages(this, listServices, atHeight(options), (page) => page.services.map(toService), options);
   }
 
   /**
-   * The session of an application that contains `options.height`, or else the next block.
+   * The session of an application that contains `options.height`, or else the next block. It lists the servicers.
    * @throws SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY, SESSION_UNKNOWN
    */
   async session(application: Hex, service: string, options?: QueryOptions): Promise<Session> {
@@ -215,12 +227,13 @@ export class QueryClient extends Connection {
     return toSession(await this.call(getSession, request, options));
   }
 
-  /** Null if no group has this address. */
+  /** A group account. Null if no group has this address. */
   async group(address: Hex, options?: QueryOptions): Promise<Group | null> {
     const { getGroup, toGroup } = await loadApi();
     return orNull(this.call(getGroup, await this.#addressAt(address, options), options).then(toGroup), 'GROUP_UNKNOWN');
   }
 
+  /** All group accounts, or those of one `member`. */
   async groups(options: GroupsOptions = {}): Promise<Group[]> {
     const { readAllPages, listGroups, toGroup } = await loadApi();
     const [member] = await this.#filters([options.member], options);
@@ -228,7 +241,7 @@ export class QueryClient extends Connection {
     return readAllPages(this, listGroups, request, (page) => page.groups.map(toGroup), options);
   }
 
-  /** Null if the proposal is not open. */
+  /** A proposal with its decoded `message`. Null if it is not open. */
   async proposal(group: Hex, id: bigint | number, options?: QueryOptions): Promise<Proposal | null> {
     const { getProposal, toProposal } = await loadApi();
     const { address, height } = await this.#addressAt(group, options);

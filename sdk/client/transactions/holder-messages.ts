@@ -19,7 +19,10 @@ interface Leaving extends Signed {
   readonly amount: bigint | 'all';
 }
 
-/** Replaces a validator's profile, which opens it to delegations. Its output address signs. */
+/**
+ * Replaces a validator's profile, which opens it to delegations. Its output address signs. `commission` is in basis
+ * points.
+ */
 export function validatorProfile(
   fields: Signed & {
     /** Default: the signer. */
@@ -49,7 +52,10 @@ export function delegateStake(fields: Signed & { validator: Hex; amount: bigint 
   }));
 }
 
-/** Begins to unbond delegated uPOKT. `withdrawStake` pays them after their release height. */
+/**
+ * Begins to unbond delegated uPOKT. `withdrawStake` pays them after their release height. To leave the validator
+ * entirely, pass `amount: 'all'`.
+ */
 export function undelegateStake(fields: Leaving): Message {
   return buildSigned(fields, (address) => ({
     type: 'utility.MessageStakeUndelegate',
@@ -75,7 +81,10 @@ export function withdrawStake(fields: Signed & { validator: Hex; delegator?: Hex
   }));
 }
 
-/** Opens a referendum on governance messages whose signer is `REFERENDUM_ADDRESS`. Without any, it is a poll. */
+/**
+ * Opens a referendum on governance messages whose signer is `REFERENDUM_ADDRESS`. Without any, it is a poll. The
+ * committed transaction names the ID in `created`, such as `referendum-3`.
+ */
 export function submitReferendum(
   fields: Signed & { title: string; messages?: readonly Message[] | undefined; maxDeposit: bigint },
 ): Message {
@@ -100,7 +109,7 @@ export function voteOnReferendum(
   }));
 }
 
-/** Runs a passed referendum, as `client.referendum` returns it. Anyone may sign. */
+/** Runs a passed referendum, as `client.referendum` returns it. Anyone may sign. Its delay must be over. */
 export function executeReferendum(
   fields: Signed & { referendum: { readonly id: bigint; readonly messages: readonly Message[] } },
 ): Message {

@@ -158,23 +158,30 @@ export function editStake(fields: Stake & OnActor): Message {
   }));
 }
 
+/** Begins to unstake an actor. */
 export function unstake(fields: OnActor): Message {
   return build(fields, (address) => ({ type: 'utility.MessageUnstake', ...actorFields(fields, address) }));
 }
 
+/** Pauses an actor, which keeps its stake. */
 export function pause(fields: OnActor): Message {
   return build(fields, (address) => ({ type: 'utility.MessagePause', ...actorFields(fields, address) }));
 }
 
+/** Ends the pause of an actor. */
 export function unpause(fields: OnActor): Message {
   return build(fields, (address) => ({ type: 'utility.MessageUnpause', ...actorFields(fields, address) }));
 }
 
-/** Lets a gateway sign relays for an application, from the next session on. */
+/**
+ * Lets a gateway sign relays for an application, from the next session on. To stake with a validator, use
+ * `delegateStake`.
+ */
 export function delegate(fields: OnGateway): Message {
   return build(fields, (address) => ({ type: 'utility.MessageDelegate', ...gatewayFields(fields, address) }));
 }
 
+/** Ends a gateway's right to sign relays for an application. */
 export function undelegate(fields: OnGateway): Message {
   return build(fields, (address) => ({ type: 'utility.MessageUndelegate', ...gatewayFields(fields, address) }));
 }
@@ -364,6 +371,7 @@ export function propose(fields: Signed & { message: Message }): Message {
   return buildSigned(fields, () => ({ type: 'utility.MessageGroupPropose', message }));
 }
 
+/** Approves a result of `client.proposal`. Check its `message` first, because the approval signs it. */
 export function approve(fields: OnProposal): Message {
   return build(fields, (address) => ({ type: 'utility.MessageGroupApprove', ...proposalFields(fields, address) }));
 }

@@ -30,6 +30,9 @@ export interface CommitOptions extends RequestOptions {
    * Default: 60 s.
    */
   readonly stallMs?: number | undefined;
-  /** Called with the node's reason when the cost exceeds the maximum fee. The wait goes on, as it may fall again. */
+  /**
+   * Called with the node's reason when the cost exceeds the maximum fee. The wait goes on, as it may fall again. If it
+   * does not, `TX_EXPIRED` has the reason.
+   */
   readonly onMaxFeeExceeded?: ((reason: string) => void) | undefined;
 }

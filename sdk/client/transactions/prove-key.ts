@@ -11,7 +11,8 @@ import type { Prefixed } from './build.ts';
 
 /**
  * Lets the account `output` stake a validator's key up to `height`, on a network with a validator allow list. Pass the
- * result to `messages.stake`. It needs no network.
+ * result to `messages.stake`. It needs no network. The signed bytes are the canonical `KeyProofTerms` of
+ * `message.proto`.
  * @throws ARGUMENT_INVALID, ADDRESS_INVALID, and what the signer throws
  */
 export async function proveKey(

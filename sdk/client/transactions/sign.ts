@@ -18,7 +18,10 @@ export function signerAddress({ message }: chain.UnsignedTransaction): string {
   return toHex(signerOf(message) ?? new Uint8Array());
 }
 
-/** Signs a transaction. It needs no network. @throws TX_WRONG_KEY, TX_*, and what the signer throws */
+/**
+ * Signs a transaction. It needs no network. The result has its `hash` and `bytes`.
+ * @throws TX_WRONG_KEY, TX_*, and what the signer throws
+ */
 export async function signTransaction(
   transaction: chain.UnsignedTransaction,
   signer: Signer,

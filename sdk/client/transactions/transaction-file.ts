@@ -59,7 +59,7 @@ export function toTransactionFile(transaction: UnsignedTransaction | SignedTrans
 }
 
 /**
- * Reads such a document. Its readable fields must match its bytes, so that they cannot mislead.
+ * Reads a file of offline signing. Its readable fields must match its bytes, so that they cannot mislead.
  * @param json the result of JSON.parse
  * @throws TX_FILE_INVALID
  */
@@ -76,6 +76,7 @@ export function parseTransactionFile(json: unknown): UnsignedTransaction | Signe
   );
 }
 
+/** True if a transaction, such as a result of `parseTransactionFile`, has a signature. */
 export function isSigned(transaction: UnsignedTransaction | SignedTransaction): transaction is SignedTransaction {
   return 'bytes' in transaction;
 }

@@ -54,7 +54,9 @@ export interface ConnectionOptions {
   readonly networkId?: string | undefined;
   /** Sent with every request to every URL, such as the API key of a proxy. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Default: `fetch`. */
+  /**
+   * Sends one HTTP request, for example through a proxy. It should return the response's `headers`. Default: `fetch`.
+   */
   readonly transport?: Transport | undefined;
   /** How many requests the transport sends to a URL at once. Half may wait for commits. Default: 6 in a browser, else any. */
   readonly connections?: number | undefined;
@@ -175,14 +177,17 @@ export class Connection {
     return textOf(await this.requestBytes(path, null, options));
   }
 
+  /** Like `get`, for a POST request with a JSON body. */
   async post(path: string, body: unknown, options?: RequestOptions): Promise<string> {
     return textOf(await this.requestBytes(path, toJson(body), options));
   }
 
+  /** The parsed response of any GET route. */
   async getJson(path: string, options?: RequestOptions): Promise<unknown> {
     return parseAnswer(this.url, await this.get(path, options));
   }
 
+  /** The parsed response of any POST route. */
   async postJson(path: string, body: unknown, options?: RequestOptions): Promise<unknown> {
     return parseAnswer(this.url, await this.post(path, body, options));
   }

@@ -92,7 +92,7 @@ export function encodeHeader(header: Header): Uint8Array {
   return encodeCanonical(BlockHeaderSchema, headerFields(header, 'HEADER'));
 }
 
-/** Accepts drafts. @throws HEADER_* */
+/** Decodes the canonical bytes of a header. Accepts drafts.  @throws HEADER_* */
 export function decodeHeader(bytes: Uint8Array): Header {
   return headerOf(decodeCanonical(HEADER, bytes), 'HEADER');
 }

@@ -48,7 +48,7 @@ export interface ValidatorSet {
   byAddress(hex: string): Validator | undefined;
 }
 
-/** @throws VALIDATORS_INVALID */
+/** Builds a validator set from a list. @throws VALIDATORS_INVALID */
 export function validatorSet(validators: readonly Validator[]): ValidatorSet {
   const byHex = new Map(validators.map((validator) => [toHex(validator.address), validator]));
   if (validators.length === 0 || validators.length > MAX_VALIDATORS || byHex.size !== validators.length) {

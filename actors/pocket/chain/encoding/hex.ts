@@ -29,7 +29,7 @@ export function toHex(bytes: Uint8Array): string {
   return hex;
 }
 
-/** @throws HEX_INVALID: upper case is refused too, so that one value has one text. */
+/** The bytes of lowercase hex. @throws HEX_INVALID: upper case is refused too, so that one value has one text. */
 export function fromHex(text: string): Uint8Array {
   if (!HEX.test(text)) {
     throw new CodedError('HEX_INVALID', 'not lower-case hex with an even number of digits', {

@@ -63,7 +63,7 @@ import { type GenesisFile, genesisSchema, listsSchema } from './genesis-schema.t
 const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;
 
 /**
- * Each error names the entry and the fix.
+ * Parses and checks a genesis file. Each error names the entry and the fix.
  * @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, UTILITY_PARAM_INVALID, RELAY_PARAMS_INVALID
  */
 export function parseGenesis(text: string): FullGenesis {
