@@ -1,6 +1,6 @@
 /**
  * The exports of `potoroo/light-client`: header verification and state proofs. See
- * docs/develop/light-client.md.
+ * docs/protocol/proofs.md.
  */
 
 export { beaconOf } from '../actors/pocket/chain/blocks/beacon.ts';

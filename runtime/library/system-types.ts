@@ -5,7 +5,7 @@ import type { Protocol } from '../messaging/protocol.ts';
 import type { RestartPolicy } from '../supervision/child-spec.ts';
 import type { ActorHandle } from './define-actor.ts';
 
-/** One actor to run. docs/develop/actors.md lists the defaults. */
+/** One actor to run. docs/reference/actors.md lists the defaults. */
 export interface ChildOptions {
   readonly protocol: Protocol;
   /** The URL of the module whose default export is the actor. */

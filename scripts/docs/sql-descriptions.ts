@@ -55,7 +55,8 @@ export const VIEWS: Readonly<Record<string, View>> = {
       'The other columns are those of `v_transactions`.',
   ],
   v_balance_changes: [
-    'Everything that changed a balance of uPOKT. The amounts of an address add up to its balance. Filter it by `address`, or by `reason` and `time`.',
+    'Everything that changed a balance of uPOKT. The amounts of an address add up to its balance. Filter it by `address`, or by `reason` and `time`. ' +
+      "A delegator's rewards raise the value of its shares, so they appear only with a withdrawal, as part of `undelegation`.",
     {
       index: 'Of the transaction. Null if the block itself caused the change',
       hash: 'Of the transaction, or null',

@@ -35,12 +35,26 @@ export async function sqlReference(): Promise<string> {
   return `${GENERATED}# SQL views and functions
 
 These views and functions are stable: a release may add columns at the end, and changes no existing one. The tables behind them may change in any
-release. [Query the chain in SQL](../operate/sql.md) shows how to connect, and which queries are fast.
+release. [Query the chain in SQL](../develop/sql.md) shows how to connect. They also work on a standby.
 
 - The schema is \`database.schema\` (default \`${SCHEMA}\`).
 - Hashes, addresses and keys are lower-case hex. Amounts are in uPOKT, or in the smallest unit of their \`denom\`.
 - In a view of the current state, \`height\` is that of the row's last change.
 - A NUL character in text is shown as U+FFFD.
+- On a node that was pruned or started from a snapshot, the views have only the later rows. \`v_retention\` gives the first block.
+
+## Keep queries fast
+
+With [indexed rows](../develop/sql.md#indexed-rows), conditions on a hash, address, height, time, memo or message type use an index. So does a search for failures. These cases remain:
+
+| Query | It reads | Write instead |
+| --- | --- | --- |
+| \`count(*)\` of \`v_transactions\` | Every transaction | \`select sum(transactions) from v_blocks\` |
+| A condition on \`amount\`, or inside \`message\` | Every transaction | Add a condition on \`time\`, \`height\` or \`message_type\` |
+| The latest rows of a busy account's history | Up to all rows of that account | \`latest_of(A, 10)\`, \`latest_balances_of(A, height, 10)\` |
+
+Without indexed rows, \`v_transactions\` is fast only by \`height\` and \`time\`. Use \`transaction_by_hash(X)\` for a hash, \`v_account_transactions\` for an address,
+and \`account_at(A, height)\` for one balance.
 
 ## Views
 

@@ -1,4 +1,4 @@
-/** Tests the contract of docs/develop/actors.md through the public exports. */
+/** Tests the contract of docs/reference/actors.md through the public exports. */
 import { describe, it } from 'node:test';
 import { checkHanging, checkPoison } from './calls/blame.ts';
 import { checkThrowing } from './calls/throwing.ts';

@@ -1,4 +1,4 @@
-/** How a broken rule of docs/develop/actors.md is reported. */
+/** How a broken rule of docs/reference/actors.md is reported. */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { TIMEOUT_MS } from './library.ts';

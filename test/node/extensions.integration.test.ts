@@ -16,7 +16,9 @@ import { Receiver, testWebhook } from './extensions/webhook.ts';
 /** Users' actors in one real node, whose home has no node_modules. */
 
 const PAGE = 'docs/develop/extensions.md';
-const entryUnder = (heading: string) => JSON.parse(codeBlocks(PAGE, 'json').get(heading)!).extensions[0];
+/** The page's line, inserted before the first key of a configuration. */
+const [blocks] = JSON.parse(`{${codeBlocks(PAGE, 'jsonc').get('Write one')} "rpc": {}}`).extensions;
+const [deposits] = JSON.parse(codeBlocks(PAGE, 'json').get('A webhook for deposits')!).extensions;
 const directory = join(temporaryDirectory(), 'localnet');
 
 test('extensions', async (suite) => {
@@ -33,7 +35,6 @@ test('extensions', async (suite) => {
   const receiver = new Receiver();
   suite.after(() => receiver.close());
   const home = network.home(1);
-  const [blocks, deposits] = ['Write one', 'A webhook for deposits'].map(entryUnder);
   Object.assign(deposits.config, { url: await receiver.listen(), token: 'secret' });
   writeFileSync(join(home.home, blocks.module), codeBlocks(PAGE, 'js').get('Write one')!);
   writeFileSync(join(home.home, 'hanging.mjs'), 'export default { start: () => new Promise(() => {}) };');
@@ -53,8 +54,12 @@ test('extensions', async (suite) => {
   await testMistakes(suite, node);
 
   await suite.test("the manual's commands work, and the metrics have the extension", async () => {
-    const output = await pasteIntoShell(dirname(directory), shellBlocks(PAGE).join(''));
+    // The first block restarts the node, which has loaded the extension already.
+    const commands = shellBlocks(PAGE).slice(1);
+    await network.until('a block in the file', () => node.read('blocks', 'blocks.csv') !== '');
+    const output = await pasteIntoShell(dirname(directory), commands.join(''));
     assert.match(output, /^blocks +extension:blocks +running/m);
+    assert.match(output, /^\d+,\d+$/m);
     await eventually(network, 'metrics', async () => {
       const metrics = await fetchText(`${readFileSync(home.metricsAddress, 'utf8').trim()}/metrics`);
       assert.match(metrics, /^potoroo_actor_up\{actor="blocks"\} 1$/m);

@@ -6,6 +6,7 @@ import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts
 import { outputOf, potorooJson, potorooOrThrow } from '../support/command.ts';
 import { TestNetwork } from '../support/networks/test-network.ts';
 import { ROOT, readPage } from '../support/pages.ts';
+import { followClientGuides } from './client-guides.ts';
 import { post } from './requests.ts';
 
 /** A client that trusts only the genesis file can verify a node's proofs. */
@@ -17,7 +18,7 @@ let account: string;
 
 before(async () => {
   // One test kills an actor.
-  network = await TestNetwork.start(join(directory, 'net'), { mode: 'product' });
+  network = await TestNetwork.start(join(directory, 'localnet'), { mode: 'product' });
   genesis = network.home(1).genesis;
   account = network.accounts[0]!;
 });
@@ -70,7 +71,7 @@ describe('a proof from a running node', () => {
   });
 
   it('is verified by the example program in the documentation, which passes the type check', async () => {
-    const [, program] = /```js\n([\s\S]*?)```/.exec(readPage('docs/develop/light-client.md')) ?? [];
+    const [, program] = /```js\n([\s\S]*?)```/.exec(readPage('docs/protocol/proofs.md')) ?? [];
     // Inside the checkout, where the package resolves by its name.
     const dir = mkdtempSync(join(ROOT, 'dist', 'light-client-'));
     try {
@@ -89,3 +90,5 @@ describe('a proof from a running node', () => {
     }
   });
 });
+
+it('the guides for clients and exchanges print what they show', () => followClientGuides(directory));

@@ -51,8 +51,8 @@ async function checkManual({ project, client, genesisHash, layout }: Network, op
   const gatewayHome = homeLayout(layout.home(readStatus(layout).relays!.gateway.node));
   const gatewayKey = toHex(seedsIn(gatewayHome.gatewayKeys)[0]!);
   const contents = `import { Client, signerFromKey } from 'potoroo/client';
-import { pay } from './manual-0.js';
-import { firstPayment } from './manual-1.js';
+import { pay } from './manual-pay.js';
+import { firstPayment } from './manual-firstPayment.js';
 const client = new Client('${client.url}');
 globalThis.result = (async () => [
   await pay('${client.url}', '${genesisHash}', '${MNEMONIC}', '${to}'),

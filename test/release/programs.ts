@@ -24,7 +24,7 @@ console.log(count(readFileSync('localnet/node-1/genesis.json', 'utf8')), refused
   });
 
   await step('a program sends a transfer and verifies the balance in Node.js', async () => {
-    const script = `import { pay } from './manual-0.js';
+    const script = `import { pay } from './manual-pay.js';
 import { readFileSync } from 'node:fs';
 const proto = readFileSync(new URL(import.meta.resolve('potoroo/proto/transaction.proto')), 'utf8');
 console.log(await pay('${client.url}', '${genesisHash}', '${MNEMONIC}', '${'a1'.repeat(20)}'), proto.includes('message Transaction'));`;

@@ -85,12 +85,15 @@ async function pack(checkout: string): Promise<Project['packed']> {
   return { checkout, tarball: join(checkout, filename), files: files.map(({ path }) => path) };
 }
 
-/** Writes program.js, and manual-N.js for each program in the client's manual. The first sends a transfer and verifies the balance. */
+/** Writes program.js, and manual-NAME.js for each function that the client's manual exports. */
 async function compilePrograms({ run, write }: Project): Promise<void> {
-  const pages = ['docs/develop/client.md', 'docs/develop/exchange.md'].map(readPage).join('\n');
+  const pages = ['docs/develop/client.md', 'docs/develop/exchange.md', 'docs/reference/client-behaviour.md']
+    .map(readPage)
+    .join('\n');
   const sources = new Map([['program.ts', PROGRAM]]);
-  for (const [index, [, source]] of [...pages.matchAll(/^```ts\n(.*?)^```$/gms)].entries()) {
-    sources.set(`manual-${index}.ts`, source!);
+  for (const [, source] of pages.matchAll(/^```ts\n(.*?)^```$/gms)) {
+    const [, name] = /^export (?:async )?function (\w+)/m.exec(source!)!;
+    sources.set(`manual-${name}.ts`, source!);
   }
   for (const [file, source] of sources) write(file, source);
   write('tsconfig.json', JSON.stringify({ compilerOptions: COMPILER_OPTIONS, files: [...sources.keys()] }));

@@ -191,8 +191,8 @@ test('the reader can use the views, and the queries of the manual', async () => 
   assert.deepEqual(await readViews(reader, ALL_VIEWS), await readViews(sql, ALL_VIEWS));
   const answer = (question: string, address: string, height = 0) =>
     rowsOf(documentedQueries({ address, height, servicer: '', hash: '', time: '' }).get(question)!, reader);
-  const payments = await answer('Which deposits do the batches of a block contain?', PAYEES[61]!.hex, 2);
-  assert.match(payments.join(), /^\w{64} +10$/);
+  const payments = await answer('Which deposits does a block contain?', PAYEES[61]!.hex, 2);
+  assert.match(payments.join(), /^(\w{64}) +5,\1 +5$/);
   assert.equal(
     (await answer('What has an account delegated, and what can it withdraw?', ALICE.hex))[1],
     `${LEAVER.hex} 3333334 0 3333334`,

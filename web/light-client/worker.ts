@@ -19,7 +19,7 @@ import {
 import { bestBuild, sharedAs, vectorBuild } from '../../wasm/kernel.ts';
 
 /**
- * Runs the light client library (docs/develop/light-client.md) in a web worker. Each worker
+ * Runs the light client library (docs/protocol/proofs.md) in a web worker. Each worker
  * verifies one proof.
  */
 

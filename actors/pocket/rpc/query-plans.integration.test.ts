@@ -264,7 +264,7 @@ test('a cursor reaches past the 10,000 items of numbered pages at the same cost'
   }
 });
 
-test('the queries of docs/operate/sql.md use the indexes through the reader schema', async (t) => {
+test('the documented queries use the indexes through the reader schema', async (t) => {
   await withDatabase(server.url, 'potoroo', (database) =>
     database.transaction(Number.POSITIVE_INFINITY, (tx) => createReaderSchema(tx, 'potoroo')),
   );

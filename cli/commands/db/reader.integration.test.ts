@@ -109,7 +109,7 @@ const rowsOf = async (query: string, sql = reader): Promise<string[]> =>
       .trim(),
   );
 
-test('every query of docs/operate/sql.md gives the right answer to the reader', async () => {
+test('every documented query gives the right answer to the reader', async () => {
   const variables = {
     address: PAYEE.hex,
     servicer: SERVICER.hex,
@@ -123,8 +123,7 @@ test('every query of docs/operate/sql.md gives the right answer to the reader', 
   const [funds, fees] = [10n * STAKE, 51_000n];
   const holding = (amount: bigint, ...keys: TestKey[]) => keys.map(({ hex }) => `${hex} ${amount}`).sort();
   assert.deepEqual(answers, {
-    // `test/sql/holders.integration.test.ts` has a chain that answers these four.
-    'Which deposits do the batches of a block contain?': [],
+    // `test/sql/holders.integration.test.ts` has a chain that answers these three.
     'What has an account delegated, and what can it withdraw?': [],
     "How much has a validator's share gained since a height?": [],
     'How did the latest referenda go?': [],
