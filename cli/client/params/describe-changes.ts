@@ -6,6 +6,7 @@ import { checkParamValue, splitAddresses } from '../../../actors/pocket/chain/st
 import { isOwnerParam } from '../../../actors/pocket/chain/state/params.ts';
 import { carriedBy } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { REFERENDUM_ADDRESS } from '../../../sdk/client/transactions/messages.ts';
 import { quoted } from '../../terminal/columns.ts';
 
 export interface ParamChange {
@@ -17,6 +18,8 @@ export interface CurrentParams {
   readonly params: Params;
   /** Undefined if the node does not tell. */
   readonly blockIntervalMs: number | undefined;
+  /** Default: hex. */
+  readonly formatAddress?: (hex: string) => string;
 }
 
 /** The changes that a message makes or asks for, at any depth and in their order. */
@@ -50,7 +53,7 @@ export function describeChanges(changes: readonly ParamChange[], current: Curren
     const broken = findBrokenRules(params).filter(({ names }) => names.includes(name));
     const warnings = broken.map((rule) => `today this change would fail: ${explainRule(rule, params)}`);
     return [
-      `${name} ${describeDifference({ name, value }, old, current.blockIntervalMs)}`,
+      `${name} ${describeDifference({ name, value }, old, current)}`,
       `  ${paramMeaning(name)}`,
       ...(broken.length > 0 ? warnings : findRisks({ name, value }, old, params)).map((text) => `warning: ${text}`),
     ];
@@ -66,8 +69,10 @@ function findValueProblem({ name, value }: ParamChange, blockIntervalMs: number 
   return `${name} cannot be ${shown}: ${range}`;
 }
 
-function describeDifference({ name, value }: ParamChange, old: string, blockIntervalMs: number | undefined): string {
-  const show = (text: string): string => formatParam(name, text, blockIntervalMs) || 'empty';
+function describeDifference({ name, value }: ParamChange, old: string, current: CurrentParams): string {
+  const { blockIntervalMs, formatAddress = (hex: string) => hex } = current;
+  const show = (text: string): string =>
+    text === REFERENDUM_ADDRESS ? 'referendum' : formatAddress(formatParam(name, text, blockIntervalMs)) || 'empty';
   if (value === old) return `is already ${show(old)}`;
   const spec = PARAM_SPECS.get(name);
   const when = spec?.applies === 'session' ? ', from the session after the change' : '';
@@ -75,6 +80,7 @@ function describeDifference({ name, value }: ParamChange, old: string, blockInte
   const onlyIn = (list: string, other: string): string =>
     splitAddresses(list)
       .filter((one) => !other.includes(one))
+      .map(show)
       .join(', ') || 'no address';
   return `would gain ${onlyIn(value, old)} and lose ${onlyIn(old, value)}${when}`;
 }

@@ -1,7 +1,8 @@
 import { getGovernance } from '../../../actors/pocket/api/routes/governance.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { CodedError } from '../../../runtime/errors.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { readAddressFormat } from '../text/display.ts';
+import { unlessUnavailable } from '../text/optional.ts';
 import { describeChanges, describeNewValues, paramChangesIn } from './describe-changes.ts';
 
 /**
@@ -11,13 +12,9 @@ import { describeChanges, describeNewValues, paramChangesIn } from './describe-c
 export async function forecastParams(client: NodeClient, messages: readonly Message[], height = 0): Promise<string[]> {
   const changes = messages.flatMap(paramChangesIn);
   if (changes.length === 0) return [];
-  try {
-    const { parameters, block_interval_ms: blockIntervalMs } = await client.call(getGovernance, { height });
-    const params = new Map(parameters.map(({ name, value }) => [name, value]));
-    return describeChanges(changes, { params, blockIntervalMs });
-  } catch (error) {
-    // A busy node must not keep an owner from governing.
-    if (error instanceof CodedError) return describeNewValues(changes);
-    throw error;
-  }
+  const governance = await unlessUnavailable(client.call(getGovernance, { height }));
+  if (governance === null) return describeNewValues(changes);
+  const params = new Map(governance.parameters.map(({ name, value }) => [name, value]));
+  const formatAddress = await readAddressFormat(client);
+  return describeChanges(changes, { params, blockIntervalMs: governance.block_interval_ms, formatAddress });
 }

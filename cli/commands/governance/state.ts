@@ -4,6 +4,7 @@ import { PARAM_RULES } from '../../../actors/pocket/chain/governance/param-rules
 import { UNIT_SUFFIXES } from '../../../actors/pocket/chain/governance/param-spec.ts';
 import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { unlessUnavailable } from '../../client/text/optional.ts';
 
 /** The rows of `potoroo query params`. Owners appear beside their parameters, and only `acl_owner` has a row. */
 export function formatGovernance({
@@ -48,8 +49,7 @@ function withUnit(name: string, value: string, blockIntervalMs: number | undefin
 export async function explainParam(client: NodeClient, name: string, value: string): Promise<[string, string][]> {
   const [spec, meaning] = [PARAM_SPECS.get(name), paramMeaning(name)];
   if (spec === undefined) return meaning === '' ? [] : [['meaning', meaning]];
-  // The first release lacks the route.
-  const governance = spec.unit === 'blocks' ? await client.call(getGovernance, {}).catch(() => null) : null;
+  const governance = spec.unit === 'blocks' ? await unlessUnavailable(client.call(getGovernance, {})) : null;
   const shown = formatParam(name, value, governance?.block_interval_ms);
   const rules = PARAM_RULES.filter(({ names }) => names.includes(name));
   const rows: [string, string][] = [

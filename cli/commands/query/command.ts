@@ -139,8 +139,8 @@ const queryCommands = (): Command[] => [
     request: (name, height) => ({ param_name: name, height }),
     show: async ({ parameter_name, parameter_value, height }, client) => [
       ['value', parameter_value],
-      ...(await explainParam(client, parameter_name, parameter_value)),
       ['height', String(height)],
+      ...(await explainParam(client, parameter_name, parameter_value)),
     ],
   }),
 ];
