@@ -48,7 +48,7 @@ export function networkParams(
     ...chosen,
   };
   const unstaking = ['validator', ...RELAY_ACTORS].map((actor) => Number(periods[`${actor}_unstaking_blocks`]));
-  // The range ends at 5.8 days of the default blocks. docs/protocol/governance.md says why that is enough.
+  // The range ends at 5.8 days of the default blocks. docs/protocol/governance.md says what follows from that.
   const evidenceAge = Math.floor((2 * Math.min(...unstaking)) / 3);
   return {
     ...inRange({ [EVIDENCE_AGE]: evidenceAge, ...windowsOf(Number(periods.blocks_per_session), version) }),

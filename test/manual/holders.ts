@@ -73,12 +73,21 @@ export async function pay(network: LocalNetwork): Promise<void> {
   assert.deepEqual([transfer, delegation], [-56_250_000n, -5_000_000n]);
 }
 
-/** Changes a parameter and a feature, and burns funds. */
+/** Changes parameters and a feature, and spends funds. */
 export async function govern(network: LocalNetwork): Promise<void> {
-  const [script] = shellBlocks(join('docs', 'operate', 'governance.md'));
-  const stdout = await pasteIntoShell(dirname(network.directory), script!);
-  assert.match(stdout, /^protocol_version +5$/m);
-  assert.match(stdout, /^value +20000$/m);
-  assert.equal(stdout.match(/committed at height/g)?.length, 3);
+  // The other recipes still need the owner, and a local network accepts evidence only for seconds.
+  const script = [...shellBlocks(join('docs', 'network', 'govern.md')), 'potoroo query params\n']
+    .join('')
+    .replaceAll(' owner ', ' localnet/owner.json ')
+    .replace('RECIPIENT', 'ab'.repeat(20))
+    .replace('NEW_OWNER --wait', 'referendum --dry-run')
+    .replaceAll('\n', ' --dir localnet 2>&1\n')
+    .replace(/ 1d (.*)/, ' 1s $1 || true');
+  const output = await pasteIntoShell(dirname(network.directory), script);
+  assert.match(output, /^message_send_fee would change from 0\.01 POKT to 0\.02 POKT$/m);
+  assert.match(output, /to 2 blocks \(1 second\).*PARAM_CONFLICT.*unstaking-outlasts-evidence/s);
+  assert.match(output, /would succeed$/m);
+  assert.match(output, /^protocol_version +5$.*^max_state_bytes +2147483648 .*^message_send_fee +20000 /ms);
+  assert.equal(output.match(/committed at height/g)?.length, 4);
   assert.equal(network.status.governance?.owner, join(network.directory, 'owner.json'));
 }

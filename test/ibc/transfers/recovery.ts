@@ -29,13 +29,13 @@ const EXPIRY_LIMIT_MS = 240_000;
 const LONG_TRUST = '--trusting-period 10h';
 /** Where the vouchers go home to. It pays no fees, so its balance is exact. */
 const RECEIVER = 'ab'.repeat(20);
-const MANUAL = codeBlocks(join('docs', 'operate', 'restart.md'), 'sh');
+const MANUAL = codeBlocks(join('docs', 'network', 'restart.md'), 'sh');
 /** The manual's names of the networks. */
 const NAMES = { a: 'pocket', b: 'other' };
 const LOST = [1, 2];
 const REMAINING = [3, 4];
 
-/** Follows docs/operate/restart.md after two of the four validators of network a are lost. */
+/** Follows docs/network/restart.md after two of the four validators of network a are lost. */
 export async function testRecovery(pair: Pair, isSplit: boolean): Promise<void> {
   await prepare(pair);
   const { link, tokens } = await step('a new channel carries vouchers, and has two packets in flight each way', () =>
