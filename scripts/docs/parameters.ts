@@ -17,7 +17,7 @@ Commands and the network file take a unit. A genesis file, the API and SQL have 
 | Kind | Write | A bare number counts |
 |---|---|---|
 | Amount | \`0.01pokt\`, \`10000upokt\` | uPOKT |
-| Period | \`3w\`, \`21d\`, \`6h\`, \`10m\`, \`30s\`, \`21 days\` | Blocks |
+| Period | \`3w\`, \`21d\`, \`6h\`, \`10min\`, \`30s\`, \`21 days\` | Blocks |
 | Share | \`5%\` | Percent, or parts per million if the name ends in \`_ppm\` |
 | Size | \`512KiB\`, \`64MiB\`, \`2GiB\` | Bytes |
 

@@ -14,7 +14,7 @@ export interface ParamChange {
   readonly value: string;
 }
 
-export interface CurrentParams {
+interface CurrentParams {
   readonly params: Params;
   /** Undefined if the node does not tell. */
   readonly blockIntervalMs: number | undefined;

@@ -16,13 +16,13 @@ test('every default and bound reads back as it is shown', () => {
 
 test('a period is never shorter than it says', () => {
   for (const text of ['21d', '3 Weeks', '504h', '21.0 days']) assert.equal(parseParam(PERIOD, text, 500), '3628800');
-  assert.equal(parseParam(PERIOD, '1.5m', 7_000), '13');
+  assert.equal(parseParam(PERIOD, '1.5min', 7_000), '13');
   assert.equal(formatParam(PERIOD, '3628800', 500), '3,628,800 blocks (21 days)');
 });
 
 test('the unit of another kind, and a value that needs a guess or rounding, are refused', () => {
   const wrong = {
-    [PERIOD]: ['5%', '1pokt', '1M', '1 month', '1.5', '1.000 blocks', '1,5d', '-1d', '1e3', '1constructor', ''],
+    [PERIOD]: ['5%', '1pokt', '3m', '1 month', '1.5', '1.000 blocks', '1,5d', '-1d', '1e3', '1constructor', ''],
     message_send_fee: ['21d', '0.01', '0.0000001pokt'],
     double_sign_burn_percentage: ['0.05', '2.5%'],
     proof_request_probability_ppm: ['0.00001%'],

@@ -20,7 +20,7 @@ const QUANTITY = /^(\d{1,20})(?:\.(\d{1,20}))?\s?([a-z%]+)$/;
 const TIME_UNITS = [
   { word: 'day', ms: 86_400_000, short: ['d'] },
   { word: 'hour', ms: 3_600_000, short: ['h'] },
-  { word: 'minute', ms: 60_000, short: ['m', 'min'] },
+  { word: 'minute', ms: 60_000, short: ['min'] },
   { word: 'second', ms: 1_000, short: ['s'] },
 ];
 const MILLISECONDS: Scale = new Map(
@@ -33,7 +33,7 @@ const BYTE_UNITS = { GiB: 2n ** 30n, MiB: 2n ** 20n, KiB: 2n ** 10n, bytes: 1n }
 const NOTATIONS = {
   blocks: {
     scale: scaleOf({ block: 1n, blocks: 1n }),
-    expected: 'a number of blocks, or a period such as 21d, 6h or 10m',
+    expected: 'a number of blocks, or a period such as 21d, 6h or 10min',
   },
   percent: { scale: scaleOf({ '%': 1n }), expected: 'a whole percentage, such as 5%' },
   ppm: { scale: scaleOf({ '%': 10_000n, ppm: 1n }), expected: 'a percentage such as 2.5%, or whole parts per million' },
@@ -75,9 +75,9 @@ export function parseBlocks(text: string, blockIntervalMs: number): bigint | nul
   return ms === null ? parseQuantity(text, NOTATIONS.blocks.scale) : divideUp(ms, BigInt(blockIntervalMs));
 }
 
-/** Reads `21d` or `1.5 hours`. Null for anything else, also for `1M`, which could mean a million or a month. */
+/** Reads `21d` or `1.5 hours`. Null for anything else, also for `3m`, which could mean months or millions. */
 export function parsePeriodMs(text: string): bigint | null {
-  return text.endsWith('M') ? null : parseQuantity(text, MILLISECONDS);
+  return parseQuantity(text, MILLISECONDS);
 }
 
 /** Null unless the suffix is known and the result is whole. */

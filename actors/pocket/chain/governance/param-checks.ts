@@ -5,7 +5,7 @@ import { PARAM_SPECS } from './parameters.ts';
 import type { Params } from './protocol-state.ts';
 
 /** A value that is out of range, or a broken rule. */
-export interface ParamProblem {
+interface ParamProblem {
   readonly names: readonly string[];
   /** A whole clause, which has the names and their values. */
   readonly fix: string;
