@@ -60,7 +60,7 @@ function toPortSet(nodes: readonly NodePorts[]): Set<number> {
  */
 export async function choosePorts(
   count: number,
-  former: readonly NodePorts[],
+  former: readonly Partial<NodePorts>[],
   reserved: readonly NodePorts[] = [],
 ): Promise<NodePorts[]> {
   const taken = toPortSet(reserved);

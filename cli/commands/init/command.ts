@@ -1,6 +1,7 @@
 import { Option } from 'commander';
-import { homeLayout } from '../../../actors/home-layout.ts';
+import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { requireNoHome } from '../../../config/home.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -13,6 +14,7 @@ import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
 import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from './genesis.ts';
+import { findGenesisAddresses, type OwnEntry } from './genesis-addresses.ts';
 import { type GenesisOrigin, installCheckedState } from './genesis-state.ts';
 import { type HomeOptions, initializeHome } from './home.ts';
 import { explainPortMismatch, fetchPeerAddresses, parsePeerAddress } from './peers.ts';
@@ -42,7 +44,12 @@ export function initCommand(): Command {
     .option('--dir <directory>', 'directory of that local network (default: localnet)')
     .option('--genesis <file>', 'genesis file of the network, instead of --join')
     .option('--genesis-hash <hash>', 'expected SHA-256 of the genesis file, from a source you trust')
-    .option('--peer <address>', 'host:port or multiaddr of a peer; repeatable', collect, [])
+    .option(
+      '--peer <address>',
+      'host:port or multiaddr of a peer; repeatable (default with --genesis: the validators of the file)',
+      collect,
+      [],
+    )
     .option('--announce <host>', 'public host or host:port of this node; also makes it listen on all interfaces')
     .addOption(
       new Option(
@@ -55,6 +62,7 @@ export function initCommand(): Command {
     .jsonOption()
     .notes(`
 An existing home is never overwritten. If keys/validator.json already exists, it becomes the validator key.
+With --genesis, a validator of that file listens on the port of its entry, and announces its host.
 `)
     .examples(
       'potoroo init --join https://rpc.example.org --announce node.example.org --password-file ./secret',
@@ -69,7 +77,7 @@ async function init(flags: InitFlags): Promise<void> {
   const layout = homeLayout(flags.home ?? defaultHome());
   const protection = parseKeyProtection(flags);
   const given = flags.peer.map(parsePeerAddress);
-  const { text, genesis, hash, peers, heights, origin } = await networkOf(flags);
+  const { text, genesis, hash, peers, ownAddress, output, heights, origin } = await networkOf(flags, layout);
   if (flags.genesisHash !== undefined) requireHash(hash, flags.genesisHash);
   if (flags.join !== undefined && given.length + peers.length === 0) {
     const fix = 'Add one with --peer host:port';
@@ -85,6 +93,8 @@ async function init(flags: InitFlags): Promise<void> {
     heights,
     peers: [...new Set([...given, ...peers])],
     announce: flags.announce,
+    ownAddress,
+    output,
     startFrom: flags.startFrom,
     protection,
   });
@@ -98,6 +108,7 @@ async function init(flags: InitFlags): Promise<void> {
     peers: p2p.peers.length,
     start_from: database.start_from,
     listen: p2p.listen[0],
+    ...(p2p.announce.length > 0 && { announce: p2p.announce[0] }),
     rpc_url: httpUrl(rpc.host, rpc.port),
   };
   if (flags.json) printJson(made);
@@ -105,30 +116,47 @@ async function init(flags: InitFlags): Promise<void> {
   if (flags.genesisHash === undefined) {
     note('Compare genesis_sha256 with a source you trust: the genesis file defines the validators.');
   }
-  if (flags.startFrom === undefined) {
+  if (flags.startFrom === undefined && ownAddress === undefined) {
     note(
       'On a long chain this node starts from a snapshot. For the whole history, set database.start_from to "genesis" first.',
     );
   }
   if (made.peers === 0) note('This node has no peers. Add some to p2p.peers in its config.json.');
-  const own = genesis.validators.find(({ address }) => toHex(address) === key.address);
-  const mismatch = own && explainPortMismatch(own.serviceUrl, p2p.listen[0]!);
-  if (mismatch) note(mismatch);
+  note(describeRole(genesis, key.address, p2p.listen[0]!, flags));
   note(`Next: ${programName()} start${flags.home === undefined ? '' : ` --home ${shellWord(flags.home)}`}`);
 }
 
-interface Network extends LoadedGenesis {
+/** A founder must notice if this home lacks the key of its entry. */
+function describeRole({ validators }: Genesis, key: string, listen: string, { join }: InitFlags): string[] {
+  const own = validators.find(({ address }) => toHex(address) === key);
+  if (own === undefined)
+    return join === undefined
+      ? ['The key of this home is not in the genesis file, so the node starts as a full node.']
+      : [];
+  const role =
+    toHex(own.output) === key
+      ? 'warning: this validator key is its own output address. If it is lost or stolen, so is the stake.'
+      : `This node is a validator of the genesis file. Its stake belongs to ${toHex(own.output)}.`;
+  const mismatch = explainPortMismatch(own.serviceUrl, listen);
+  return mismatch === null ? [role] : [role, mismatch];
+}
+
+interface Network extends LoadedGenesis, OwnEntry {
   readonly peers: string[];
   readonly heights: ActivationHeights;
   readonly origin: GenesisOrigin;
 }
 
 /** Loads the genesis and the peer addresses of the network. @throws USAGE, GENESIS_*, and the node's errors */
-async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Network> {
+async function networkOf({ join, dir, peer, genesis: file }: InitFlags, layout: HomeLayout): Promise<Network> {
   if ((join === undefined) === (file === undefined)) {
     throw usageError('specify which network to join with either --join <url of a running node> or --genesis <file>');
   }
-  if (join === undefined) return { ...loadGenesisFile(file!), peers: [], heights: {}, origin: { file: file! } };
+  if (file !== undefined) {
+    const loaded = loadGenesisFile(file);
+    const { peers, ...own } = await findGenesisAddresses(layout, loaded.genesis);
+    return { ...loaded, ...own, peers: peer.length > 0 ? [] : peers, heights: {}, origin: { file } };
+  }
   const url = resolveNodeUrl({ node: join, dir });
   return withGenesisClient(url, async (client) => {
     note(`Fetching the genesis file and peer addresses from ${client.url}`);

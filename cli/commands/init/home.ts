@@ -1,4 +1,3 @@
-import { mkdirSync } from 'node:fs';
 import type { HomeLayout } from '../../../actors/home-layout.ts';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import type { DatabaseConfig } from '../../../actors/pocket/persistence/config.ts';
@@ -8,13 +7,16 @@ import type { NodeConfigInput } from '../../../config/schema.ts';
 import { choosePorts, type NodePorts } from '../../../local-network/ports.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import type { ActivationHeights } from './activation-heights.ts';
-import { isLocalAddress, parsePeerAddress } from './peers.ts';
+import type { OwnEntry } from './genesis-addresses.ts';
+import { hostAndPort, isLocalAddress, parsePeerAddress, withPort } from './peers.ts';
 import { ensureValidatorKey, type KeyProtection } from './validator-key.ts';
 
 /** The documented ports. Firewall rules refer to them, so they are used whenever they are free. */
-const STANDARD_PORTS: NodePorts = { rpc: 50_832, metrics: 9_100, p2p: 42_069 };
+export const STANDARD_PORTS: NodePorts = { rpc: 50_832, metrics: 9_100, p2p: 42_069 };
+/** Only root can listen on lower ports, and the node may run as another user than `init`. */
+const FIRST_USER_PORT = 1_024;
 
-export interface HomeOptions {
+export interface HomeOptions extends OwnEntry {
   /** Text of the genesis file. */
   readonly genesis: string;
   readonly heights: ActivationHeights;
@@ -31,25 +33,36 @@ export interface HomeOptions {
  * @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_*
  */
 export async function initializeHome(layout: HomeLayout, options: HomeOptions): Promise<KeyInfo> {
-  // More nodes may join a network that runs on one machine, so each gets its own ports.
-  const isLocal = options.peers.length > 0 && options.peers.every(isLocalAddress);
-  const [ports] = await choosePorts(1, isLocal ? [] : [STANDARD_PORTS]);
+  const [ports] = await choosePorts(1, [preferredPorts(options)]);
   const config = configOf(ports!, options);
   parseConfig(JSON.stringify(config));
-  // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
-  mkdirSync(layout.home, { recursive: true });
   const key = await ensureValidatorKey(layout, options.protection);
   createHome(layout.home, { config, genesis: options.genesis });
   return key;
 }
 
-function configOf(ports: NodePorts, { peers, announce, startFrom, protection, heights }: HomeOptions): NodeConfigInput {
-  const address = announce === undefined ? undefined : announced(announce, ports.p2p);
+function preferredPorts({ peers, ownAddress = '' }: HomeOptions): Partial<NodePorts> {
+  // More nodes may join a network that runs on one machine, so each gets its own ports.
+  const isLocal = peers.length > 0 && peers.every(isLocalAddress);
+  const p2p = Number(hostAndPort(ownAddress)?.port ?? 0);
+  return { ...(!isLocal && STANDARD_PORTS), ...(p2p >= FIRST_USER_PORT && { p2p }) };
+}
+
+/** Undefined for a node that only this machine can reach. @throws USAGE */
+function publicAddress({ announce, ownAddress }: HomeOptions, port: number): string | undefined {
+  if (announce !== undefined) return announced(announce, port);
+  return ownAddress === undefined || isLocalAddress(ownAddress) ? undefined : ownAddress;
+}
+
+function configOf(ports: NodePorts, options: HomeOptions): NodeConfigInput {
+  const { peers, startFrom, protection, heights, output } = options;
+  const address = publicAddress(options, ports.p2p);
   const hosts = [address === undefined ? '/ip4/127.0.0.1' : '/ip4/0.0.0.0'];
   if (address?.startsWith('/ip6/')) hosts.push('/ip6/::');
   return {
     version: 1,
     ...heights,
+    ...(output && { output_addresses: [output] }),
     ...('passwordFile' in protection ? { signer: { password_file: protection.passwordFile } } : {}),
     p2p: {
       listen: hosts.map((host) => `${host}/tcp/${ports.p2p}`),
@@ -64,10 +77,7 @@ function configOf(ports: NodePorts, { peers, announce, startFrom, protection, he
 
 /** @throws USAGE */
 function announced(host: string, port: number): string {
-  const hasPort = /^[^:]+:\d+$|\]:\d+$/.test(host);
-  const address = parsePeerAddress(
-    hasPort ? host : `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`,
-  );
+  const address = parsePeerAddress(withPort(host, port));
   if (isLocalAddress(address))
     throw usageError(`--announce must be an address that other machines can reach, but ${host} is local`);
   return address;

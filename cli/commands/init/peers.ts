@@ -5,7 +5,7 @@ import { type NodeClient, splitUrls } from '../../../sdk/node/node-client.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 /** The limit of `p2p.peers`. */
-const MAX_PEERS = 1_000;
+export const MAX_PEERS = 1_000;
 /** A TCP multiaddr. The peer ID is dropped, because it would lock out a peer that replaces its node key. */
 const DIALABLE = /^\/(?:ip4|ip6|dns|dns4|dns6)\/([^/]+)\/tcp\/(\d{1,5})(?=\/p2p\/|$)/;
 /** Loopback, unspecified and link-local hosts. */
@@ -55,5 +55,15 @@ export function parsePeerAddress(text: string): string {
   if (host === undefined || !(Number(port) >= 1 && Number(port) <= 65_535)) {
     throw usageError(`"${text}" is not a peer address. Use host:port, for example 203.0.113.7:42069`);
   }
+  return tcpMultiaddr(host, Number(port));
+}
+
+export function tcpMultiaddr(host: string, port: number): string {
   return `/${{ 0: 'dns', 4: 'ip4', 6: 'ip6' }[isIP(host)]}/${host}/tcp/${port}`;
+}
+
+/** `host:port`, with this port unless the host has one. */
+export function withPort(host: string, port: number): string {
+  if (/^[^:]+:\d+$|\]:\d+$/.test(host)) return host;
+  return host.includes(':') && !host.startsWith('[') ? `[${host}]:${port}` : `${host}:${port}`;
 }

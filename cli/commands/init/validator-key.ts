@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { createKey, type KeyInfo, loadKey, readKeyInfo, readPasswords } from '../../../actors/pocket/keys/keystore.ts';
@@ -23,11 +23,13 @@ export function parseKeyProtection(flags: { passwordFile?: string; unencrypted: 
  * @throws KEY_FILE_*, KEY_PASSWORD_*
  */
 export async function ensureValidatorKey(
-  { keys, validatorKey: path }: HomeLayout,
+  { home, keys, validatorKey: path }: HomeLayout,
   protection: KeyProtection,
 ): Promise<KeyInfo> {
   const passwords = 'passwordFile' in protection ? await readPasswords(protection.passwordFile) : [];
   if (!existsSync(path)) {
+    // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
+    mkdirSync(home, { recursive: true });
     const kept = 'passwordFile' in protection ? { password: passwords[0]! } : protection;
     return createKey(keys, { name: 'validator', ...kept });
   }
