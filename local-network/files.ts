@@ -125,6 +125,10 @@ const statusSchema = z.strictObject({
   relays: relaysSchema.optional(),
   /** The key file and address of the owner of every parameter. Absent in networks that began at protocol version 1. */
   governance: z.strictObject({ owner: z.string(), address: z.string() }).optional(),
+  /** Only in a rehearsal: the real network, and the names of the keys. The founders come first, in the order of their nodes. */
+  rehearsal: z
+    .strictObject({ network_id: z.string(), genesis_sha256: z.string(), keys: z.array(z.string()) })
+    .optional(),
 });
 /** Content of localnet.json. */
 export type LocalnetStatus = z.infer<typeof statusSchema>;

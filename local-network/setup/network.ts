@@ -1,13 +1,19 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../actors/home-layout.ts';
+import { genesisStatePath, homeLayout } from '../../actors/home-layout.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import type { TreeMode } from '../../actors/pocket/p2p/protocol.ts';
-import { type DevnetPlan, devnetGenesis, findEntriesProblem, newDevnetKey } from '../../config/devnet.ts';
+import {
+  type DevnetKey,
+  type DevnetPlan,
+  devnetGenesis,
+  findEntriesProblem,
+  newDevnetKey,
+} from '../../config/devnet.ts';
 import { createHome, writeConfig } from '../../config/home.ts';
 import { loadConfig, parseConfig, readConfigText } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
@@ -32,6 +38,7 @@ import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from '.
 import { scaledTimeouts, slowdownOf } from './crowding.ts';
 import { fishermanConfig, withSampled } from './fisherman.ts';
 import { type IbcSide, withIbc } from './ibc.ts';
+import { type LocalGenesis, type Rehearsal, writeRehearsal } from './rehearsal.ts';
 import {
   planRelays,
   RELAY_PORTS,
@@ -75,6 +82,8 @@ export interface NetworkOptions {
   readonly sqlRows?: boolean | undefined;
   /** Present if the network is one of an IBC pair. */
   readonly ibc?: IbcSide | undefined;
+  /** Replaces the generated genesis. It needs one validator for each founder, and no relays. */
+  readonly rehearsal?: Rehearsal | undefined;
 }
 
 /**
@@ -111,6 +120,7 @@ async function withGatewayPort(relays: LocalRelays, ports: readonly NodePorts[])
 
 function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStatus {
   const status = readStatus(layout);
+  requireSameRehearsal(layout, status, options);
   const { validators, databaseUrl, genesis, services = {} } = options;
   const differs = (option: string, is: unknown): CodedError =>
     new CodedError(
@@ -144,6 +154,17 @@ function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStat
   return { ...status, nodes, ...(relays && { relays }), ...(governance && { governance }) };
 }
 
+/** @throws LOCALNET_MISMATCH */
+function requireSameRehearsal(
+  { directory }: LocalnetLayout,
+  status: LocalnetStatus,
+  { rehearsal }: NetworkOptions,
+): void {
+  if (rehearsal === undefined || rehearsal.hash === status.rehearsal?.genesis_sha256) return;
+  const message = `The network in ${directory} was not created from this version of the network file. Delete it, or use another --dir.`;
+  throw new CodedError('LOCALNET_MISMATCH', message, { option: '--rehearse' });
+}
+
 function endpointsOf(layout: LocalnetLayout, number: number): Pick<NodeStatus, 'home' | 'log'> {
   const home = layout.home(number);
   return { home, log: join(home, 'logs', 'node.log') };
@@ -165,7 +186,7 @@ function atRest(ports: readonly NodePorts[]) {
 }
 
 async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
-  const validators = options.validators ?? 4;
+  const { validators = 4, rehearsal } = options;
   const entries = options.genesis === undefined ? NO_ENTRIES : readEntries(options.genesis);
   removeUnfinished(layout);
   mkdirSync(layout.directory, { recursive: true });
@@ -174,12 +195,12 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   const ports = await choosePorts(roles.length, [], options.ibc?.reservedPorts);
   const keys = roles.map(newDevnetKey);
   // A random id keeps two local networks on one machine apart: nodes refuse peers of another network.
-  const networkId = `localnet-${randomBytes(4).toString('hex')}`;
+  const networkId = `${rehearsal ? 'rehearsal' : 'localnet'}-${randomBytes(4).toString('hex')}`;
   const version = Number(entries.values.protocol_version ?? options.protocolVersion ?? LATEST_VERSION);
   const hasFisherman = options.fisherman !== false && hasRule(version, 'reports');
   const serving =
     options.relays === false ? undefined : await planServing(validators, ports, hasFisherman, options.services);
-  const owner = hasRule(version, 'governance') ? await createOwner(layout) : undefined;
+  const owner = hasRule(version, 'governance') && !rehearsal ? await createOwner(layout) : undefined;
   const status: LocalnetStatus = {
     version: 1,
     network_id: networkId,
@@ -195,30 +216,46 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
     }),
     ...(serving && { relays: serving.relays }),
     ...(owner && { governance: { owner: layout.ownerKey, address: owner } }),
+    ...(rehearsal && {
+      rehearsal: {
+        network_id: rehearsal.genesis.networkId,
+        genesis_sha256: rehearsal.hash,
+        keys: [...rehearsal.keys.keys()],
+      },
+    }),
   };
-  const founders = keys.slice(0, validators).map(({ publicKey }, index) => {
+  const founders = keys.slice(0, validators).map((key, index) => {
     // The genesis is public, so a hidden validator is staked with the address of a sentry.
     const { p2p } = ports[roles[index] === 'hidden-validator' ? roles.indexOf('sentry') : index]!;
-    return { publicKey, serviceUrl: `127.0.0.1:${p2p}` };
+    return { ...key, serviceUrl: `127.0.0.1:${p2p}` };
   });
-  const genesis = await writeGenesis(
-    layout,
-    networkId,
-    { validators: founders, serving, version, owner, ibc: options.ibc },
-    entries,
-  );
-  const slowdown = slowdownOf(options.ibc ? 2 * roles.length : roles.length);
-  for (const [index, key] of keys.entries()) {
-    const own = nodeConfig(status, status.nodes[index]!);
-    const database = { ...own.database, ...(options.sqlRows && index === 0 && { sql_rows: true }) };
-    const config = { ...own, database, ...scaledTimeouts(slowdown) };
-    const validatorKey = await encodeKeyFile(key.seed, { unencrypted: true });
-    createHome(layout.home(index + 1), { config, genesis, validatorKey });
-  }
+  const participants = { validators: founders, serving, version, owner, ibc: options.ibc };
+  const files = rehearsal
+    ? await writeRehearsal(layout, networkId, rehearsal, founders)
+    : { text: await writeGenesis(layout, networkId, participants, entries), state: null };
+  await createHomes(status, keys, files, options);
   if (serving) await writeRelayKeys(serving.keys, serving.relays, layout.home);
   writeStatus(layout, status);
   rmSync(layout.unfinished);
   return status;
+}
+
+async function createHomes(
+  status: LocalnetStatus,
+  keys: readonly DevnetKey[],
+  { text, state, outputs }: LocalGenesis,
+  options: NetworkOptions,
+): Promise<void> {
+  const slowdown = slowdownOf(options.ibc ? 2 * keys.length : keys.length);
+  for (const [index, key] of keys.entries()) {
+    const own = nodeConfig(status, status.nodes[index]!);
+    const database = { ...own.database, ...(options.sqlRows && index === 0 && { sql_rows: true }) };
+    const output = outputs?.[index];
+    const config = { ...own, database, ...scaledTimeouts(slowdown), ...(output && { output_addresses: [output] }) };
+    const validatorKey = await encodeKeyFile(key.seed, { unencrypted: true });
+    const { genesis } = createHome(status.nodes[index]!.home, { config, genesis: text, validatorKey });
+    if (state !== null) writeFileSync(genesisStatePath(genesis), state);
+  }
 }
 
 /** Writes the owner's key file and returns its address. */

@@ -1,4 +1,4 @@
-import { isNode, LineCounter, parseDocument } from 'yaml';
+import { isMap, isNode, isScalar, LineCounter, parseDocument, type SchemaOptions } from 'yaml';
 import { CodedError } from '../errors.ts';
 import { lineOf, type ParsedText, parseJson, type Source } from './text.ts';
 
@@ -12,14 +12,28 @@ export function parseJsonOrYaml(text: string, source: Source): ParsedText {
   return isJson ? { value: parseJson(text, source), lineOf: (path) => lineOf(text, path) } : parseYaml(text, source);
 }
 
-function parseYaml(text: string, { name, code }: Source): ParsedText {
+/**
+ * Parses YAML, and leaves every scalar as it was written. Hex such as `1e50…` and long numbers do not become floats.
+ * @throws as `parseJsonOrYaml`
+ */
+export function parseYamlStrings(text: string, source: Source): ParsedText {
+  return parseYaml(text.replace(/\r*\n|\r/g, '\n'), source, { schema: 'failsafe' });
+}
+
+function parseYaml(text: string, { name, code }: Source, options: SchemaOptions = {}): ParsedText {
   const lineCounter = new LineCounter();
   const invalid = (offset: number, cause: string): CodedError => {
     const { line, col: column } = lineCounter.linePos(offset);
     const message = `${name}: line ${line}, column ${column} is not valid YAML: ${cause}`;
     return new CodedError(code, message, { file: name, line, column });
   };
-  const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false, logLevel: 'error' });
+  const document = parseDocument(text, {
+    ...options,
+    lineCounter,
+    merge: true,
+    prettyErrors: false,
+    logLevel: 'error',
+  });
   // A warning, such as an unknown tag, means that a value may be misread.
   const [fault] = [...document.errors, ...document.warnings];
   if (fault !== undefined) throw invalid(fault.pos[0], fault.code.toLowerCase().replaceAll('_', ' '));
@@ -30,10 +44,16 @@ function parseYaml(text: string, { name, code }: Source): ParsedText {
   } catch {
     throw invalid(0, 'an alias is undefined, circular or expanded too often');
   }
+  /** In a map it is the key, because a nested value begins on a later line. */
+  const nodeAt = (path: readonly PropertyKey[]): unknown => {
+    const parent = document.getIn(path.slice(0, -1), true);
+    if (!isMap(parent)) return document.getIn(path, true);
+    return parent.items.find(({ key }) => isScalar(key) && key.value === path.at(-1))?.key;
+  };
   return {
     value,
     lineOf(path) {
-      const node = path.map((_, i) => document.getIn(path.slice(0, i + 1), true)).findLast(isNode);
+      const node = path.map((_, i) => nodeAt(path.slice(0, i + 1))).findLast(isNode);
       return lineCounter.linePos(node?.range?.[0] ?? 0).line;
     },
   };

@@ -1,21 +1,26 @@
 import { Option } from 'commander';
+import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { SAFE_EPOCH_BLOCKS } from '../../../actors/pocket/chain/consensus/epochs.ts';
 import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { VALIDATOR_ALLOW_LIST } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
 import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { FEATURES, hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { addressOfKey } from '../../../sdk/client/signer.ts';
-import { addressPrefixOption } from '../../client/resolve-node.ts';
+import { addressPrefixOption, defaultHome } from '../../client/resolve-node.ts';
 import { slashWarning } from '../../client/slash-warning.ts';
 import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { ownerParams, protocolVersionOption } from '../init/network-params.ts';
+import { buildCommand } from './build-command.ts';
+import { custodyWarnings } from './custody.ts';
 import { exportCommand } from './export-command.ts';
+import { founderCommand } from './founder-command.ts';
+import { withAddresses, withoutNames } from './key-names.ts';
 import { DEFAULT_OWNER_DELAY, parseGenesisOwner } from './owner.ts';
 import { writeGenesisFile } from './write-file.ts';
 
@@ -44,8 +49,12 @@ export function genesisCommand(): Command {
     .option('--chain-id <id>', 'unique ID of the network (required)')
     .addOption(addressPrefixOption(DEFAULT_ADDRESS_PREFIX))
     .option('--validator <key@host:port>', 'public key and P2P address of a validator; repeatable (required)', collect)
-    .option('--account <address=amount>', 'account and its balance in uPOKT; repeatable (required)', collect)
-    .option('--stake <amount>', 'stake of each validator in uPOKT', RECOMMENDED_STAKE.toString())
+    .option(
+      '--account <address=amount>',
+      'account and its balance, such as ADDRESS=1000pokt; repeatable (required)',
+      collect,
+    )
+    .option('--stake <amount>', 'stake of each validator, such as 20000pokt', RECOMMENDED_STAKE.toString())
     .addOption(
       new Option(
         '--vote-weight <weight>',
@@ -80,19 +89,27 @@ export function genesisCommand(): Command {
     .addHelpText(
       'after',
       `
+For a real network, use \`genesis founder\` and \`genesis build\`: see docs/network/launch.md. The options above suit a
+test network, because they make each validator's signing key the owner of its stake.
+
 \`potoroo keys create\` prints a public key and its address. Give every node the same file with \`potoroo init --genesis\`.
-The parameters suit a real network: see docs/operate/validator.md. You can edit them, the block interval and the
+The parameters suit a real network: see docs/reference/parameters.md. You can edit them, the block interval and the
 leader election in the file before the first node starts: see docs/reference/genesis.md.
 
 Example:
-  $ potoroo genesis genesis.json --chain-id example-1 --account ADDRESS=1000000000000 --owner 2/ADDRESS1,ADDRESS2,ADDRESS3 \\
+  $ potoroo genesis genesis.json --chain-id example-1 --account ADDRESS=1000000pokt --owner 2/ADDRESS1,ADDRESS2,ADDRESS3 \\
       --validator KEY1@node1.example.org:42069 --validator KEY2@node2.example.org:42069
 `,
     )
-    .action((file: string, flags: Flags, self: Command) => {
+    .action(async (file: string, flags: Flags, self: Command) => {
       requireOptions(self);
-      write(file, flags);
+      // The keys of a local network are unencrypted, so a name never means one of them.
+      const target = { home: defaultHome() };
+      const account = await Promise.all(flags.account.map((text) => withoutNames(text, target)));
+      write(file, await withAddresses({ ...flags, account }, ['owner', 'validatorAllowList'], target));
     })
+    .addCommand(founderCommand())
+    .addCommand(buildCommand())
     .addCommand(exportCommand());
 }
 
@@ -125,14 +142,14 @@ function write(file: string, flags: Flags): void {
     },
     groups: owner.groups,
     accounts: account.map((text) => {
-      const [, address, amount] = /^([^=]+)=(\d+)$/.exec(text) ?? [];
+      const [, address, amount] = /^([^=]+)=(.+)$/.exec(text) ?? [];
       if (address === undefined)
-        throw usageError(`--account must be address=amount, with the amount in uPOKT, not "${text}"`);
-      return { address: convertIfBech32(address, prefix), amount };
+        throw usageError(`--account must be address=amount, such as ADDRESS=1000pokt, not "${text}"`);
+      return { address: convertIfBech32(address, prefix), amount: String(parseTokens(amount!)) };
     }),
     validators: validator.map((text) => {
       const { publicKey, serviceUrl } = parseValidator(text);
-      return genesisActor(publicKey, serviceUrl, stake);
+      return genesisActor(publicKey, serviceUrl, String(parseTokens(stake)));
     }),
   };
   // Parsing validates the entries, and serializing writes out every default.
@@ -140,6 +157,9 @@ function write(file: string, flags: Flags): void {
   writeGenesisFile(file, genesis, json, owner.groups.length === 0 ? {} : { owner: owner.address });
   const warning = slashWarning(genesis.validators[0]!.stakedAmount, genesis.params);
   if (warning !== null) note(warning);
+  const balances = new Map(genesis.accounts.map(({ address, amount }) => [toHex(address), amount]));
+  const outputFix = 'For a real network, use `potoroo genesis founder` (docs/network/launch.md)';
+  note(custodyWarnings(genesis, balances, { nameOf: String, outputFix, fundsFix: 'Fund each with --account' }));
 }
 
 function parseValidator(text: string): { publicKey: string; serviceUrl: string } {

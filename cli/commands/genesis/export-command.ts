@@ -10,6 +10,7 @@ import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { protocolVersionOption } from '../init/network-params.ts';
 import { refuseInheritedReferenda } from './control.ts';
+import { withAddresses } from './key-names.ts';
 import { parseOwnerAddress } from './owner.ts';
 import { fileExistsError, writeGenesisFile } from './write-file.ts';
 
@@ -64,10 +65,11 @@ the same height. See docs/operate/restart.md.
       'potoroo genesis export genesis-2.json --home ./node --height 1200000 --chain-id example-2',
       'potoroo genesis export genesis-2.json --home ./node --chain-id example-2 --validators 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa',
     )
-    .action((file: string, _flags: unknown, self: Command) =>
+    .action(async (file: string, _flags: unknown, self: Command) => {
       // `genesis` has some of the same options, and consumes them.
-      exportFile(file, self.optsWithGlobals<Flags>()),
-    );
+      const flags = self.optsWithGlobals<Flags>();
+      await exportFile(file, await withAddresses(flags, ['owner', 'validators', 'validatorAllowList'], flags));
+    });
 }
 
 async function exportFile(

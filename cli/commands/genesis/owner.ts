@@ -3,6 +3,7 @@ import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import {
   DEFAULT_VOTING_BLOCKS,
   findPolicyProblem,
+  type GroupPolicy,
   groupAddress,
 } from '../../../actors/pocket/chain/state/groups/group.ts';
 import { policyJson } from '../../../actors/pocket/chain/state/groups/group-json.ts';
@@ -15,7 +16,7 @@ import { parseOwner } from '../init/network-params.ts';
 export const DEFAULT_OWNER_DELAY = '172800';
 
 /** The owner of a new network, and the entries of `groups` in its genesis file. */
-interface GenesisOwner {
+export interface GenesisOwner {
   readonly address: string | undefined;
   readonly groups: object[];
 }
@@ -51,6 +52,10 @@ export function parseGenesisOwner(
   };
   const problem = findPolicyProblem(policy);
   if (problem !== null) throw usageError(`--owner is invalid: ${problem}`);
+  return groupOwner(policy);
+}
+
+export function groupOwner(policy: GroupPolicy): GenesisOwner {
   const address = toHex(groupAddress(new Uint8Array(), policy, 0));
   return { address, groups: [{ address, ...policyJson(policy) }] };
 }

@@ -189,12 +189,22 @@ describe('potoroo genesis', () => {
     assert.equal(genesis.params.get('protocol_version'), '5');
     assert.deepEqual([genesis.params.get('feature.ibc'), genesis.params.get('ibc_fee_per_byte')], ['on', '1']);
     assert.match(stderr, /nobody governs/);
+    const group = await run(
+      join(directory, 'group.json'),
+      ...flags,
+      '--owner',
+      `1/${account.slice(0, 42)},${'ab'.repeat(20)}`,
+    );
+    assert.match(group.stderr, /fees of governance: (ab){20}\. /);
     const other = join(directory, 'governed.json');
     assert.match(
       (await run(other, ...flags, '--owner', DEFAULT_OWNER.toUpperCase())).stderr,
       /^error USAGE: .*private key/,
     );
-    assert.equal((await run(other, ...flags, '--owner', account.slice(0, 42), '--protocol-version', '1')).stderr, '');
+    assert.match(
+      (await run(other, ...flags, '--owner', account.slice(0, 42), '--protocol-version', '1')).stderr,
+      /^warning: a signing key is the output address.*\nwarning: an output address has too little for the fees.*\n$/,
+    );
     const { params } = readGenesis(other).genesis;
     assert.deepEqual([params.has('protocol_version'), [...params.values()].includes(DEFAULT_OWNER)], [false, false]);
     assert.match((await run(file, ...flags)).stderr, /^error USAGE: .* already exists/);

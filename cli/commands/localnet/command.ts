@@ -33,6 +33,7 @@ interface Flags {
   dir: string;
   databaseUrl?: string;
   genesis?: string;
+  rehearse?: string;
   protocolVersion?: string;
   service: Record<string, string>;
   relays: boolean;
@@ -87,6 +88,14 @@ export function localnetCommand(): Command {
       'PostgreSQL server for all nodes, with one schema per node (default: an embedded server per node)',
     )
     .option('--genesis <file>', 'JSON file with genesis entries that override the defaults of a new network')
+    .addOption(
+      new Option(
+        '--rehearse <network>',
+        'run the network file of a real network with throwaway keys, by default in ./rehearsal',
+      )
+        .conflicts(['validators', 'genesis', 'protocolVersion', 'service', 'sample', 'load', 'ibc'])
+        .implies({ dir: 'rehearsal' }),
+    )
     .addOption(protocolVersionOption())
     .option(
       '--service <id=url>',
@@ -117,6 +126,7 @@ Examples:
   $ potoroo localnet --dir ./public --full-nodes 2 --sentries
   $ echo '{"leader_election": "sortition", "vote_weight": "stake"}' > drawn.json
   $ potoroo localnet --dir ./drawn --genesis drawn.json
+  $ potoroo localnet --rehearse network.yaml
   $ potoroo localnet node kill 2
   $ potoroo localnet --dir ./ethereum --service 0021=http://127.0.0.1:8545 --sample 0021
   $ potoroo localnet --ibc --dir ./localnet-ibc
@@ -172,6 +182,8 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
         chaos: chaosOf(flags),
         json: flags.json,
         script: SCRIPT,
+        ...(flags.rehearse !== undefined &&
+          (await import('./rehearsal.ts')).rehearsalOptions(flags.rehearse, MAX_VALIDATORS)),
       });
     })
     .addCommand(nodeCommand());

@@ -46,8 +46,10 @@ export function listsBech32(list: string): boolean {
  * @throws ADDRESS_INVALID
  */
 export function normalizeAddress(text: string, prefix: string): string {
-  const address = fromBech32(text, prefix) ?? normalizeHex(text);
-  if (HEX_ADDRESS.test(address)) return address;
+  // Hex comes first, because a failed Bech32 decoding is slow.
+  const digits = normalizeHex(text);
+  const address = HEX_ADDRESS.test(digits) ? digits : fromBech32(text, prefix);
+  if (address !== null) return address;
   throw new CodedError('ADDRESS_INVALID', explainInvalid(text, prefix), {
     value: text.slice(0, 80),
     length: text.length,

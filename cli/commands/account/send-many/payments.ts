@@ -36,7 +36,7 @@ const SPLIT_AMOUNT = /^\d{1,3},\d{3}(?:\.\d+)?$|^[\d.]+,[\d.]+\s?[uµ]?pokt$/i;
 /** A mistyped address still has a longer word than any label. */
 const RESEMBLES_ADDRESS = /\w{20}/;
 
-interface Notation {
+export interface Notation {
   /** Of Bech32 addresses. */
   readonly prefix: string;
   /** The addresses of keys, by their names. */
@@ -46,12 +46,8 @@ interface Notation {
 
 /** Reads a list of payments. No row is skipped: it is a payment, empty, or an error. @throws PAYMENTS_INVALID */
 export function parsePayments(text: string, notation: Notation): { payments: Payment[]; ignoredColumns: string[] } {
-  const table = findTable(text, isHeader);
-  if (table === null || !isHeader(table.header.cells))
-    throw invalidPayments('the file has no header. Name the columns "address" and "amount", or "amount (POKT)"');
-  const { title, header, rows, separator } = table;
-  const stray = title.findIndex((line) => CONTAINS_ADDRESS.test(line) && line.split(separator).filter(Boolean)[1]);
-  if (stray >= 0) throw invalidPayments(`line ${stray + 1}: an address is above the header. Move or remove the row`);
+  const table = findPaymentTable(text);
+  const { rows } = table;
   if (rows.length === 0 || rows.length > MAX_PAYMENTS)
     throw invalidPayments(`the file has ${rows.length} payments. It must have 1 to ${MAX_PAYMENTS}`);
   const parseRow = rowParser(table, notation);
@@ -67,8 +63,23 @@ export function parsePayments(text: string, notation: Notation): { payments: Pay
   });
   const more = problems.length > MAX_PROBLEMS ? `; and ${problems.length - MAX_PROBLEMS} more` : '';
   if (problems.length > 0) throw invalidPayments(problems.slice(0, MAX_PROBLEMS).join('; ') + more);
+  return { payments, ignoredColumns: ignoredColumnsOf(table) };
+}
+
+/** @throws PAYMENTS_INVALID */
+export function findPaymentTable(text: string): Table {
+  const table = findTable(text, isHeader);
+  if (table === null || !isHeader(table.header.cells))
+    throw invalidPayments('the file has no header. Name the columns "address" and "amount", or "amount (POKT)"');
+  const { title, separator } = table;
+  const stray = title.findIndex((line) => CONTAINS_ADDRESS.test(line) && line.split(separator).filter(Boolean)[1]);
+  if (stray >= 0) throw invalidPayments(`line ${stray + 1}: an address is above the header. Move or remove the row`);
+  return table;
+}
+
+export function ignoredColumnsOf({ header }: Table): string[] {
   const isUsed = (cell: string) => Object.values(COLUMNS).some((titles) => titles.test(normalizeTitle(cell)));
-  return { payments, ignoredColumns: header.cells.filter((cell) => cell !== '' && !isUsed(cell)) };
+  return header.cells.filter((cell) => cell !== '' && !isUsed(cell));
 }
 
 export function totalOf(payments: readonly Payment[]): bigint {
@@ -88,13 +99,13 @@ function isHeader(cells: readonly string[]): boolean {
 }
 
 /** -1 if there is no such column. */
-function findColumn({ line, cells }: Row, name: keyof typeof COLUMNS): number {
+export function findColumn({ line, cells }: Row, name: keyof typeof COLUMNS): number {
   const [first, second] = cells.filter((cell) => COLUMNS[name].test(normalizeTitle(cell)));
   if (second === undefined) return first === undefined ? -1 : cells.indexOf(first);
   throw invalidPayments(`line ${line}: both "${first}" and "${second}" could be the ${name}. Rename one`);
 }
 
-function rowParser({ header, separator }: Table, notation: Notation): (row: Row) => Payment {
+export function rowParser({ header, separator }: Table, notation: Notation): (row: Row) => Payment {
   const { decimalMark } = notation;
   const amountColumn = findColumn(header, 'amount');
   const columns = [amountColumn, ...(['address', 'memo', 'unit'] as const).map((name) => findColumn(header, name))];

@@ -37,7 +37,8 @@ export class Screen {
     // `localnet` is the default directory, so commands need no --dir for it.
     const there = here === 'localnet' ? '' : ` --dir ${shellWord(here)}`;
     const selected = there === '' && !hasDefaultHome() ? '' : ` --dir ${shellWord(here)}`;
-    const example = ['account send alice bob 1.5pokt --wait', 'query balance bob'];
+    const [from, to = from] = status.rehearsal?.keys ?? ['alice', 'bob'];
+    const example = [`account send ${from} ${to} 1.5pokt --wait`, `query balance ${to}`];
     const { nodes } = status;
     // The network tolerates the loss of one sentry, as it does that of the last of four validators.
     const victim = withRole(nodes, 'sentry')[0]?.number ?? nodes.length;
@@ -45,6 +46,7 @@ export class Screen {
       '',
       `${nodes.length === 1 ? 'One validator is' : `${formatTopology(nodes)} are`} running on this machine. Press Ctrl-C to stop. The network resumes on the next start.`,
       '',
+      ...rehearsalLines(status),
       `Open in a browser: ${status.nodes[0]?.rpc_url}/`,
       '',
       'Or try these commands in another terminal, in this directory:',
@@ -116,6 +118,15 @@ export class Screen {
     );
     if (report.chaos !== undefined) this.print(chaosText(report.chaos));
   }
+}
+
+function rehearsalLines({ rehearsal, network_id }: LocalnetStatus): string[] {
+  if (rehearsal === undefined) return [];
+  return [
+    `This is a rehearsal with the ID ${network_id}. Its transactions are not valid on ${rehearsal.network_id}.`,
+    `Throwaway keys: ${rehearsal.keys.join(', ')}`,
+    '',
+  ];
 }
 
 function chaosText({ seed, actor_kills, node_kills, by, recovery_ms }: ChaosStats): string {

@@ -54,6 +54,7 @@ function requireSupportedOptions(options: LocalnetOptions): void {
     '--chaos': options.chaos,
     '--service': Object.keys(options.services ?? {})[0],
     '--sample': options.sampled,
+    '--rehearse': options.rehearsal,
   };
   for (const [option, value] of Object.entries(given)) {
     if (value !== undefined) throw usageError(`${option} needs a single network, and cannot be used with --ibc`);

@@ -1,0 +1,75 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { genesisStatePath } from '../../../actors/home-layout.ts';
+import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
+import { encodeNetwork, type GenesisFiles, supplyOf } from '../../../config/new-network.ts';
+import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+import { Command } from '../../command.ts';
+import { formatFields } from '../../terminal/columns.ts';
+import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
+import { hashGenesisText } from '../init/genesis.ts';
+import { describeControl } from './control.ts';
+import { readNetwork } from './network-file/read-network.ts';
+import { ownOptions } from './parent-options.ts';
+import { fewestToHalt, formatSummary } from './summary.ts';
+import { networkWarnings } from './warnings.ts';
+
+interface Flags {
+  out: string;
+  dryRun: boolean;
+  json: boolean;
+}
+
+export function buildCommand(): Command {
+  return new Command('build')
+    .description('Create the genesis file from a network file, and show what it will mean')
+    .argument('<network>', 'YAML file with the founders, the owner, the funds and the parameters')
+    .option('--out <file>', 'the genesis file; a different one is never overwritten', 'genesis.json')
+    .option('--dry-run', 'show the summary and the hash, and write nothing', false)
+    .jsonOption()
+    .notes(`The same input gives the same genesis_sha256 on every machine with this release. docs/network/launch.md has a
+network file to copy, and docs/reference/genesis.md lists its keys.`)
+    .examples(
+      'potoroo genesis build network.yaml',
+      'potoroo genesis build network.yaml --dry-run --field genesis_sha256',
+    )
+    .action((file: string, _flags: unknown, self: Command) => build(file, ownOptions<Flags>(self)));
+}
+
+function build(file: string, { out, dryRun, json }: Flags): void {
+  const network = readNetwork(file);
+  const { genesis, balances } = network;
+  const files = encodeNetwork(network);
+  const owner = genesis.params.get(ACL_OWNER);
+  const made = {
+    ...(!dryRun && writeFiles(out, files)),
+    network_id: genesis.networkId,
+    ...(owner !== DEFAULT_OWNER && { owner }),
+    genesis_sha256: hashGenesisText(files.text),
+  };
+  const control = describeControl(genesis);
+  const warnings = [...control.filter((line) => line.startsWith('warning: ')), ...networkWarnings(network, Date.now())];
+  const costs = control.filter((line) => !warnings.includes(line)).map((line) => `${line}.`);
+  if (json)
+    printJson({
+      ...made,
+      supply: String(supplyOf(network)),
+      accounts: balances.size,
+      fewest_to_halt: fewestToHalt(network),
+      warnings,
+    });
+  else print([...formatSummary(network), ...costs, '', ...formatFields(made, 14)]);
+  note(warnings);
+}
+
+/** The genesis file is written last, so its state file is complete if it exists. @throws USAGE */
+function writeFiles(file: string, { text, state }: GenesisFiles): object {
+  const contents = new Map<string, Buffer>(state ? [[genesisStatePath(file), state]] : []).set(file, Buffer.from(text));
+  for (const [path, bytes] of contents) {
+    if (existsSync(path) && !readFileSync(path).equals(bytes))
+      throw usageError(
+        `${path} already exists, and differs. If no network uses it, delete it. Otherwise pass another --out`,
+      );
+  }
+  for (const [path, bytes] of contents) writeFileAtomically(path, bytes, 0o644);
+  return { file, ...(state && { state_file: genesisStatePath(file) }) };
+}

@@ -1,0 +1,108 @@
+import { stringify } from 'yaml';
+import { toPokt } from '../../../../actors/pocket/api/text/amounts.ts';
+import { MAX_VALIDATORS } from '../../../../actors/pocket/chain/consensus/validators.ts';
+import { normalizeAddress } from '../../../../actors/pocket/chain/encoding/address-text.ts';
+import { findProfileProblem } from '../../../../actors/pocket/chain/state/delegation/profile.ts';
+import { isServiceUrl } from '../../../../actors/pocket/chain/transactions/service-url.ts';
+import { addressOfKey } from '../../../../sdk/client/signer.ts';
+import { parseHex32 } from '../../../terminal/arguments.ts';
+import { STANDARD_PORTS } from '../../init/home.ts';
+import { withPort } from '../../init/peers.ts';
+import { formatCommission, parseCommission } from '../../staking/commission.ts';
+import { Field, invalidValue } from './field.ts';
+import { parseAmountWithUnit, parseKeyAddress } from './values.ts';
+
+const KEYS = ['name', 'website', 'commission', 'stake', 'output', 'announce', 'public_key', 'address'] as const;
+/** It becomes the name of a key in a rehearsal, and is too short to be an address. */
+const LABEL = /^[a-z][a-z0-9-]{0,30}$/;
+const RESERVED_LABEL = /^(?:owner|nobody|referendum|member-\d+)$/;
+
+/** What a founder publishes. The key and the addresses are hex. */
+export interface FounderEntry {
+  readonly publicKey: string;
+  readonly address: string;
+  readonly output: string;
+  /** host:port */
+  readonly announce: string;
+  readonly stake: bigint;
+  readonly profile: { readonly name: string; readonly website: string; readonly commission: number };
+}
+
+export interface Founder extends FounderEntry {
+  /** Its name in the network file. */
+  readonly label: string;
+  readonly stakeField: Field;
+}
+
+export function formatEntry({ publicKey, address, output, announce, stake, profile }: FounderEntry): string {
+  const entry: Record<(typeof KEYS)[number], string | undefined> = {
+    name: profile.name,
+    website: profile.website || undefined,
+    commission: formatCommission(profile.commission),
+    stake: `${toPokt(stake)}pokt`,
+    output,
+    announce,
+    public_key: publicKey,
+    address,
+  };
+  return stringify(entry);
+}
+
+/** Reads `founders`. Each value is an entry, or the path of a file with one. @throws NETWORK_FILE_INVALID */
+export function readFounders(list: Field, prefix: string): Founder[] {
+  const entries = list.entries();
+  if (entries.size === 0 || entries.size > MAX_VALIDATORS)
+    throw list.invalid(`expected 1 to ${MAX_VALIDATORS} lines such as "acme: acme.yaml"`);
+  const founders: Founder[] = [];
+  for (const [label, field] of entries) {
+    if (!LABEL.test(label)) throw field.invalid('a name is a letter, then up to 30 letters, digits or hyphens');
+    if (RESERVED_LABEL.test(label)) throw field.invalid('this name is reserved. Choose another');
+    const founder = readEntry(label, field.isText ? Field.open(field.readPath()) : field, prefix);
+    const twin = founders.find(({ address }) => address === founder.address);
+    if (twin) throw field.invalid(`${twin.label} has the same validator key. Make each entry in its own home`);
+    founders.push(founder);
+  }
+  return founders;
+}
+
+function readEntry(label: string, entry: Field, prefix: string): Founder {
+  const fields = entry.record(KEYS);
+  const publicKey = fields.public_key.read((text) => parseHex32(text, 'expected 64 hex digits'));
+  const address = addressOfKey(publicKey);
+  if ((fields.address.readIfSet((text) => normalizeAddress(text, prefix)) ?? address) !== address)
+    throw fields.public_key.invalid('the key does not match the address, so one is mistyped. Copy the entry again');
+  return {
+    label,
+    publicKey,
+    address,
+    output: fields.output.read((text) => parseKeyAddress(text, prefix)),
+    announce: fields.announce.read(parseEndpoint),
+    stake: fields.stake.read(parseAmountWithUnit),
+    stakeField: fields.stake,
+    profile: {
+      name: fields.name.read(profileText('name')),
+      website: fields.website.readIfSet(profileText('website')) ?? '',
+      commission: fields.commission.read(parseCommission),
+    },
+  };
+}
+
+/** Editors store accents in either of two forms, which must give the same hash. */
+export function profileText(key: 'name' | 'website'): (text: string) => string {
+  return (text) => {
+    const normal = text.trim().normalize('NFC');
+    if (key === 'name' && normal === '') throw invalidValue('expected a name. If it begins with #, put it in quotes');
+    const problem = findProfileProblem({ name: '', website: '', commission: 0, [key]: normal });
+    if (problem !== null) throw invalidValue(problem);
+    return normal;
+  };
+}
+
+/** @returns host:port */
+export function parseEndpoint(text: string): string {
+  const endpoint = withPort(text.toLowerCase(), STANDARD_PORTS.p2p);
+  const isDialable =
+    isServiceUrl(endpoint) && URL.canParse(`http://${endpoint}`) && !/^(?:0\.0\.0\.0|\[::\]):|\//.test(endpoint);
+  if (isDialable) return endpoint;
+  throw invalidValue('expected the host or host:port that other nodes dial, such as node.example.org:42069');
+}

@@ -1,0 +1,283 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { genesisStatePath, homeLayout } from '../../../../actors/home-layout.ts';
+import { toBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
+import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
+import { decodeStateLines } from '../../../../actors/pocket/chain/genesis/state-file.ts';
+import { POOL_DAO } from '../../../../actors/pocket/chain/state/pools.ts';
+import { listKeys } from '../../../../actors/pocket/keys/keystore.ts';
+import { parseGenesisFile, readGenesis } from '../../../../config/genesis-file.ts';
+import { loadConfig } from '../../../../config/load.ts';
+import { encodeNetwork } from '../../../../config/new-network.ts';
+import { localnetLayout } from '../../../../local-network/files.ts';
+import { chooseAdditionalPorts } from '../../../../local-network/ports.ts';
+import { prepareNetwork } from '../../../../local-network/setup/network.ts';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
+import { addressOfKey } from '../../../../sdk/client/signer.ts';
+import { codeBlocks, readPage } from '../../../../test/support/pages.ts';
+import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
+import { runCommandWith } from '../../../testing/in-process.ts';
+import { rehearsalOptions } from '../../localnet/rehearsal.ts';
+import { networkWarnings } from '../warnings.ts';
+import { NETWORK_KEYS, readNetwork } from './read-network.ts';
+
+const root = temporaryDirectory();
+const NAMES = ['acme', 'birch', 'cedar', 'dune'];
+const KEYS = NAMES.map((_, index) => toHex(publicKeyOf(new Uint8Array(32).fill(index + 1))));
+/** YAML takes the first three for numbers. */
+const OUTPUTS = [`1e${'5'.repeat(38)}`, '12'.repeat(20), `00${'7'.repeat(38)}`, 'd4'.repeat(20)] as const;
+const [HOLDER, MEMBER] = ['ab'.repeat(20), 'cd'.repeat(20)];
+
+const entry = (index: number): string => `name: Café
+commission: 7.5%
+stake: 100000pokt
+output: ${OUTPUTS[index]}
+announce: node${index}.example
+public_key: ${KEYS[index]}
+address: ${addressOfKey(KEYS[index]!)}
+`;
+const FILES: Record<string, string> = {
+  'network.yaml': `chain_id: 1e3
+genesis_time: 2026-01-31
+founders:
+  acme: acme.yaml
+  birch: birch.yaml
+  cedar: cedar.yaml
+  dune: dune.yaml
+owner:
+  members: [acme, birch, ${MEMBER}]
+  threshold: 2
+treasury: 9007199254740993upokt
+fee_funds: 10pokt
+balances: balances.csv
+params:
+  validator_unstaking_blocks: 3 days
+  message_send_fee: 0.02pokt
+`,
+  'balances.csv': `address,amount (POKT)\n${HOLDER},1234.5\n${OUTPUTS[0]},7\n`,
+  ...Object.fromEntries(NAMES.map((name, index) => [`${name}.yaml`, entry(index)])),
+};
+
+type Edit = (text: string, name: string) => string | Buffer;
+const replace =
+  (from: string | RegExp, to: string): Edit =>
+  (text) =>
+    text.replace(from, to);
+const setting = (lines: string): Edit => replace('params:', `${lines}\nparams:`);
+const csv = (text: string): Edit => replace(FILES['balances.csv']!, text);
+
+function save(...edits: Edit[]): string {
+  const directory = mkdtempSync(join(root, 'network-'));
+  for (const [name, text] of Object.entries(FILES))
+    writeFileSync(
+      join(directory, name),
+      edits.reduce<string | Buffer>((edited, edit) => edit(String(edited), name), text),
+    );
+  return join(directory, 'network.yaml');
+}
+
+const runBeside = (file: string, line: string) => runCommandWith({ cwd: join(file, '..') }, line.split(' '));
+
+test('the genesis file has exactly what the files say, and the summary what that means', async () => {
+  const file = save();
+  const { stdout, stderr } = await runBeside(file, 'genesis build network.yaml');
+  assert.equal(stderr, '');
+  const { genesis } = readGenesis(join(file, '../genesis.json'));
+  const amounts = new Map(
+    [...genesis.accounts, ...genesis.pools].map(({ address, amount }) => [toHex(address), amount]),
+  );
+  assert.deepEqual(
+    [HOLDER, OUTPUTS[0], MEMBER, toHex(POOL_DAO)].map((one) => amounts.get(one)),
+    [1_234_500_000n, 17_000_000n, 10_000_000n, 2n ** 53n + 1n],
+  );
+  assert.deepEqual(genesis.validators.map(({ output }) => toHex(output)).sort(), OUTPUTS.toSorted());
+  assert.deepEqual(
+    genesis.profiles.map(({ commission }) => commission),
+    [750, 750, 750, 750],
+  );
+  assert.deepEqual([genesis.networkId, genesis.params.get('validator_unstaking_blocks')], ['1e3', '518400']);
+  assert.match(
+    stdout,
+    /acme +100,000 POKT +25\.0%.*acme +100,017 POKT.*2 of 4 founders.*3 days to 6 days.*any 2 of acme/s,
+  );
+
+  assert.equal((await runBeside(file, 'genesis build network.yaml')).stdout, stdout);
+  writeFileSync(file, FILES['network.yaml']!.replace('1e3', 'other'));
+  assert.match((await runBeside(file, 'genesis build network.yaml')).stderr, /^error USAGE: .*differs/);
+  assert.match((await runBeside(file, 'genesis build network.yaml --owner referendum')).stderr, /no option --owner/);
+});
+
+test('periods and their defaults follow the block interval', () => {
+  const { params, groups } = readNetwork(save(setting('block_interval_ms: 6000'))).genesis;
+  assert.deepEqual(
+    [params.get('validator_unstaking_blocks'), params.get('referendum_blocks'), groups[0]!.policy.delayBlocks],
+    ['43200', '100800', 14_400n],
+  );
+});
+
+test('the way in which the files are saved does not change the genesis file', () => {
+  const edits: Edit[] = [
+    replace(/\n/g, '\r\n'),
+    replace(/\n/g, '\r'),
+    replace(/\n/g, '  \n\n'),
+    (text) => `\ufeff${text.normalize('NFD')}`,
+    (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
+    (text) => text.replace(/\b[0-9a-f]{40,}/g, (hex) => `0x${hex.toUpperCase()}`),
+    (text) => text.replace(/\b[0-9a-f]{40}\b/g, (hex) => toBech32(hex, 'poto')),
+    (text) => text.replace(/\w+:|pokt|days|node/g, (word) => word.toUpperCase()),
+    replace(/( {2}acme.*\n)(.*\n)/, '$2$1'),
+    replace('acme, birch', 'Birch, acme'),
+    replace('acme.yaml', `\n${entry(0).replace(/^/gm, '    ')}`),
+    replace('.example', '.example:42069'),
+    replace('2026-01-31', '2026-01-31T02:00:00+02:00'),
+    replace('3 days', '72h'),
+    replace('100000pokt', '"100000000000 uPOKT"'),
+    csv(`Allocation\n\nAmount (POKT);Address\n7,00;${OUTPUTS[0]}\n;\n1.234,50;${HOLDER}`),
+    csv(`address\tuPOKT\n${HOLDER}\t1,234,500,000\n${OUTPUTS[0]}\t7000000`),
+  ];
+  const expected = encodeNetwork(readNetwork(save()));
+  for (const [index, edit] of edits.entries())
+    assert.deepEqual(encodeNetwork(readNetwork(save(edit))), expected, `edit ${index}`);
+});
+
+test('a mistake or an ambiguity is refused with its file and line', () => {
+  const mistakes: [RegExp, ...Edit[]][] = [
+    [/network.yaml: line 1: chain_id/, replace('1e3', 'a b')],
+    [/network.yaml: line 2: .*zone/, replace('01-31', '01-31T12:00:00')],
+    [/network.yaml: line 2: .*date/, replace('01-31', '02-30')],
+    [/network.yaml: line 3: founder: unknown key/, replace('founders', 'founder')],
+    [/network.yaml: line 5: .*same validator key/, replace('birch.yaml', 'acme.yaml')],
+    [/network.yaml: line 5: .*repeated/, replace('birch:', 'Acme:')],
+    [/network.yaml: line 6: .*no file/, replace('cedar.yaml', '.')],
+    [/network.yaml: line 9: .*"brich"/, replace('birch,', 'brich,')],
+    [/network.yaml: line 9: .*same address/, replace(MEMBER, OUTPUTS[0])],
+    [/network.yaml: line 10: .*1 to 3/, replace('threshold: 2', 'threshold: 4')],
+    ...['10', '1,5pokt', '10.000pokt', '1e3pokt', '-1pokt', '', '[1pokt]'].map((text): [RegExp, Edit] => [
+      /network.yaml: line 12: fee_funds/,
+      replace('10pokt', text),
+    ]),
+    [/network.yaml: line 14, .*duplicate/, setting('treasury: 1pokt')],
+    [/network.yaml: line 14: block_interval_ms/, setting('block_interval_ms: 0')],
+    [/network.yaml: line 14: max_block_bytes/, setting('max_block_bytes: 5')],
+    ...['3', '1,5 days', '1.000 days', '1M', '90 days'].map((text): [RegExp, Edit] => [
+      /network.yaml: line 15: /,
+      replace('3 days', text),
+    ]),
+    [
+      /network.yaml: line 15: .*evidence/,
+      replace(/message_send_fee.*/, 'validator_max_evidence_age_in_blocks: 4 days'),
+    ],
+    [/network.yaml: line 16: .*unknown parameter/, replace('send_fee', 'sent_fee')],
+    [/network.yaml: line 16: /, replace('0.02pokt', '101pokt')],
+    [/acme.yaml: line 1: name/, replace('Café', '#1')],
+    [/balances.csv: line 1: no row/, csv('address,POKT\n')],
+    [/acme.yaml: line 2: commission/, replace('7.5%', '0.075')],
+    [/acme.yaml: line 3: .*minimum/, replace('100000pokt', '100000upokt')],
+    [/birch.yaml: line 4: .*pool/, replace(OUTPUTS[1], toHex(POOL_DAO))],
+    [/acme.yaml: line 5: announce/, replace('node0.example', '0.0.0.0')],
+    [/acme.yaml: line 6: .*mistyped/, replace(KEYS[0]!, KEYS[1]!)],
+    [/balances.csv: line 1: .*unit/, replace(' (POKT)', '')],
+    [/balances.csv: line 2: .*ambiguous.*decimal_mark/, replace('1234.5', '1.234')],
+    [/balances.csv: line 2: /, replace('1234.5', '1234,5')],
+    [/balances.csv: line 2: .*one amount/, csv(`address,POKT,memo\n${HOLDER},1234,5`)],
+    [/balances.csv: line 2: .*one amount/, csv(`address,POKT,memo\n${HOLDER},1,234,`), setting('decimal_mark: point')],
+    [/balances.csv: line 2: .*lost digits/, replace('1234.5', '1.2E+15')],
+    [/balances.csv: line 2: .*treasury/, replace(HOLDER, toHex(POOL_DAO))],
+    [/balances.csv: line 2: .*another network/, replace(HOLDER, toBech32(HOLDER, 'test'))],
+    [/balances.csv: line 3: line 2 has the same address/, replace(HOLDER, toBech32(OUTPUTS[0], 'poto'))],
+    [/network.yaml: line 13: .*supply/, csv(`address,uPOKT\n${HOLDER},${2n ** 128n - 1n}`)],
+  ];
+  for (const [message, ...edits] of mistakes)
+    assert.throws(() => readNetwork(save(...edits)), { code: 'NETWORK_FILE_INVALID', message }, String(message));
+});
+
+test('what is valid but dangerous gets a warning', () => {
+  const risks: [RegExp, Edit][] = [
+    [/signing key is the output address.*: birch\..*signing key governs/, replace(OUTPUTS[1], addressOfKey(KEYS[3]!))],
+    [/output address has too little.*cedar.*member of its group has too little/, replace('10pokt', '1upokt')],
+    [/acme has at least a third/, replace(entry(0), entry(0).replace('100000', '150000'))],
+    [/in the future/, replace('2026-01', '2126-01')],
+    [/several founders announce/, replace('node1', 'node0')],
+    [/cannot reach/, replace('node1.example', 'localhost')],
+    [/one slash/, replace('100000pokt', '15000pokt')],
+  ];
+  for (const [message, edit] of risks)
+    assert.match(networkWarnings(readNetwork(save(edit)), Date.UTC(2027)).join(), message);
+});
+
+test("`init` finds the address of a founder's entry and its peers", async () => {
+  const file = save(replace('acme.yaml', 'own.yaml'));
+  const [port] = await chooseAdditionalPorts([], 1);
+  const founder = `genesis founder own.yaml --home home --name #1: --commission 5% --unencrypted --announce Own.example:${port} --output`;
+  assert.match((await runBeside(file, `${founder} ${'00'.repeat(20)}`)).stderr, /^error USAGE: --output/);
+  assert.ok(!existsSync(join(file, '../home')));
+  for (const line of [`${founder} ${HOLDER}`, 'genesis build network.yaml'])
+    assert.equal((await runBeside(file, line)).code, 0);
+  assert.match((await runBeside(file, `${founder.replace('own', 'hot')} validator`)).stderr, /is the validator key/);
+
+  const init = (options: string) => runBeside(file, `init --genesis genesis.json --unencrypted --home ${options}`);
+  assert.match((await init('home')).stderr, new RegExp(`belongs to ${HOLDER}`));
+  const { listen, announce, peers } = loadConfig(join(file, '../home')).p2p;
+  assert.deepEqual([listen, announce], [[`/ip4/0.0.0.0/tcp/${port}`], [`/dns/own.example/tcp/${port}`]]);
+  assert.deepEqual(
+    peers.toSorted(),
+    [1, 2, 3].map((index) => `/dns/node${index}.example/tcp/42069`),
+  );
+  assert.deepEqual(loadConfig(join(file, '../home')).output_addresses, [HOLDER]);
+  const other = await init('other');
+  assert.match(other.stdout + other.stderr, /peers +4\n.*listen +\/ip4\/127\.0\.0\.1.*starts as a full node/s);
+});
+
+test('a rehearsal keeps every amount, also in a state file, but no key, host or network ID', async () => {
+  const rows = Array.from({ length: 10_001 }, (_, index) => `${String(index).padStart(40, 'e')},${index + 1}\n`);
+  const file = save(
+    csv(`address,uPOKT\n${rows.join('')}`),
+    setting('vote_weight: validator'),
+    replace('params:', `params:\n  message_send_fee_owner: ${HOLDER}`),
+  );
+  await runBeside(file, 'genesis build network.yaml');
+  const layout = localnetLayout(join(file, '../rehearsal'));
+  const { nodes, network_id } = await prepareNetwork(layout, rehearsalOptions(file, 4));
+  const [real, rehearsed] = [join(file, '../genesis.json'), homeLayout(layout.home(4)).genesis];
+  const stateOf = (path: string) => readFileSync(genesisStatePath(path), 'utf8');
+  const amountsOf = (path: string) =>
+    decodeStateLines(stateOf(path))
+      .accounts.map(({ amount }) => amount)
+      .sort();
+  assert.equal(amountsOf(real).length, rows.length + 6);
+  assert.deepEqual(amountsOf(rehearsed), amountsOf(real));
+
+  const { text, genesis } = readGenesis(rehearsed);
+  const replaced = [...KEYS, ...KEYS.map(addressOfKey), ...OUTPUTS, HOLDER, MEMBER, '.example', '"1e3"'];
+  assert.deepEqual(
+    replaced.filter((one) => (text + stateOf(rehearsed)).includes(one)),
+    [],
+  );
+  assert.deepEqual([genesis.networkId, genesis.allowV1Transactions], [network_id, false]);
+  const keys = new Map((await listKeys(layout.accounts)).keys.map(({ name, address }) => [name, address]));
+  const outputs = new Map(genesis.validators.map(({ address, output }) => [toHex(address), toHex(output)]));
+  assert.deepEqual(
+    nodes.map(({ address }) => outputs.get(address)),
+    NAMES.map((name) => keys.get(name)),
+  );
+  assert.deepEqual(
+    genesis.groups[0]!.policy.members.map(toHex),
+    ['acme', 'birch', 'member-3'].map((name) => keys.get(name)).sort(),
+  );
+  assert.deepEqual(loadConfig(layout.home(4)).output_addresses, [keys.get('dune')]);
+  assert.equal(genesis.params.get('message_send_fee_owner'), keys.get('message_send_fee_owner'));
+
+  assert.equal((await prepareNetwork(layout, rehearsalOptions(file, 4))).network_id, network_id);
+  await assert.rejects(prepareNetwork(layout, rehearsalOptions(save(), 4)), { code: 'LOCALNET_MISMATCH' });
+});
+
+test('the reference has every key of the network file, and a valid genesis file', () => {
+  parseGenesisFile(codeBlocks('docs/reference/genesis.md', 'json').get('The genesis file')!, 'the example');
+  const [section] = readPage('docs/reference/genesis.md').split('\n## The genesis file');
+  assert.deepEqual(
+    NETWORK_KEYS.filter((key) => !section!.includes(`\`${key}\``)),
+    [],
+  );
+});

@@ -1,0 +1,156 @@
+import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
+import { VALIDATOR_ALLOW_LIST } from '../../../../actors/pocket/chain/consensus/voting-rules.ts';
+import {
+  ADDRESS_PREFIX,
+  ADDRESS_PREFIX_FIX,
+  DEFAULT_ADDRESS_PREFIX,
+} from '../../../../actors/pocket/chain/encoding/address-text.ts';
+import { MAX_AMOUNT } from '../../../../actors/pocket/chain/encoding/amounts.ts';
+import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
+import type { FullGenesis } from '../../../../actors/pocket/chain/genesis/genesis.ts';
+import { genesisSchema } from '../../../../actors/pocket/chain/genesis/genesis-schema.ts';
+import { parseGenesis } from '../../../../actors/pocket/chain/genesis/parse-genesis.ts';
+import { findUngovernable } from '../../../../actors/pocket/chain/governance/param-checks.ts';
+import { FEATURES, LATEST_VERSION } from '../../../../actors/pocket/chain/governance/versions.ts';
+import { integerParam } from '../../../../actors/pocket/chain/state/param-value.ts';
+import { POOL_DAO } from '../../../../actors/pocket/chain/state/pools.ts';
+import { networkParams } from '../../../../config/network-params.ts';
+import { type NewNetwork, supplyOf } from '../../../../config/new-network.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { ownerParams } from '../../init/network-params.ts';
+import { governingKeys } from '../custody.ts';
+import { readBalances } from './balances.ts';
+import { Field, invalidValue } from './field.ts';
+import { type Founder, readFounders } from './founders.ts';
+import { readOwner, readParams } from './governance.ts';
+import { oneOf, parseAmountWithUnit, parseTime } from './values.ts';
+
+export const NETWORK_KEYS = [
+  'chain_id',
+  'genesis_time',
+  'address_prefix',
+  'founders',
+  'owner',
+  'treasury',
+  'fee_funds',
+  'balances',
+  'decimal_mark',
+  'params',
+  'features',
+  'vote_weight',
+  'leader_election',
+  'block_interval_ms',
+  'empty_block_interval_ms',
+  'max_block_bytes',
+  'tx_window_blocks',
+] as const;
+type Fields = Record<(typeof NETWORK_KEYS)[number], Field>;
+
+/** Reads a network file and the files that it names. It reads no clock and no key. @throws NETWORK_FILE_INVALID */
+export function readNetwork(file: string): NewNetwork {
+  const root = Field.open(file);
+  const fields = root.record(NETWORK_KEYS);
+  const prefix = fields.address_prefix.readIfSet(parsePrefix) ?? DEFAULT_ADDRESS_PREFIX;
+  const founders = readFounders(fields.founders, prefix);
+  const genesis = validate(genesisEntries(fields, founders, prefix), root, fields.params);
+  const minimum = integerParam(genesis.params, 'validator_minimum_stake');
+  const small = founders.find(({ stake }) => stake < minimum);
+  if (small) throw small.stakeField.invalid(`expected at least validator_minimum_stake, ${formatTokens(minimum)}`);
+  const keys = nameKeys(founders, genesis);
+  const network = {
+    genesis,
+    keys,
+    balances: readFunds(fields, prefix, new Set(keys.values())),
+    founders: new Map(founders.map(({ label, address }) => [label, address])),
+  };
+  if (supplyOf(network) > MAX_AMOUNT) throw fields.balances.invalid(`the supply exceeds ${formatTokens(MAX_AMOUNT)}`);
+  return network;
+}
+
+function parsePrefix(text: string): string {
+  if (ADDRESS_PREFIX.test(text.toLowerCase())) return text.toLowerCase();
+  throw invalidValue(ADDRESS_PREFIX_FIX);
+}
+
+/** The JSON of the genesis file, without accounts. */
+function genesisEntries(fields: Fields, founders: readonly Founder[], prefix: string): object {
+  const settings = readSettings(fields);
+  const blockIntervalMs = settings.block_interval_ms;
+  const context = { prefix, blockIntervalMs, founders };
+  const owner = readOwner(fields.owner, context);
+  const chosen = readParams(fields.params, context, owner);
+  // Without a list, one vote per validator would let a few minimum stakes halt the chain.
+  if (settings.vote_weight === 'validator' || VALIDATOR_ALLOW_LIST in chosen)
+    chosen[VALIDATOR_ALLOW_LIST] = [...founders.map(({ address }) => address), chosen[VALIDATOR_ALLOW_LIST] ?? ''].join(
+      ',',
+    );
+  return {
+    ...settings,
+    address_prefix: prefix,
+    protocol_version: LATEST_VERSION,
+    params: { ...ownerParams(owner.address), ...networkParams(LATEST_VERSION, { blockIntervalMs, chosen }) },
+    groups: owner.groups,
+    pools: [{ address: toHex(POOL_DAO), amount: String(fields.treasury.readIfSet(parseAmountWithUnit) ?? 0n) }],
+    validators: founders.toSorted((a, b) => (a.address < b.address ? -1 : 1)).map(validatorEntry),
+  };
+}
+
+function readSettings(fields: Fields) {
+  const whole = (
+    key: 'block_interval_ms' | 'empty_block_interval_ms' | 'max_block_bytes' | 'tx_window_blocks',
+  ): number => {
+    const { data, error } = genesisSchema.shape[key].safeParse(fields[key].readIfSet(String));
+    if (error) throw fields[key].invalid(error.issues[0]!.message);
+    return data;
+  };
+  const [busyMs, idleMs] = [whole('block_interval_ms'), whole('empty_block_interval_ms')];
+  const features = fields.features.items().map((item) => item.read(oneOf(...Object.keys(FEATURES))));
+  return {
+    chain_id: fields.chain_id.read(String),
+    genesis_time: fields.genesis_time.read(parseTime),
+    features: [...new Set(features)].sort(),
+    vote_weight: fields.vote_weight.readIfSet(oneOf('stake', 'validator')) ?? 'stake',
+    leader_election: fields.leader_election.readIfSet(oneOf('round_robin', 'sortition')),
+    block_interval_ms: busyMs,
+    empty_block_interval_ms: fields.empty_block_interval_ms.isSet ? idleMs : Math.max(busyMs, idleMs),
+    max_block_bytes: whole('max_block_bytes'),
+    tx_window_blocks: whole('tx_window_blocks'),
+  };
+}
+
+function validatorEntry({ address, publicKey, announce, stake, output, profile }: Founder): object {
+  return { address, public_key: publicKey, service_url: announce, staked_amount: String(stake), output, profile };
+}
+
+/** Applies the checks of a node and of governance. An error points at the first key that it names and the file sets. */
+function validate(entries: object, root: Field, params: Field): FullGenesis {
+  try {
+    const genesis = parseGenesis(JSON.stringify(entries));
+    const [problem] = findUngovernable(genesis.params);
+    if (problem) throw invalidValue(problem.fix);
+    return genesis;
+  } catch (error) {
+    if (!(error instanceof CodedError)) throw error;
+    const words = error.message.split(/\W+/);
+    const [field] = [params.entries(), root.entries()].flatMap((set) => words.flatMap((word) => set.get(word) ?? []));
+    throw (field ?? root).invalid(error.message.replace(/^genesis: /, ''));
+  }
+}
+
+function nameKeys(founders: readonly Founder[], genesis: FullGenesis): Map<string, string> {
+  const outputs = founders.map(({ label, output }): [string, string] => [label, output]);
+  const others = [...governingKeys(genesis)].filter(([, address]) =>
+    founders.every(({ output }) => output !== address),
+  );
+  return new Map([...outputs, ...others]);
+}
+
+function readFunds(fields: Fields, prefix: string, feePayers: ReadonlySet<string>): Map<string, bigint> {
+  const decimalMark = fields.decimal_mark.readIfSet(oneOf('point', 'comma'));
+  const feeFunds = fields.fee_funds.readIfSet(parseAmountWithUnit) ?? 0n;
+  const balances = fields.balances.isSet
+    ? readBalances(fields.balances.readPath(), { prefix, decimalMark })
+    : new Map<string, bigint>();
+  if (feeFunds > 0n) for (const address of feePayers) balances.set(address, (balances.get(address) ?? 0n) + feeFunds);
+  return balances;
+}

@@ -1,0 +1,125 @@
+import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { formatPeriod } from '../../../actors/pocket/api/text/params.ts';
+import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { integerParam } from '../../../actors/pocket/chain/state/param-value.ts';
+import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '../../../actors/pocket/chain/state/params.ts';
+import { POOL_DAO, POOL_VALIDATOR_STAKE } from '../../../actors/pocket/chain/state/pools.ts';
+import { REFERENDUM_ADDRESS } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
+import { type NewNetwork, supplyOf } from '../../../config/new-network.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import { formatCommission } from '../staking/commission.ts';
+
+/** What a network file will mean, for the founders to check before they launch. */
+
+const LARGEST_SHOWN = 3;
+
+export function formatSummary(network: NewNetwork): string[] {
+  const rules = [describeHalt(network), describeLeaving(network), ...describeOwners(network)];
+  return [...formatFounders(network), '', ...formatHolders(network), '', ...rules];
+}
+
+/** The founder whose output address this is, or else the address in Bech32. */
+export function nameOf({ founders, keys, genesis }: NewNetwork, address: string): string {
+  if (address === toHex(REFERENDUM_ADDRESS)) return 'referenda';
+  return [...founders.keys()].find((name) => keys.get(name) === address) ?? toBech32(address, genesis.addressPrefix);
+}
+
+/** The fewest founders without which no quorum is left, the strongest first. */
+export function fewestToHalt({ genesis, founders }: NewNetwork): string[] {
+  const set = genesisValidators(genesis);
+  const powers = [...founders].map(([name, address]) => ({ name, power: set.byAddress(address)?.power ?? 0n }));
+  const names: string[] = [];
+  let offline = 0n;
+  for (const { name, power } of powers.sort((a, b) => Number(b.power - a.power))) {
+    if (3n * offline >= set.totalPower) break;
+    names.push(name);
+    offline += power;
+  }
+  return names;
+}
+
+function percent(part: bigint, whole: bigint): string {
+  return `${((100 * Number(part)) / Number(whole)).toFixed(1)}%`;
+}
+
+function formatFounders({ genesis, founders }: NewNetwork): string[] {
+  const set = genesisValidators(genesis);
+  const rows = [...founders].map(([name, hex]) => {
+    const { address, stakedAmount, output } = genesis.validators.find((one) => toHex(one.address) === hex)!;
+    const { commission } = genesis.profiles.find(({ validator }) => equalBytes(validator, address))!;
+    const votes = percent(set.byAddress(hex)?.power ?? 0n, set.totalPower);
+    return [name, formatTokens(stakedAmount), votes, formatCommission(commission), toHex(output)];
+  });
+  return formatColumns([['founder', 'stake', 'votes', 'commission', 'output address'], ...rows], [0, 4]);
+}
+
+function formatHolders(network: NewNetwork): string[] {
+  const { genesis, balances } = network;
+  const owned = new Map<string, bigint>();
+  for (const name of network.founders.keys())
+    owned.set(network.keys.get(name)!, balances.get(network.keys.get(name)!) ?? 0n);
+  for (const { output, stakedAmount } of genesis.validators)
+    owned.set(toHex(output), owned.get(toHex(output))! + stakedAmount);
+  const others = [...balances]
+    .filter(([address]) => !owned.has(address))
+    .sort(([, a], [, b]) => Number(b > a) - Number(b < a));
+  const rest = others.slice(LARGEST_SHOWN);
+  const supply = supplyOf(network);
+  const row = (holder: string, amount: bigint): string[] => [holder, formatTokens(amount), percent(amount, supply)];
+  const pool = (address: Uint8Array): bigint => genesis.pools.find((one) => equalBytes(one.address, address))!.amount;
+  const restName = `${rest.length.toLocaleString('en-US')} more account${rest.length === 1 ? '' : 's'}`;
+  const rows = [
+    ['holder', 'stake and balance', 'share'],
+    ...[...owned, ...others.slice(0, LARGEST_SHOWN)].map(([address, amount]) => row(nameOf(network, address), amount)),
+    ...(rest.length === 0
+      ? []
+      : [
+          row(
+            restName,
+            rest.reduce((sum, [, amount]) => sum + amount, 0n),
+          ),
+        ]),
+    row('the treasury', pool(POOL_DAO)),
+    row('the supply', supply),
+    row('of which staked', pool(POOL_VALIDATOR_STAKE)),
+  ];
+  return formatColumns(rows, [0]);
+}
+
+function describeHalt(network: NewNetwork): string {
+  const names = fewestToHalt(network);
+  return `The chain halts while a third of the votes is offline. That takes ${names.length} of ${network.founders.size} founders, such as ${new Intl.ListFormat('en').format(names)}.`;
+}
+
+/** From a busy chain to an idle one. */
+function formatBlocks({ genesis }: NewNetwork, blocks: bigint): string {
+  const intervals = [genesis.blockInterval_ms, genesis.emptyBlockInterval_ms];
+  return [...new Set(intervals.map((intervalMs) => formatPeriod(Number(blocks) * intervalMs)))].join(' to ');
+}
+
+function describeLeaving(network: NewNetwork): string {
+  const blocks = integerParam(network.genesis.params, 'validator_unstaking_blocks');
+  return `Leaving takes a validator or a delegator ${formatBlocks(network, blocks)}.`;
+}
+
+function describeOwners(network: NewNetwork): string[] {
+  const { params, groups } = network.genesis;
+  const owner = params.get(ACL_OWNER)!;
+  const exceptions = ownerParamsIn(params)
+    .filter((name) => params.get(name) !== owner)
+    .map((name) => `${name} is ${nameOf(network, params.get(name)!)}.`);
+  if (owner === DEFAULT_OWNER)
+    return ['Nobody governs: there can be no upgrade, no new owner, and no transfer from the treasury.', ...exceptions];
+  const policy = groups[0]?.policy;
+  if (policy === undefined) return [`The network is governed by ${nameOf(network, owner)}.`, ...exceptions];
+  const members = policy.members
+    .map((member) => nameOf(network, toHex(member)))
+    .sort()
+    .join(', ');
+  return [
+    `The network is governed by any ${policy.threshold} of ${members}, with a delay of ${formatBlocks(network, policy.delayBlocks)}.`,
+    ...exceptions,
+  ];
+}

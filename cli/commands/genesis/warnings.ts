@@ -1,0 +1,44 @@
+import { shortEpochWarning } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
+import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { integerParam } from '../../../actors/pocket/chain/state/param-value.ts';
+import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
+import { serviceHost } from '../../../actors/pocket/chain/transactions/service-url.ts';
+import type { NewNetwork } from '../../../config/new-network.ts';
+import { slashWarning } from '../../client/slash-warning.ts';
+import { isLocalAddress, tcpMultiaddr } from '../init/peers.ts';
+import { custodyWarnings } from './custody.ts';
+import { fewestToHalt, nameOf } from './summary.ts';
+
+/** What is valid in a network file, but probably not meant. */
+export function networkWarnings(network: NewNetwork, nowMs: number): string[] {
+  const { genesis, balances } = network;
+  const custody = custodyWarnings(genesis, balances, {
+    nameOf: (address) => nameOf(network, address),
+    outputFix: 'Make the entry again with another --output',
+    fundsFix: 'Set fee_funds in the network file',
+  });
+  const smallestStake = genesis.validators.map(({ stakedAmount }) => stakedAmount).reduce((a, b) => min(a, b));
+  const [strongest, second] = fewestToHalt(network);
+  const others = [
+    second === undefined &&
+      `${strongest} has at least a third of the votes, so the chain halts whenever its node stops.`,
+    genesis.genesisTime_ms > nowMs &&
+      'genesis_time is in the future, and no block is valid before it. Start the nodes after that time.',
+    balances.size * ENTRY_BYTES >= integerParam(genesis.params, 'max_state_bytes') &&
+      'the accounts already fill max_state_bytes. Raise it under params.',
+    endpointWarning(genesis),
+    shortEpochWarning(genesis.params),
+  ].flatMap((text) => (text ? `warning: ${text}` : []));
+  return [...custody, ...others, slashWarning(smallestStake, genesis.params) ?? []].flat();
+}
+
+function endpointWarning({ validators }: Genesis): string | null {
+  const urls = validators.map(({ serviceUrl }) => serviceUrl);
+  const repeated = urls.find((url, index) => urls.indexOf(url) !== index);
+  if (repeated !== undefined) return `several founders announce ${repeated}, which suits only a shared sentry.`;
+  const local = urls.filter((url) => isLocalAddress(tcpMultiaddr(serviceHost(url), 0)));
+  return local.length > 0 && local.length < urls.length
+    ? `other machines cannot reach the founder at ${local[0]}.`
+    : null;
+}
