@@ -249,7 +249,7 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'release',
-    summary: 'The archive and both packages are installed, and commit a load. The full size also runs the images',
+    summary: 'The archive and both packages rehearse, launch and use a network. The full size also runs the images',
     command: ['dist/test/release/main.js'],
     cpuSeconds: 255,
     full: ['--images'],

@@ -1,24 +1,29 @@
 /** The scenario `release`. See README.md. */
 import { parseArgs } from 'node:util';
-import { chooseParts, runScenario } from '../support/scenario.ts';
+import { chooseParts, runScenario, type ScenarioContext } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
 import { checkArchive } from './archive.ts';
 import { checkBrowserPages } from './browser-pages.ts';
 import { buildRelease } from './build.ts';
 import { checkClientPackage } from './client-package.ts';
 import { checkDockerfile, checkImages } from './images.ts';
-import { checkLoad, type Network, startNetwork, stopNetwork } from './network.ts';
+import { checkLaunch } from './launch/launch.ts';
+import { type Network, startNetwork, stopNetwork } from './network.ts';
 import { checkPackage } from './package.ts';
 import { checkPrograms } from './programs.ts';
 import { installProject, type Project } from './project.ts';
 
-type Parts<Subject> = Readonly<Record<string, (subject: Subject) => Promise<void>>>;
+type Parts<Subject> = Readonly<Record<string, (subject: Subject, context: ScenarioContext) => Promise<void>>>;
 
 const { positionals, values } = parseArgs({ allowPositionals: true, options: { images: { type: 'boolean' } } });
 const hasImages = values.images === true;
 
-const PROJECT_PARTS: Parts<Project> = { package: checkPackage, client: checkClientPackage };
-const NETWORK_PARTS: Parts<Network> = { load: checkLoad, programs: checkPrograms, browser: checkBrowserPages };
+const PROJECT_PARTS: Parts<Project> = {
+  package: checkPackage,
+  client: checkClientPackage,
+  launch: ({ shellEnv }, context) => checkLaunch(shellEnv, context),
+};
+const NETWORK_PARTS: Parts<Network> = { programs: checkPrograms, browser: checkBrowserPages };
 const ALL = [
   ...Object.keys({ ...PROJECT_PARTS, ...NETWORK_PARTS }),
   'archive',
@@ -28,9 +33,9 @@ const names = chooseParts(ALL, positionals);
 
 const isAnyChosen = (parts: object): boolean => names.some((name) => name in parts);
 
-async function runChosen<Subject>(parts: Parts<Subject>, subject: Subject): Promise<void> {
+async function runChosen<Subject>(parts: Parts<Subject>, subject: Subject, context: ScenarioContext): Promise<void> {
   for (const [name, run] of Object.entries(parts)) {
-    if (names.includes(name)) await step(`part ${name}`, () => run(subject));
+    if (names.includes(name)) await step(`part ${name}`, () => run(subject, context));
   }
 }
 
@@ -40,12 +45,12 @@ await runScenario('release', async (context) => {
     const project = await step("pack, install, and compile the manual's programs", () =>
       installProject(context.directory),
     );
-    await runChosen(PROJECT_PARTS, project);
+    await runChosen(PROJECT_PARTS, project, context);
     if (isAnyChosen(NETWORK_PARTS)) {
-      const network = await step('npx starts four validators', () => startNetwork(project, context));
-      await runChosen(NETWORK_PARTS, network);
-      await step('Ctrl-C stops them, with equal states and no restart', () => stopNetwork(network));
+      const network = await step('npx starts a local network', () => startNetwork(project, context));
+      await runChosen(NETWORK_PARTS, network, context);
+      await step('Ctrl-C stops it, without a restart', () => stopNetwork(network));
     }
   }
-  await runChosen({ archive: checkArchive, images: checkImages, dockerfile: checkDockerfile }, context);
+  await runChosen({ archive: checkArchive, images: checkImages, dockerfile: checkDockerfile }, context, context);
 });

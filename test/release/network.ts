@@ -1,4 +1,4 @@
-/** Four validators of the installed package, which take themselves to be on a large machine. */
+/** A local network of the installed package, with one validator and relays, for the programs of the manual. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -8,8 +8,7 @@ import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from
 import { closeHttp } from '../../runtime/io/http/listen.ts';
 import { environmentOf, LARGE_MACHINE } from '../../runtime/testing/machines.ts';
 import { Client, messages, signerFromKey, signerFromMnemonic } from '../../sdk/client.ts';
-import { BATCH_RECIPIENT, BATCH_TRANSFERS, commitBatch } from '../support/checks/signature-pool.ts';
-import { retryUntil, until } from '../support/command.ts';
+import { retryUntil } from '../support/command.ts';
 import { listenLocally } from '../support/http.ts';
 import { seedsIn } from '../support/networks/account-seeds.ts';
 import { RunningProcess } from '../support/running-command.ts';
@@ -27,8 +26,7 @@ const GENESIS = {
   empty_block_interval_ms: 4_000,
   params: { blocks_per_session: '1000', ...Object.fromEntries(UNSTAKING) },
 };
-const START_MS = 300_000;
-const LOAD_ROUNDS = 2;
+export const START_MS = 300_000;
 
 export interface Network {
   readonly project: Project;
@@ -51,11 +49,14 @@ export async function startNetwork(project: Project, { defer, onFailure }: Scena
   const site = { server, url: await listenLocally(server) };
   defer(() => closeHttp(server));
   write('entries.json', JSON.stringify(GENESIS));
-  const command = new RunningProcess(['npx', 'potoroo', 'localnet', '--genesis', 'entries.json', '--json'], {
-    cwd: directory,
-    env: { ...process.env, ...NODE_ENVIRONMENT, POTOROO_RPC__CORS_ORIGINS: site.url },
-    detached: true,
-  });
+  const command = new RunningProcess(
+    ['npx', 'potoroo', 'localnet', '--validators', '1', '--genesis', 'entries.json', '--json'],
+    {
+      cwd: directory,
+      env: { ...process.env, ...NODE_ENVIRONMENT, POTOROO_RPC__CORS_ORIGINS: site.url },
+      detached: true,
+    },
+  );
   defer(() => interrupt(command));
   onFailure(() => command.output);
 
@@ -76,31 +77,14 @@ export async function awaitFirstBlock(command: RunningProcess, layout: LocalnetL
   const allRun = () => readStatus(layout).nodes.every(({ state }) => state === 'running');
   await retryUntil('all nodes run', allRun, START_MS, () => command.assertRunning());
   const { nodes } = readStatus(layout);
-  for (const { number, rpc_url } of nodes) {
-    const client = new Client(rpc_url);
-    const isReady = () => client.health().then(({ ready, height }) => ready && height > 0n);
-    await retryUntil(`a block on node ${number}`, isReady, START_MS, () => command.assertRunning());
-  }
+  for (const { rpc_url } of nodes) await awaitReady(command, rpc_url);
   return nodes;
 }
 
-/** Each validator gets batches of transfers. Its metrics must count at least as many signatures on pool threads. */
-export async function checkLoad({ layout }: Network): Promise<void> {
-  const { nodes } = readStatus(layout);
-  const seed = seedsIn(layout.accounts)[2]!;
-  let pooled: number[] = [];
-  for (let round = 1; round <= LOAD_ROUNDS; round++) {
-    pooled = await Promise.all(nodes.map((node) => commitBatch(node, seed, round * BATCH_TRANSFERS)));
-  }
-  const transfers = BigInt(nodes.length * LOAD_ROUNDS * BATCH_TRANSFERS);
-  for (const { number, rpc_url } of nodes) {
-    const client = new Client(rpc_url);
-    await until(
-      `${transfers} transfers on node ${number}`,
-      async () => (await client.balance(BATCH_RECIPIENT)) === transfers,
-    );
-  }
-  console.log(`       ${transfers} transfers; signatures on pool threads: ${pooled.join(', ')}`);
+export async function awaitReady(command: RunningProcess, url: string): Promise<void> {
+  const client = new Client(url);
+  const isReady = () => client.health().then(({ ready, height }) => ready && height > 0n);
+  await retryUntil(`a block on ${url}`, isReady, START_MS, () => command.assertRunning());
 }
 
 export async function stopNetwork({ command }: Network): Promise<void> {
@@ -109,7 +93,7 @@ export async function stopNetwork({ command }: Network): Promise<void> {
   const { validators, height, state_hashes_equal, actor_restarts, node_restarts } = JSON.parse(command.stdout);
   assert.deepEqual(
     { validators, state_hashes_equal, actor_restarts, node_restarts },
-    { validators: 4, state_hashes_equal: true, actor_restarts: 0, node_restarts: 0 },
+    { validators: 1, state_hashes_equal: true, actor_restarts: 0, node_restarts: 0 },
   );
   assert.ok(height >= 3);
 }

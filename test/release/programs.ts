@@ -20,7 +20,7 @@ export async function checkPrograms(network: Network): Promise<void> {
     const script = `import { count, refused } from './program.js';
 import { readFileSync } from 'node:fs';
 console.log(count(readFileSync('localnet/node-1/genesis.json', 'utf8')), refused({}));`;
-    assert.equal(await runScript(script), '4 true\n');
+    assert.equal(await runScript(script), '1 true\n');
   });
 
   await step('a program sends a transfer and verifies the balance in Node.js', async () => {

@@ -1,0 +1,121 @@
+/** Four founders follow the launch page with the installed package. Their nodes take themselves to be on a large machine. */
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { homeLayout } from '../../../actors/home-layout.ts';
+import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
+import { loadConfig } from '../../../config/load.ts';
+import { sumMetric } from '../../../local-network/node-observer.ts';
+import { Client } from '../../../sdk/client.ts';
+import { BATCH_RECIPIENT, BATCH_TRANSFERS, commitBatch } from '../../support/checks/signature-pool.ts';
+import { until } from '../../support/command.ts';
+import { fetchText } from '../../support/http.ts';
+import type { RunningProcess } from '../../support/running-command.ts';
+import type { ScenarioContext } from '../../support/scenario.ts';
+import { step } from '../../support/step.ts';
+import { awaitReady, NODE_ENVIRONMENT, START_MS } from '../network.ts';
+import { BUILD, blockOf, type Founder, fieldOf, prepareFounders } from './page.ts';
+
+const STAKE = 1_000_000_000_000n;
+const LOAD_ROUNDS = 2;
+const LOG_TAIL_CHARACTERS = 4_000;
+
+interface Node extends Founder {
+  readonly command: RunningProcess;
+  readonly client: Client;
+  readonly rpc_url: string;
+  readonly metrics_url: string;
+}
+
+export async function checkLaunch(env: NodeJS.ProcessEnv, context: ScenarioContext): Promise<void> {
+  const founders = await step('each founder makes a key and an entry', () =>
+    prepareFounders(join(context.directory, 'launch'), { ...env, ...NODE_ENVIRONMENT }),
+  );
+  const hash = await step('each builds the same genesis file', () => build(founders));
+  const nodes = await step('their nodes find each other', () => start(founders, hash, context));
+  const [acme, ...others] = nodes as [Node, ...Node[]];
+  const { client } = others[0]!;
+  const variables = { NODE: client.url, VALIDATOR: acme.validator };
+
+  await step('a founder pays, and takes a delegation', async () => {
+    await acme.computer.paste(blockOf('Pay and delegate'), variables);
+    const { outputAddr, delegatedTokens = 0n, commission } = (await client.actor('validator', acme.validator))!;
+    assert.deepEqual([outputAddr, commission], [acme.output, 1_000]);
+    assert.ok(delegatedTokens >= 100_000_000n);
+  });
+  await step('each validator commits transfers, and verifies them on pool threads', () => checkLoad(nodes));
+  await step(
+    'after the validator key is deleted, the output key edits the profile and gets the stake back',
+    async () => {
+      await stop(acme);
+      rmSync(acme.server.directory, { recursive: true });
+      await acme.computer.paste(
+        'potoroo validator profile acme --validator $VALIDATOR --commission 5% --node $NODE --wait',
+        variables,
+      );
+      await acme.computer.paste(blockOf('If you lose the server'), variables);
+      await until('the stake is returned', async () => (await client.balance(acme.output)) > STAKE, START_MS);
+    },
+  );
+  await step('the others agree, and stop without having restarted an actor', async () => {
+    const height = await client.height();
+    for (const node of others) {
+      await until(`block ${height} on ${node.name}`, async () => (await node.client.height()) >= height);
+      assert.deepEqual(await node.client.block({ height }), await client.block({ height }));
+    }
+    await Promise.all(others.map(stop));
+  });
+}
+
+async function build(founders: readonly Founder[]): Promise<string> {
+  const hashes = new Set<string>();
+  for (const { server } of founders) {
+    server.write('network.yaml', blockOf(BUILD, 'yaml').replace('14 days', '3 seconds'));
+    const output = await server.paste(blockOf(BUILD));
+    assert.doesNotMatch(output, /warning/);
+    hashes.add(fieldOf(output, 'genesis_sha256'));
+  }
+  assert.equal(hashes.size, 1);
+  return [...hashes][0]!;
+}
+
+async function start(founders: readonly Founder[], hash: string, context: ScenarioContext): Promise<Node[]> {
+  const nodes: Node[] = [];
+  for (const founder of founders) {
+    const output = await founder.server.paste(blockOf('4. Create the home'), { HASH: hash });
+    const shown = ['genesis_sha256', 'peers', 'listen'].map((name) => fieldOf(output, name));
+    assert.deepEqual(shown, [hash, '3', `/ip4/127.0.0.1/tcp/${founder.port}`]);
+    const command = founder.server.start(blockOf('5. Start'));
+    context.defer(() => command.end());
+    context.onFailure(() => `${founder.name}:\n${command.output.slice(-LOG_TAIL_CHARACTERS)}`);
+    const rpc_url = fieldOf(output, 'rpc_url');
+    const { port } = loadConfig(join(founder.server.directory, '.potoroo')).telemetry;
+    nodes.push({ ...founder, command, client: new Client(rpc_url), rpc_url, metrics_url: `http://127.0.0.1:${port}` });
+  }
+  for (const { command, rpc_url } of nodes) await awaitReady(command, rpc_url);
+  return nodes;
+}
+
+/** Each validator gets batches of transfers. Its metrics must count at least as many signatures on pool threads. */
+async function checkLoad(nodes: readonly Node[]): Promise<void> {
+  const { computer, name } = nodes[1]!;
+  const { seed } = await loadKey(join(homeLayout(join(computer.directory, '.potoroo')).keys, `${name}.json`));
+  let pooled: number[] = [];
+  for (let round = 1; round <= LOAD_ROUNDS; round++) {
+    pooled = await Promise.all(nodes.map((node) => commitBatch(node, seed, round * BATCH_TRANSFERS)));
+  }
+  const transfers = BigInt(nodes.length * LOAD_ROUNDS * BATCH_TRANSFERS);
+  for (const { client } of nodes) {
+    await until(
+      `${transfers} transfers on ${client.url}`,
+      async () => (await client.balance(BATCH_RECIPIENT)) === transfers,
+    );
+  }
+  console.log(`       ${transfers} transfers; signatures on pool threads: ${pooled.join(', ')}`);
+}
+
+async function stop({ command, metrics_url }: Node): Promise<void> {
+  assert.equal(sumMetric(await fetchText(`${metrics_url}/metrics`), 'potoroo_actor_restarts_total'), 0);
+  assert.doesNotMatch(command.output, /output_addresses/);
+  assert.equal(await command.end('SIGINT'), 0, command.output);
+}
