@@ -1,14 +1,15 @@
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { formatPeriod } from '../../../actors/pocket/api/text/params.ts';
+import { allowListInForce } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { integerParam } from '../../../actors/pocket/chain/state/param-value.ts';
+import { integerParam, splitAddresses } from '../../../actors/pocket/chain/state/param-value.ts';
 import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '../../../actors/pocket/chain/state/params.ts';
 import { POOL_DAO, POOL_VALIDATOR_STAKE } from '../../../actors/pocket/chain/state/pools.ts';
 import { REFERENDUM_ADDRESS } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
 import { type NewNetwork, supplyOf } from '../../../config/new-network.ts';
-import { formatColumns } from '../../terminal/columns.ts';
+import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { formatCommission } from '../staking/commission.ts';
 
 /** What a network file will mean, for the founders to check before they launch. */
@@ -16,14 +17,20 @@ import { formatCommission } from '../staking/commission.ts';
 const LARGEST_SHOWN = 3;
 
 export function formatSummary(network: NewNetwork): string[] {
-  const rules = [describeHalt(network), describeLeaving(network), ...describeOwners(network)];
-  return [...formatFounders(network), '', ...formatHolders(network), '', ...rules];
+  const rules = [
+    describeAdmission(network),
+    describeHalt(network),
+    describeLeaving(network),
+    ...describeOwners(network),
+  ];
+  return [...formatNodes(network), '', ...formatFounders(network), '', ...formatHolders(network), '', ...rules];
 }
 
-/** The founder whose output address this is, or else the address in Bech32. */
+/** The founders whose output address this is, or else the address in Bech32. */
 export function nameOf({ founders, keys, genesis }: NewNetwork, address: string): string {
   if (address === toHex(REFERENDUM_ADDRESS)) return 'referenda';
-  return [...founders.keys()].find((name) => keys.get(name) === address) ?? toBech32(address, genesis.addressPrefix);
+  const names = [...founders.keys()].filter((name) => keys.get(name) === address);
+  return names.join('/') || toBech32(address, genesis.addressPrefix);
 }
 
 /** The fewest founders without which no quorum is left, the strongest first. */
@@ -42,6 +49,15 @@ export function fewestToHalt({ genesis, founders }: NewNetwork): string[] {
 
 function percent(part: bigint, whole: bigint): string {
   return `${((100 * Number(part)) / Number(whole)).toFixed(1)}%`;
+}
+
+function formatNodes({ genesis, founders }: NewNetwork): string[] {
+  const rows = [...founders].map(([label, hex]) => {
+    const { serviceUrl } = genesis.validators.find(({ address }) => toHex(address) === hex)!;
+    const { name, website } = genesis.profiles.find(({ validator }) => toHex(validator) === hex)!;
+    return [label, hex, serviceUrl, `${quoted(name)} ${website}`];
+  });
+  return formatColumns([['founder', 'validator', 'announce', 'profile'], ...rows]);
 }
 
 function formatFounders({ genesis, founders }: NewNetwork): string[] {
@@ -86,6 +102,13 @@ function formatHolders(network: NewNetwork): string[] {
     row('of which staked', pool(POOL_VALIDATOR_STAKE)),
   ];
   return formatColumns(rows, [0]);
+}
+
+function describeAdmission({ genesis: { params }, founders }: NewNetwork): string {
+  const { length } = splitAddresses(allowListInForce(params));
+  if (length === 0)
+    return `Anyone who stakes ${formatTokens(integerParam(params, 'validator_minimum_stake'))} can validate.`;
+  return `Only the allow list can validate: the founders and ${length - founders.size} more.`;
 }
 
 function describeHalt(network: NewNetwork): string {

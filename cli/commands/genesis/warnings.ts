@@ -1,11 +1,13 @@
 import { shortEpochWarning } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { integerParam } from '../../../actors/pocket/chain/state/param-value.ts';
 import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
 import { serviceHost } from '../../../actors/pocket/chain/transactions/service-url.ts';
 import type { NewNetwork } from '../../../config/new-network.ts';
 import { slashWarning } from '../../client/slash-warning.ts';
+import { quoted } from '../../terminal/columns.ts';
 import { isLocalAddress, tcpMultiaddr } from '../init/peers.ts';
 import { custodyWarnings } from './custody.ts';
 import { fewestToHalt, nameOf } from './summary.ts';
@@ -20,6 +22,8 @@ export function networkWarnings(network: NewNetwork, nowMs: number): string[] {
   });
   const smallestStake = genesis.validators.map(({ stakedAmount }) => stakedAmount).reduce((a, b) => min(a, b));
   const [strongest, second] = fewestToHalt(network);
+  const sharedOutput = findRepeated(genesis.validators.map(({ output }) => toHex(output)));
+  const sharedName = findRepeated(genesis.profiles.map(({ name }) => name));
   const others = [
     second === undefined &&
       `${strongest} has at least a third of the votes, so the chain halts whenever its node stops.`,
@@ -27,15 +31,22 @@ export function networkWarnings(network: NewNetwork, nowMs: number): string[] {
       'genesis_time is in the future, and no block is valid before it. Start the nodes after that time.',
     balances.size * ENTRY_BYTES >= integerParam(genesis.params, 'max_state_bytes') &&
       'the accounts already fill max_state_bytes. Raise it under params.',
+    sharedOutput &&
+      `several founders have one output address, whose key owns all their stakes: ${nameOf(network, sharedOutput)}.`,
+    sharedName && `several founders have the name ${quoted(sharedName)}.`,
     endpointWarning(genesis),
     shortEpochWarning(genesis.params),
   ].flatMap((text) => (text ? `warning: ${text}` : []));
   return [...custody, ...others, slashWarning(smallestStake, genesis.params) ?? []].flat();
 }
 
+function findRepeated(texts: readonly string[]): string | undefined {
+  return texts.find((text, index) => texts.indexOf(text) !== index);
+}
+
 function endpointWarning({ validators }: Genesis): string | null {
   const urls = validators.map(({ serviceUrl }) => serviceUrl);
-  const repeated = urls.find((url, index) => urls.indexOf(url) !== index);
+  const repeated = findRepeated(urls);
   if (repeated !== undefined) return `several founders announce ${repeated}, which suits only a shared sentry.`;
   const local = urls.filter((url) => isLocalAddress(tcpMultiaddr(serviceHost(url), 0)));
   return local.length > 0 && local.length < urls.length

@@ -131,7 +131,10 @@ function describeRole({ validators }: Genesis, key: string, listen: string, { jo
   const own = validators.find(({ address }) => toHex(address) === key);
   if (own === undefined)
     return join === undefined
-      ? ['The key of this home is not in the genesis file, so the node starts as a full node.']
+      ? [
+          'The key of this home is not in the genesis file, so the node starts as a full node.',
+          'If you are a founder, do not launch: check --home, and your entry in the network file.',
+        ]
       : [];
   const role =
     toHex(own.output) === key

@@ -4,6 +4,7 @@ import { IBC_POOLS } from '../../../../actors/pocket/chain/state/pools.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { readBytes } from '../../../../runtime/io/files/file.ts';
 import { note } from '../../../terminal/terminal.ts';
+import { unitOfCell } from '../../account/send-many/amount.ts';
 import {
   findColumn,
   findPaymentTable,
@@ -44,7 +45,7 @@ function readTableText(name: string): string {
 function collectBalances(file: string, table: Table, notation: Notation): Map<string, bigint> {
   const { header, rows } = table;
   const column = findColumn(header, 'amount');
-  if (!/pokt/i.test(header.cells[column]!))
+  if (!/pokt/i.test(header.cells[column]!) && !rows.every(({ cells }) => unitOfCell(cells[column] ?? '')))
     throw invalidLine(
       file,
       header.line,
@@ -60,11 +61,11 @@ function collectBalances(file: string, table: Table, notation: Notation): Map<st
   const parseRow = rowParser(table, notation);
   const balances = new Map<string, bigint>();
   const add = (row: Row): void => {
-    const { to, amount } = parseRow(row);
-    if (mayBeSplit(row, column, table, notation))
+    if (mayBeSplit(row, column, table))
       throw invalidValue(
         `${amountWithNext(row, column)} may be one amount. Put it in double quotes, or make the amounts the last column`,
       );
+    const { to, amount } = parseRow(row);
     if (pools.has(to))
       throw invalidValue('this address is a pool. To fund the treasury, set treasury in the network file');
     if (balances.has(to)) {
@@ -84,9 +85,8 @@ function collectBalances(file: string, table: Table, notation: Notation): Map<st
 }
 
 /** True if an unquoted comma may have moved a part of the amount into the next column. */
-function mayBeSplit(row: Row, column: number, { separator, header }: Table, { decimalMark }: Notation): boolean {
-  if (separator !== ',' || !/^[\d.'’\s]+,[\d.]+$/.test(amountWithNext(row, column))) return false;
-  return decimalMark !== 'point' || row.cells.length > header.cells.length;
+function mayBeSplit(row: Row, column: number, { separator }: Table): boolean {
+  return separator === ',' && /^[\d.'’\s]+,[\d.]+(?:\s?[uµ]?pokt)?$/i.test(amountWithNext(row, column));
 }
 
 function amountWithNext({ cells }: Row, column: number): string {
@@ -97,6 +97,5 @@ function amountWithNext({ cells }: Row, column: number): string {
 function withoutOptions(message: string): string {
   return message
     .replace(/Pass --decimal-mark.*/, 'Add "decimal_mark: point" or "decimal_mark: comma" to the network file')
-    .replace('pass --decimal-mark', 'add "decimal_mark: point" to the network file')
     .replace(', or pass --encoding', '');
 }

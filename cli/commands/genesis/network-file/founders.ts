@@ -1,7 +1,9 @@
+import { ed25519 } from '@noble/curves/ed25519.js';
 import { stringify } from 'yaml';
 import { toPokt } from '../../../../actors/pocket/api/text/amounts.ts';
 import { MAX_VALIDATORS } from '../../../../actors/pocket/chain/consensus/validators.ts';
 import { normalizeAddress } from '../../../../actors/pocket/chain/encoding/address-text.ts';
+import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { findProfileProblem } from '../../../../actors/pocket/chain/state/delegation/profile.ts';
 import { isServiceUrl } from '../../../../actors/pocket/chain/transactions/service-url.ts';
 import { addressOfKey } from '../../../../sdk/client/signer.ts';
@@ -18,7 +20,7 @@ const LABEL = /^[a-z][a-z0-9-]{0,30}$/;
 const RESERVED_LABEL = /^(?:owner|nobody|referendum|member-\d+)$/;
 
 /** What a founder publishes. The key and the addresses are hex. */
-export interface FounderEntry {
+interface FounderEntry {
   readonly publicKey: string;
   readonly address: string;
   readonly output: string;
@@ -39,7 +41,8 @@ export function formatEntry({ publicKey, address, output, announce, stake, profi
     name: profile.name,
     website: profile.website || undefined,
     commission: formatCommission(profile.commission),
-    stake: `${toPokt(stake)}pokt`,
+    // Some fractions would be refused as ambiguous.
+    stake: toPokt(stake).includes('.') ? `${stake}upokt` : `${toPokt(stake)}pokt`,
     output,
     announce,
     public_key: publicKey,
@@ -67,7 +70,7 @@ export function readFounders(list: Field, prefix: string): Founder[] {
 
 function readEntry(label: string, entry: Field, prefix: string): Founder {
   const fields = entry.record(KEYS);
-  const publicKey = fields.public_key.read((text) => parseHex32(text, 'expected 64 hex digits'));
+  const publicKey = fields.public_key.read(parsePublicKey);
   const address = addressOfKey(publicKey);
   if ((fields.address.readIfSet((text) => normalizeAddress(text, prefix)) ?? address) !== address)
     throw fields.public_key.invalid('the key does not match the address, so one is mistyped. Copy the entry again');
@@ -85,6 +88,13 @@ function readEntry(label: string, entry: Field, prefix: string): Founder {
       commission: fields.commission.read(parseCommission),
     },
   };
+}
+
+/** Nobody could sign for a key that is no point of the curve, and anybody for one of small order. */
+function parsePublicKey(text: string): string {
+  const key = parseHex32(text, 'expected 64 hex digits');
+  if (ed25519.utils.isValidPublicKey(fromHex(key), false) && !ed25519.Point.fromHex(key).isSmallOrder()) return key;
+  throw invalidValue('this is not a usable Ed25519 key. Copy the entry again');
 }
 
 /** Editors store accents in either of two forms, which must give the same hash. */

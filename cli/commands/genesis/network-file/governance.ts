@@ -56,6 +56,7 @@ export function readParams(field: Field, context: Context, owner: GenesisOwner):
       throw value.invalid(`set ${name.replace('acl_', '')} outside params instead`);
     if (isOwnerParam(name)) return value.read(parseAddress);
     if (PARAM_SPECS.get(name)!.type.kind !== 'addresses') return value.read((text) => parseValue(name, text, context));
+    if (value.items().length === 0) throw value.invalid('the list is empty. Name its members, or remove the key');
     const parse =
       name === VALIDATOR_ALLOW_LIST ? (text: string) => parseAccount(text, context, 'address') : parseAddress;
     return value

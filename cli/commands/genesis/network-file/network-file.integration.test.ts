@@ -30,7 +30,7 @@ const KEYS = NAMES.map((_, index) => toHex(publicKeyOf(new Uint8Array(32).fill(i
 const OUTPUTS = [`1e${'5'.repeat(38)}`, '12'.repeat(20), `00${'7'.repeat(38)}`, 'd4'.repeat(20)] as const;
 const [HOLDER, MEMBER] = ['ab'.repeat(20), 'cd'.repeat(20)];
 
-const entry = (index: number): string => `name: Café
+const entry = (index: number): string => `name: Café ${index}
 commission: 7.5%
 stake: 100000pokt
 output: ${OUTPUTS[index]}
@@ -84,6 +84,10 @@ test('the genesis file has exactly what the files say, and the summary what that
   const file = save();
   const { stdout, stderr } = await runBeside(file, 'genesis build network.yaml');
   assert.equal(stderr, '');
+  assert.match(
+    stdout,
+    new RegExp(`acme +${addressOfKey(KEYS[0]!)} +node0.example:42069 +"Café 0".*Anyone who stakes`, 's'),
+  );
   const { genesis } = readGenesis(join(file, '../genesis.json'));
   const amounts = new Map(
     [...genesis.accounts, ...genesis.pools].map(({ address, amount }) => [toHex(address), amount]),
@@ -133,6 +137,7 @@ test('the way in which the files are saved does not change the genesis file', ()
     replace('.example', '.example:42069'),
     replace('2026-01-31', '2026-01-31T02:00:00+02:00'),
     replace('3 days', '72h'),
+    csv(`address,amount\n${HOLDER},1234.5pokt\n${OUTPUTS[0]},7000000upokt`),
     replace('100000pokt', '"100000000000 uPOKT"'),
     csv(`Allocation\n\nAmount (POKT);Address\n7,00;${OUTPUTS[0]}\n;\n1.234,50;${HOLDER}`),
     csv(`address\tuPOKT\n${HOLDER}\t1,234,500,000\n${OUTPUTS[0]}\t7000000`),
@@ -173,6 +178,10 @@ test('a mistake or an ambiguity is refused with its file and line', () => {
     [/network.yaml: line 16: /, replace('0.02pokt', '101pokt')],
     [/acme.yaml: line 1: name/, replace('Café', '#1')],
     [/balances.csv: line 1: no row/, csv('address,POKT\n')],
+    [/acme.yaml: line 6: .*not a usable/, replace(KEYS[0]!, '01'.padEnd(64, '0'))],
+    [/network.yaml: line 12: .*ambiguous/, replace('10pokt', '12.345pokt')],
+    [/network.yaml: line 12: .*nobody could/, replace(/10pokt\n.*/, '0')],
+    [/network.yaml: line 16: .*empty/, replace(/message_send_fee.*/, 'validator_allow_list: []')],
     [/acme.yaml: line 2: commission/, replace('7.5%', '0.075')],
     [/acme.yaml: line 3: .*minimum/, replace('100000pokt', '100000upokt')],
     [/birch.yaml: line 4: .*pool/, replace(OUTPUTS[1], toHex(POOL_DAO))],
@@ -182,7 +191,7 @@ test('a mistake or an ambiguity is refused with its file and line', () => {
     [/balances.csv: line 2: .*ambiguous.*decimal_mark/, replace('1234.5', '1.234')],
     [/balances.csv: line 2: /, replace('1234.5', '1234,5')],
     [/balances.csv: line 2: .*one amount/, csv(`address,POKT,memo\n${HOLDER},1234,5`)],
-    [/balances.csv: line 2: .*one amount/, csv(`address,POKT,memo\n${HOLDER},1,234,`), setting('decimal_mark: point')],
+    [/balances.csv: line 2: .*one amount/, csv(`address,POKT,memo\n${HOLDER},1,234`), setting('decimal_mark: point')],
     [/balances.csv: line 2: .*lost digits/, replace('1234.5', '1.2E+15')],
     [/balances.csv: line 2: .*treasury/, replace(HOLDER, toHex(POOL_DAO))],
     [/balances.csv: line 2: .*another network/, replace(HOLDER, toBech32(HOLDER, 'test'))],
@@ -198,6 +207,8 @@ test('what is valid but dangerous gets a warning', () => {
     [/signing key is the output address.*: birch\..*signing key governs/, replace(OUTPUTS[1], addressOfKey(KEYS[3]!))],
     [/output address has too little.*cedar.*member of its group has too little/, replace('10pokt', '1upokt')],
     [/acme has at least a third/, replace(entry(0), entry(0).replace('100000', '150000'))],
+    [/one output address.*cedar\/dune/, replace(OUTPUTS[3], OUTPUTS[2])],
+    [/have the name/, replace('Café 1', 'Café 0')],
     [/in the future/, replace('2026-01', '2126-01')],
     [/several founders announce/, replace('node1', 'node0')],
     [/cannot reach/, replace('node1.example', 'localhost')],

@@ -152,5 +152,9 @@ function readFunds(fields: Fields, prefix: string, feePayers: ReadonlySet<string
     ? readBalances(fields.balances.readPath(), { prefix, decimalMark })
     : new Map<string, bigint>();
   if (feeFunds > 0n) for (const address of feePayers) balances.set(address, (balances.get(address) ?? 0n) + feeFunds);
+  if (balances.size === 0)
+    throw fields.fee_funds.invalid(
+      'no account has tokens, so nobody could ever pay a fee. Set an amount such as 1000pokt',
+    );
   return balances;
 }

@@ -12,8 +12,8 @@ import { invalidValue } from './field.ts';
 
 /** Where the point separates thousands, `20.000pokt` means twenty thousand. */
 function refuseThousandsPoint(text: string): void {
-  if (!/^[1-9]\d{0,2}\.\d\d0(?!\d)/.test(text)) return;
-  throw invalidValue(`"${text}" is ambiguous. For thousands, remove the point. For a fraction, remove the last zero`);
+  if (!/^[1-9]\d{0,2}\.\d{3}(?!\d)/.test(text)) return;
+  throw invalidValue(`"${text}" is ambiguous. For thousands, remove the point. For a fraction, add a zero`);
 }
 
 /** @returns uPOKT */
