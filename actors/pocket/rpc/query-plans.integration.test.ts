@@ -146,7 +146,8 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['referendum', { id: 1 }, LOOKUP],
   ['referendum_votes', { id: 1 }, LOOKUP],
   ['holding', { address: addressOf(7) }, 2 * LOOKUP],
-  ['validator_performance', null, 2 * LOOKUP + counting(5 * 29)],
+  // At each of 29 heights: the block and the bonds, and then the validator set with its parameters.
+  ['validator_performance', null, 2 * LOOKUP + counting(5 * 29) + counting(7 * 29)],
   ['referenda', {}, LOOKUP],
   ['supply', {}, 2 * counting(1_000)],
   ['validator', { address: addressOf(1) }, 2 * LOOKUP],

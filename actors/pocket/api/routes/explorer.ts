@@ -58,18 +58,20 @@ const validatorPerformance = z.object({
     .number()
     .nullable()
     .describe(
-      'From 0 to 1: the share of the blocks in which it was neither paused nor counted as missing. Blocks before its stake and during its unstaking are left out. Null without other blocks, or while it waits for a place in a full validator set.',
+      'From 0 to 1: the share of the blocks in which it was neither paused nor counted as missing. Blocks before its stake and during its unstaking are left out. If it waited for a place in a full validator set, which is checked at 29 heights, only the blocks after that count. Null if none remains.',
     ),
   uptime_estimated: z
     .boolean()
-    .describe('True if it missed so many blocks that `uptime` is from a sample of 100 to 2,000 blocks.'),
+    .describe(
+      'True if it missed so many blocks that `uptime` is from a sample of 100 to 2,000 blocks. The smallest can be off by 0.1.',
+    ),
   annual_yield: z
     .number()
     .nullable()
     .describe(
-      'The growth of a delegation after commission and before slashes, scaled to 365 days without compounding: 0.05 is 5 %. The period has 28 parts, and those with a slash or without delegations are left out. Null if none remains.',
+      'The growth of a delegation after commission and before slashes, scaled to 365 days without compounding: 0.05 is 5 %. The period has 28 parts, and those with a slash or without delegations are left out. If none remains, it is what a small delegation would have earned at the current commission, from the latest 50 to 1,000 balance changes of the output address. Null without a profile or blocks.',
     ),
-  yield_duration_ms: integer('The length of the parts that `annual_yield` covers.'),
+  yield_duration_ms: integer('The time that `annual_yield` covers.'),
   slashes: z.int().describe("How often it was slashed in the period, among the chain's latest 10,000 slashes."),
 });
 export type ValidatorPerformance = z.infer<typeof validatorPerformance>;

@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { pruneAll } from '../../../../../test/support/real-ledger.ts';
 import { REWARD_CHANGES, type ValidatorPerformance } from '../../../api/routes/explorer.ts';
+import { MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
+import { HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from '../../../chain/genesis/genesis.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { connect } from '../../../persistence/testing/harness.ts';
-import { doubleSign } from '../../../utility/testing/chain.ts';
+import { doubleSign, stakeOf } from '../../../utility/testing/chain.ts';
 import { NETWORK, sendOf, type TestKey } from '../../../utility/testing/fixtures.ts';
 import {
   A,
@@ -30,13 +32,14 @@ const BLOCK_MS = 12 * 3_600_000;
 const BLOCKS_PER_YEAR = 730;
 /** In POKT. Only a transfer has a fee, and all of it goes to the proposer, which is A. */
 const [FEE, STAKE, FUNDS] = [100, 15_000, 1_000_000];
-const GENESIS = holderGenesis({
+const PARAMS = {
   proposer_percentage_of_fees: '100',
   message_send_fee: String(FEE * 1e6),
   message_stake_delegation_fee: '0',
   message_referendum_fee: '0',
   validator_max_evidence_age_in_blocks: '4',
-});
+};
+const GENESIS = holderGenesis(PARAMS);
 
 const api = await startLedgerApi(GENESIS);
 const sql = connect(api.databaseUrl);
@@ -174,6 +177,56 @@ test('uptime is sampled if a validator misses many blocks, even at regular inter
   const [exact] = await sql`select * from scan_uptime(${address}, 4500, 5000, 500)`;
   assert.deepEqual(exact, { uptime: 0.9, is_estimated: false });
   await sql`delete from actor where address = decode(${address}, 'hex')`;
+});
+
+test('a validator without delegations has the yield that a small one would have had', async () => {
+  const ledger = await api.startLedger('fresh');
+  let height = 0;
+  const advance = (...messages: [TestKey, Message][]) => {
+    messages.push([OWNER, sendOf(OWNER, OWNER.address, 1n)]);
+    height++;
+    const transactions = messages.map(([key, message]) => signedBy(key, message, height, 'fresh'));
+    return ledger.advance(transactions, [], startMs + BigInt(height * BLOCK_MS));
+  };
+  const blocksWith = (...stakes: number[]) => stakes.map((stake) => ({ ...model, growth: (0.9 * FEE) / stake }));
+  const figures = async () => (await performanceOf('fresh')).validators;
+  while (height < 3) await advance();
+  await advance([A, profileOf(A, 1_000)]);
+  const [ofA, ofB] = await figures();
+  assertYield(ofA, blocksWith(STAKE, STAKE, STAKE));
+  assert.equal(ofB.annual_yield, null, 'it has no profile');
+
+  // A busy output address, which both validators share.
+  await advance([B, profileOf(B)]);
+  const fresh = connect(api.databaseUrlOf('fresh'));
+  await fresh`
+    with shared as (update fresh.actor set output_address = decode(${A.hex}, 'hex'))
+    insert into fresh.balance_change (height, timestamp_ms, index, ordinal, address, reason, amount, counterparty, detail, burned)
+    select 3, 0, 999, 999 + n, ${A.hex}, 'fee', 0, '', '', 0 from generate_series(1, 1000) n`.finally(() =>
+    fresh.end(),
+  );
+  const [busy, idle] = await figures();
+  assertYield(busy, blocksWith(STAKE, STAKE));
+  assert.equal(idle.annual_yield, 0, 'it has proposed no block');
+
+  await advance([ALICE, delegateOf(ALICE, A, 10n * POKT)]);
+  assertYield((await figures())[0], blocksWith(STAKE, STAKE, STAKE + 10));
+  await api.stopLedger(ledger);
+});
+
+test('the blocks in which a validator waited outside a full set are not uptime', async () => {
+  const max_block_bytes = MAX_TRANSACTION_BYTES + HEADER_BYTES + 2 * HEADER_BYTES_PER_VALIDATOR;
+  const ledger = await api.startLedger('crowded', holderGenesis(PARAMS, { max_block_bytes }));
+  const uptime = async () =>
+    (await performanceOf('crowded')).validators.find(({ address }: ValidatorPerformance) => address === BOB.hex).uptime;
+  await ledger.advance([signedBy(BOB, stakeOf(BOB, POKT), 1, 'stake')]);
+  for (let n = 0; n < 4; n++) await ledger.advance([]);
+  assert.equal(await uptime(), null);
+  await ledger.advance([doubleSign(B, 5n, 4n)]);
+  // The first of these headers has the votes of the old set.
+  for (let n = 0; n < 3; n++) await ledger.advance([], [BOB]);
+  assert.equal(await uptime(), 1 / 3);
+  await api.stopLedger(ledger);
 });
 
 test('a node that is pruned, or joined from a snapshot, covers the blocks that it has', async () => {

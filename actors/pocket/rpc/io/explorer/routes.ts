@@ -16,17 +16,9 @@ import { cached } from '../../core/cached.ts';
 import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
 import { readHolding } from './holding.ts';
+import { keepBatchedMs, keepBrieflyMs, keepMs } from './keep-times.ts';
 import { readPerformance } from './performance.ts';
 import { readActivity, readGroupSummaries, readValidatorStake, readVotingPowers } from './queries.ts';
-
-/** However many clients ask, the node spends at most 2 % of its time on a large summary. */
-const KEEP_FACTOR = 50;
-/** A failure or a small summary is slow mostly because the database stalled, and should not outlast that by much. */
-const MAX_BRIEF_MS = 15_000;
-
-const keepBrieflyMs = (tookMs: number): number => Math.min(KEEP_FACTOR * tookMs, MAX_BRIEF_MS);
-const keepMs = (tookMs: number, hasFailed: boolean): number =>
-  hasFailed ? keepBrieflyMs(tookMs) : KEEP_FACTOR * tookMs;
 
 /** Routes that summarize the whole chain, or an account. */
 export function registerExplorerRoutes(
@@ -45,7 +37,7 @@ export function registerExplorerRoutes(
   const stake = cached(clock, keepBrieflyMs, async () => readValidatorStake(database, await queries.tip()));
   const votingPowers = cached(clock, keepBrieflyMs, async () => readVotingPowers(database, await queries.tip()));
   const activity = new Map(ACTIVITY_MINUTES.map((minutes) => [minutes, shared(() => readActivity(database, minutes))]));
-  const performance = shared(async () => readPerformance(database, await queries.tip()));
+  const performance = cached(clock, keepBatchedMs, async () => readPerformance(database, await queries.tip()));
   register(app, listTopAccounts, topAccounts);
   register(app, listVotingPowers, votingPowers);
   register(app, getValidatorStake, stake);
