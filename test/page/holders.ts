@@ -81,6 +81,20 @@ export async function testHolders(suite: TestContext, { network, url, open }: Si
     });
   });
 
+  await suite.test('a busy validator adds earlier rewards', async (t) => {
+    const page = await open(t, '', LOCALE);
+    await page.route('**/v1/query/holding', async (route) => {
+      const { height } = route.request().postDataJSON();
+      const period = height ? { amount: '1000000', after_height: height - 1 } : { amount: '0', after_height: 3 };
+      const real = await (await route.fetch()).json();
+      await route.fulfill({ json: { ...real, proposer_rewards: { ...period, after_time_ms: 0 } } });
+    });
+    await page.goto(`${url}#/account/${validator}`);
+    await page.getByRole('button', { name: 'Add earlier rewards' }).click();
+    await property(page, 'Validator rewards').filter({ hasText: '3 POKT since genesis, up to block' }).waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+  });
+
   await suite.test('an ended referendum shows who voted, and what it changed', async (t) => {
     await commit(network, network.status.governance!.owner, ({ address }) =>
       messages.changeParameter({ signer: address, name: 'referendum_blocks', value: '24' }),

@@ -6,6 +6,7 @@ import {
   formatBytes,
   formatCount,
   formatDuration,
+  formatEstimatedUptime,
   formatNumber,
   formatPokt,
   formatUptime,
@@ -49,4 +50,8 @@ test('sizes, counts and hashes are abbreviated', () => {
   assert.match(formatBytes(1_500), /^1.5 kB$/);
   assert.deepEqual([formatCount(1, 'block'), formatCount(2, 'block')], ['1 block', '2 blocks']);
   assert.equal(shortenHex('da034209758b78eaea06dd99c07909ab54c99b45'), 'da034209…c99b45');
+});
+
+test('a sampled uptime says that it is an estimate', () => {
+  assert.deepEqual([0.7712, 1].map(formatEstimatedUptime), ['77 % (estimate)', '99 % (estimate)']);
 });

@@ -133,3 +133,8 @@ export function shortenHex(hex: string): string {
 export function shortenBech32(address: string): string {
   return `${address.slice(0, -35)}…${address.slice(-8)}`;
 }
+
+/** A sample justifies no decimals. Only a validator that has missed blocks is sampled, so it is never 100 %. */
+export function formatEstimatedUptime(share: number): string {
+  return `${Math.min(99, Math.round(100 * share))} % (estimate)`;
+}

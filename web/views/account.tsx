@@ -1,5 +1,5 @@
+import { getAccount } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
-import { getHolding } from '../../actors/pocket/api/routes/explorer.ts';
 import { listAccountTxs } from '../../actors/pocket/api/routes/transactions.ts';
 import { ChangeTable, loadChanges } from '../components/changes/change-table.tsx';
 import { Commands } from '../components/commands.tsx';
@@ -34,7 +34,7 @@ const PREVIEW_ROWS = 10;
 
 /** An account's holding, roles and history. */
 export function Account({ id: address, page }: Route) {
-  const account = useQuery(getHolding, { address }, refreshCount.value);
+  const account = useQuery(getAccount, { address }, refreshCount.value);
   return (
     <>
       <section>
@@ -47,9 +47,9 @@ export function Account({ id: address, page }: Route) {
         </p>
       </section>
       <QueryResult query={account} what="account">
-        {(holding) => (
+        {({ coins }) => (
           <>
-            <Holding holding={holding} />
+            <Holding address={address} balance={coins[0]?.amount ?? '0'} />
             {networkId.value !== null && <Proof networkId={networkId.value} address={address} />}
             <Vouchers address={address} />
             {isGroup(address) && <GroupAccount address={address} />}

@@ -1,8 +1,12 @@
-import { type getHolding, REWARD_CHANGES, type Rewards } from '../../../actors/pocket/api/routes/explorer.ts';
+import { getHolding, REWARD_CHANGES } from '../../../actors/pocket/api/routes/explorer.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
-import { formatMinute, formatNumber } from '../../text/format.ts';
+import { useQuery } from '../../data/api.ts';
+import { summaryCount } from '../../data/live.ts';
+import { formatNumber } from '../../text/format.ts';
 import { type Entry, Properties } from '../properties.tsx';
+import { QueryResult } from '../results/query-result.tsx';
 import { Amount } from '../values.tsx';
+import { Earned } from './earned.tsx';
 
 const LOCKED_PARTS = [
   ['Delegated', 'delegated'],
@@ -12,14 +16,35 @@ const LOCKED_PARTS = [
 ] as const;
 
 /** What an account owns, and what staking has earned it. */
-export function Holding({ holding }: { holding: ResponseOf<typeof getHolding> }) {
-  const { total, balance, delegated, delegation_rewards: gain, proposer_rewards: paid } = holding;
+export function Holding({ address, balance }: { address: string; balance: string }) {
+  // It costs the node far more than a balance, so it is not read for every block.
+  const query = useQuery(getHolding, { address }, `${summaryCount.value} ${balance}`);
+  return (
+    <>
+      {query.value === undefined && query.error !== undefined && (
+        <Properties entries={[['Balance', <Amount key="balance" value={balance} />]]} />
+      )}
+      <QueryResult query={query} what="holding">
+        {(holding) => <Figures address={address} holding={holding} />}
+      </QueryResult>
+    </>
+  );
+}
+
+function Figures({ address, holding }: { address: string; holding: ResponseOf<typeof getHolding> }) {
+  const { total, balance, delegated, staked, delegation_rewards: gain, proposer_rewards: paid } = holding;
   const locked = LOCKED_PARTS.filter(([, field]) => holding[field] !== '0');
   const entries: (Entry | false)[] = [
     locked.length > 0 && ['Balance', <Amount key="balance" value={balance} />],
     ...locked.map(([name, field]): Entry => [name, <Amount key={field} value={holding[field]} />]),
-    (delegated !== '0' || gain.amount !== '0') && ['Rewards less slashes', <Earned key="gain" {...gain} />],
-    paid.amount !== '0' && ['Validator rewards', <Earned key="paid" {...paid} />],
+    (delegated !== '0' || gain.amount !== '0') && [
+      'Rewards less slashes',
+      <Earned key="gain" address={address} holding={holding} field="delegation_rewards" />,
+    ],
+    (paid.amount !== '0' || (staked !== '0' && paid.after_height > 0)) && [
+      'Validator rewards',
+      <Earned key="paid" address={address} holding={holding} field="proposer_rewards" />,
+    ],
   ];
   return (
     <section aria-label="Holding">
@@ -34,15 +59,6 @@ export function Holding({ holding }: { holding: ResponseOf<typeof getHolding> })
         </>
       )}
     </section>
-  );
-}
-
-function Earned({ amount, after_height, after_time_ms }: Rewards) {
-  const since = after_height === 0 ? 'genesis' : `block ${formatNumber(after_height)} (${formatMinute(after_time_ms)})`;
-  return (
-    <>
-      <Amount value={amount} /> <span class="soft">since {since}</span>
-    </>
   );
 }
 

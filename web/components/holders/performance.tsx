@@ -7,7 +7,15 @@ import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
 import { summaryCount } from '../../data/live.ts';
 import type { QueryState } from '../../data/query.ts';
-import { formatDuration, formatNumber, formatShare, formatUptime, orUnknown, UNKNOWN } from '../../text/format.ts';
+import {
+  formatDuration,
+  formatEstimatedUptime,
+  formatNumber,
+  formatShare,
+  formatUptime,
+  orUnknown,
+  UNKNOWN,
+} from '../../text/format.ts';
 import { QueryResult } from '../results/query-result.tsx';
 
 type Performance = ResponseOf<typeof listValidatorPerformance>;
@@ -27,7 +35,8 @@ function find({ performance, address }: FigureProps): ValidatorPerformance | und
 
 export function Uptime(props: FigureProps) {
   const { uptime = null, uptime_estimated } = find(props) ?? {};
-  return uptime === null ? UNKNOWN : `${uptime_estimated ? 'about ' : ''}${formatUptime(uptime)}`;
+  if (uptime === null) return UNKNOWN;
+  return uptime_estimated ? formatEstimatedUptime(uptime) : formatUptime(uptime);
 }
 
 export function Yield(props: FigureProps) {
@@ -61,13 +70,15 @@ function Definitions({ after_height, height, duration_ms }: Performance) {
       </summary>
       <p>The period is the last {PERFORMANCE_DAYS} days, or as much of them as this node has.</p>
       <p>
-        Uptime is the share of the blocks that a validator signed while it was staked. A pause counts as downtime. With
-        many missed blocks, it is estimated from a sample.
+        Uptime is the share of the blocks that a validator signed while it was staked, and since it last waited for a
+        place in the set. A pause counts as downtime. With many missed blocks, it is estimated from a sample, and can be
+        off by ten percentage points.
       </p>
       <p>
         Yield is how much a delegation grew after commission, scaled to a year without compounding. It leaves out the
-        times of a slash, and those without delegations. Rewards come from fees and relays, so a short period says
-        little about the future.
+        times of a slash, and those without delegations. If no time remains, it is what a small delegation would have
+        earned from the validator's latest rewards, at today's commission. Rewards come from fees and relays, so a short
+        period says little about the future.
       </p>
     </details>
   );

@@ -1,0 +1,24 @@
+import type { Rewards } from '../../actors/pocket/api/routes/explorer.ts';
+
+/** The most requests that one click sends. */
+export const REWARD_REQUESTS = 100;
+
+/**
+ * Adds earlier periods to a sum of rewards, and reports each new sum.
+ * @param read the rewards of the period that ends at a height
+ * @returns whether the node may have further periods
+ */
+export async function addEarlierRewards(
+  latest: Rewards,
+  read: (height: number) => Promise<Rewards>,
+  onSum: (sum: Rewards) => void,
+): Promise<boolean> {
+  let sum = latest;
+  for (let sent = 0; sent < REWARD_REQUESTS && sum.after_height > 0; sent++) {
+    const earlier = await read(sum.after_height);
+    if (earlier.after_height >= sum.after_height) return false;
+    sum = { ...earlier, amount: String(BigInt(sum.amount) + BigInt(earlier.amount)) };
+    onSum(sum);
+  }
+  return sum.after_height > 0;
+}
