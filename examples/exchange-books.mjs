@@ -62,7 +62,7 @@ function isDeposit({ address, amount, reason, counterparty }) {
 /** Reads the past by account, which skips the blocks that do not concern the wallets. */
 async function catchUp() {
   const latest = await client.height();
-  // As `toHeight`, 0 would mean the latest block.
+  // `toHeight` must be 1 or more.
   if (latest === 0n) throw new Error('The chain has no block yet.');
   while (books.height < latest) {
     const fromHeight = books.height + 1n;

@@ -75,9 +75,9 @@ export class Chain {
     const { transaction } = this.#network.status.journal;
     const treasury = signerFromKey(this.#treasurySeed!).address;
     const [validators, params, treasuryBalance, receipt] = await Promise.all([
-      client.actors('validator', { height }),
+      client.actors('validator', { height: height || undefined }),
       client.params(),
-      client.balance(treasury, { height }),
+      client.balance(treasury, { height: height || undefined }),
       transaction && this.#sign(transaction).then(({ hash }) => findReceipt(client, hash, height)),
     ]);
     const param = (name: string): bigint => BigInt(params.get(`validator_${name}`)!);

@@ -32,7 +32,7 @@ function followChain(client: NodeClient) {
     if (height < top) faults.push(`height ${height} after ${top}`);
     if (hashes.has(height)) return;
     top = height;
-    hashes.set(height, (await client.block({ height })).blockHash);
+    hashes.set(height, (await client.block({ height: height || undefined })).blockHash);
   };
   const running = (async () => {
     for (; !isStopped; await sleep(20)) {

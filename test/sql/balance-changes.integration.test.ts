@@ -245,7 +245,9 @@ test("a group's payments match the filters of payer and payee, and its stake is 
 test('the command prints a CSV that adds up to the balance, says where it stops, and fails on a pruned node', async () => {
   const run = (node: string, ...flags: string[]) =>
     potoroo('query', 'balance-changes', ALICE.hex, '--node', node, ...flags);
-  const rows = parse<{ amount: string; memo: string; cursor: string }>((await run(url, '--csv')).stdout, {
+  const csv = (await run(url, '--csv')).stdout;
+  assert.equal((await run(url, '--excel')).stdout, `\ufeff${csv}`);
+  const rows = parse<{ amount: string; memo: string; cursor: string }>(csv, {
     columns: true,
   });
   assert.equal(

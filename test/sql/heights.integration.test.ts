@@ -58,16 +58,16 @@ const METHODS = {
   ...{ block: [], blockTransactions: [], supply: [], governance: [], epoch: [], services: [], groups: [], claims: [] },
   ...{ balance: [ALICE.hex], tokenBalances: [ALICE.hex], balanceChanges: [], delegations: [], referenda: [] },
   ...{ actor: ['validator', STEADY.hex], actors: ['validator'], referendum: [1], session: [ALICE.hex, '0001'] },
-  ...{ group: [ALICE.hex], proposal: [ALICE.hex, 1], proposals: [ALICE.hex] },
+  ...{ group: [ALICE.hex], proposal: [ALICE.hex, 1], proposals: [ALICE.hex], params: [] },
 };
 const SEND = messages.send({ from: ALICE.hex, to: STEADY.hex, amount: 1n });
 const WITHOUT_HEIGHT = {
-  ...{ params: [], transaction: ['00'.repeat(32)], history: [ALICE.hex], balanceHistory: [ALICE.hex], subscribe: [] },
-  ...{ fee: [SEND], dryRun: [SEND] },
+  ...{ transaction: ['00'.repeat(32)], history: [ALICE.hex], balanceHistory: [ALICE.hex], subscribe: [] },
+  ...{ fee: [SEND], dryRun: [SEND], prepare: [SEND] },
 };
 const NOT_OF_THE_CHAIN = ['constructor', 'health', 'retention', 'addressPrefix', 'resolveAddress'];
 
-function callMethod(name: string, args: unknown[], height: number): PromiseLike<unknown> {
+function callMethod(name: string, args: unknown[], height?: number): PromiseLike<unknown> {
   const result = Object(client)[name](...args, { height, ...(name === 'delegations' && { validator: STEADY.hex }) });
   return orCode(Symbol.asyncIterator in result ? collect(result) : result);
 }
@@ -133,11 +133,22 @@ test('an old height gets the answer that it got as the latest', async () => {
   assert.deepEqual(await askAll(OLD), whenOldWasLatest);
 });
 
-test('height 0 is the latest in the API and the client, and genesis in SQL', async () => {
+test('height 0 is the latest in the API, refused by the client, and genesis in SQL', async () => {
   // The routes of IBC take it for the latest checkpoint, or refuse it.
-  const names = /^(?!sql|.v1.ibc)/;
+  const names = /^(?!sql|client|.v1.ibc)/;
   assert.deepEqual(await askAll(0, names), await askAll(LATEST, names));
   assert.deepEqual(await askAll(0, /^sql/), atGenesis);
+  const proven = [ALICE.hex, { kind: 'block', hash: new Uint8Array(32) }];
+  const verified = { verifiedBalance: proven, verifiedDelegations: proven, verifiedReferendum: [1, proven[1]] };
+  for (const [name, args] of Object.entries({ ...METHODS, ...WITHOUT_HEIGHT, ...verified }))
+    assert.equal(await callMethod(name, args, 0), 'ARGUMENT_INVALID', name);
+  await assert.rejects(client.balanceChanges({ toHeight: 0n }).next(), { code: 'ARGUMENT_INVALID' });
+});
+
+test('a query of the state without a height reads the latest block', async () => {
+  const { balanceChanges: _, ...ofState } = METHODS;
+  for (const [name, args] of Object.entries(ofState))
+    assert.deepEqual(await callMethod(name, args), await callMethod(name, args, LATEST), name);
 });
 
 test('a future height is refused', () =>

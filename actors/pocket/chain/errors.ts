@@ -13,7 +13,7 @@ export const CHAIN_ERRORS = {
   TX_NONCE_EMPTY: 'The transaction has no nonce.',
   TX_NONCE_INVALID: 'The nonce is not 1 to 64 printable ASCII characters.',
   TX_MEMO_INVALID:
-    'The memo is not up to 256 bytes of UTF-8 without control characters, or is on a claim, report or proof.',
+    'The memo is not up to 256 bytes of UTF-8 without control characters, or is on a claim, report or proof. The client also refuses a mnemonic as a memo.',
   TX_PUBLIC_KEY_EMPTY: 'The transaction has no public key.',
   TX_PUBLIC_KEY_LENGTH: 'The public key is not 32 bytes.',
   TX_SIGNATURE_EMPTY: 'The transaction is not signed.',

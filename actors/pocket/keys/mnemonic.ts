@@ -43,6 +43,23 @@ export function normalizeMnemonic(mnemonic: string): string {
   return text;
 }
 
+/**
+ * True if a text has enough words of the list in a row, whatever separates them. Prose has not, because the list lacks
+ * "the", "of" and "and". The checksum is ignored: a mnemonic with one wrong word still gives the key away.
+ */
+export function containsMnemonic(text: string): boolean {
+  const words =
+    text
+      .normalize('NFKD')
+      .toLowerCase()
+      .match(/[a-z]+/g) ?? [];
+  let run = 0;
+  return words.some((word) => {
+    run = wordlist.includes(word) ? run + 1 : 0;
+    return run === WORD_COUNTS[0];
+  });
+}
+
 function invalid(message: string): CodedError {
   return new CodedError('MNEMONIC_INVALID', message);
 }

@@ -22,7 +22,7 @@ export function listCommand(): Command {
     .examples('potoroo group list --member alice')
     .action(async (flags: QueryFlags & { member?: string }) => {
       const member = await resolveOptionalAddress(flags.member, flags);
-      const groups = await queryNode(flags, (client, height) => client.groups({ member, height }));
+      const groups = await queryNode(flags, (client, height) => client.groups({ member, height: height || undefined }));
       if (flags.json) return printJson(groups.map(groupJson));
       const formatAddress = await addressFormatOf(flags);
       const rows = groups.map((one) => [
@@ -50,8 +50,8 @@ async function showGroup(address: string, flags: QueryFlags): Promise<void> {
   const [group, balance, proposals] = await queryAtOneHeight(flags, (client, height) =>
     Promise.all([
       readGroup(client, address, height),
-      client.balance(address, { height }),
-      client.proposals(address, { height }),
+      client.balance(address, { height: height || undefined }),
+      client.proposals(address, { height: height || undefined }),
     ]),
   );
   if (flags.json)

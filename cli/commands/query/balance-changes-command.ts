@@ -35,6 +35,7 @@ interface Flags extends CommonFlags, PeriodFlags {
   all?: boolean;
   allowPruned?: boolean;
   csv?: boolean;
+  excel?: boolean;
 }
 
 export function balanceChangesCommand(): Command {
@@ -60,6 +61,11 @@ export function balanceChangesCommand(): Command {
     .option('--allow-pruned', "begin with an opening balance where a pruned node's history begins")
     .option('--wide', 'print every column, with the transaction, in hex and uPOKT')
     .addOption(new Option('--csv', 'print CSV for a spreadsheet').conflicts(['json', 'field']))
+    .addOption(
+      new Option('--excel', 'like --csv, with the byte order mark by which Excel recognizes UTF-8')
+        .implies({ csv: true })
+        .conflicts(['json', 'field']),
+    )
     .jsonOption('print JSON, one line per change')
     .examples(
       'potoroo query balance-changes alice --direction in',
@@ -68,6 +74,7 @@ export function balanceChangesCommand(): Command {
     )
     .action(async (text: string | undefined, flags: Flags) => {
       const address = text === undefined ? undefined : await resolveAddress(text, flags);
+      if (flags.excel) process.stdout.write('\ufeff');
       await withClient(resolveNodeUrl(flags), (client) => list(client, address, flags));
     });
 }

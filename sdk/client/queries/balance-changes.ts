@@ -1,7 +1,7 @@
 import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
 import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { type BalanceChangesOptions, toJsonHeight } from './options.ts';
+import { type BalanceChangesOptions, toBlockHeight, toJsonHeight } from './options.ts';
 import { toBalanceEntry } from './results.ts';
 import type { BalanceEntry } from './types.ts';
 
@@ -10,17 +10,18 @@ export async function* readBalanceChanges(
   address: string | undefined,
   options: BalanceChangesOptions,
 ): AsyncGenerator<BalanceEntry, void> {
-  const { reason, direction, cursor, sort = 'asc' } = options;
-  const bound = (name: 'height' | 'fromHeight' | 'toHeight' | 'fromTimeMs' | 'toTimeMs'): number | undefined =>
-    options[name] === undefined ? undefined : toJsonHeight(name, options[name]);
+  const { reason, type, direction, cursor, sort = 'asc' } = options;
+  const bound = (name: 'height' | 'fromHeight' | 'toHeight' | 'fromTimeMs' | 'toTimeMs', convert = toJsonHeight) =>
+    options[name] === undefined ? undefined : convert(name, options[name]);
   const request = {
     address,
-    height: bound('height'),
+    height: bound('height', toBlockHeight),
     from_height: bound('fromHeight'),
-    to_height: bound('toHeight'),
+    to_height: bound('toHeight', toBlockHeight),
     from_time_ms: bound('fromTimeMs'),
     to_time_ms: bound('toTimeMs'),
     reason,
+    type,
     direction,
     sort,
     cursor,

@@ -4,6 +4,7 @@ import { hasCode, orNull } from '../../../runtime/errors.ts';
 import type { Hex } from '../arguments.ts';
 import { newerThan, parseCursor } from './history-cursor.ts';
 import {
+  atHeight,
   type BalanceChangesOptions,
   type ClaimsOptions,
   type DelegationsOptions,
@@ -154,11 +155,9 @@ export class QueryClient extends Connection {
     return toSupply(await this.call(getSupply, atHeight(options), options));
   }
 
-  /** The latest chain parameters, by name. */
-  async params(options?: RequestOptions): Promise<Map<string, string>> {
-    refuseHeight(options);
-    const list = await this.call((await loadApi()).listParams, undefined, options);
-    return new Map(list.map((one) => [one.parameter_name, one.parameter_value]));
+  /** The chain parameters, by name. */
+  async params(options?: QueryOptions): Promise<Map<string, string>> {
+    return (await loadApi()).readParams(this, options);
   }
 
   /** The protocol version, the features, and the owners of the parameters. */
@@ -306,10 +305,6 @@ export class QueryClient extends Connection {
 
 function toPaging(options: HistoryOptions): HistoryOptions & { lowestHeight: bigint } {
   return { ...options, lowestHeight: options.after === undefined ? 0n : parseCursor('after', options.after).height };
-}
-
-function atHeight(options: QueryOptions = {}): { height: number } {
-  return { height: toJsonHeight('height', options.height ?? 0) };
 }
 
 function routesOf<Table extends Record<ActorType, unknown>>(table: Table, type: ActorType): Table[ActorType] {

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '../client.ts';
 import { healthJson, message, notFoundJson, scriptedNode, signer } from '../testing/scripted-node.ts';
-import { batch, validatorProfile } from './messages.ts';
+import { batch, groupAddress, ibcTransfer, propose, validatorProfile } from './messages.ts';
 import type { PrepareOptions } from './prepare.ts';
+import { signTransaction } from './sign.ts';
 import { parseTransactionFile, toTransactionFile } from './transaction-file.ts';
 
 /** A node that commits three blocks between requests for its height. A price of growth means protocol version 4. */
@@ -69,4 +70,25 @@ test('the sender learns that its transaction was dropped for its maximum fee', a
     message: /safe to send again.*MAX_FEE_EXCEEDED/,
   });
   assert.deepEqual(reasons, [refusal.message]);
+});
+
+test('a mnemonic is refused as a memo, however it is written, and the error does not quote it', async () => {
+  const node = nodeWith(1, 0);
+  const words = 'legal winner thank year wave sausage worth useful legal winner thank yellow'.split(' ');
+  const group = groupAddress({ signer: signer.address, members: [signer.address], threshold: 1, delayBlocks: 0n });
+  const refusal = { code: 'TX_MEMO_INVALID', message: /^(?!.*sausage).*mnemonic/i };
+  for (const memo of [
+    words.join(' '),
+    `My words: "${words.join(', ').toUpperCase()}".`,
+    words.map((word, at) => `${at + 1}. ${word}`).join('\u00a0'),
+    words.toReversed().join('-'),
+  ]) {
+    await assert.rejects(prepare(node, { memo }), refusal);
+    await assert.rejects(signTransaction({ ...(await prepare(node)), memo }, signer), refusal);
+    const transfer = ibcTransfer({ from: group, channel: 'channel-0', receiver: 'bob', amount: 1n, memo });
+    for (const one of [transfer, propose({ signer: signer.address, message: transfer })])
+      await assert.rejects(node.prepare(one), refusal);
+  }
+  for (const memo of [words.slice(1).join(' '), 'Thank you for the useful work this year, and all good luck next year'])
+    assert.equal((await prepare(node, { memo })).memo, memo);
 });

@@ -10,7 +10,9 @@ import {
   type UnsignedTransaction,
 } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { refuseHeight } from '../queries/options.ts';
 import type { QueryClient } from '../queries/query-client.ts';
+import { checkMemos } from './check-memos.ts';
 import { estimateGrowth } from './growth-estimate.ts';
 import { RecentChain } from './recent-chain.ts';
 
@@ -26,7 +28,7 @@ export interface PrepareOptions extends RequestOptions {
   readonly validForBlocks?: number | undefined;
   /** The network to sign for. Default: that of the client, else that of the node. */
   readonly networkId?: string | undefined;
-  /** Public text for the recipient: at most 256 bytes of UTF-8, no control characters. It needs protocol version 4. */
+  /** Public text for the recipient: at most 256 bytes of UTF-8, no control characters, no mnemonic. It needs protocol version 4. */
   readonly memo?: string | undefined;
   /**
    * The most uPOKT to pay in fees, state growth included, or null for no limit.
@@ -49,6 +51,8 @@ export async function prepareTransaction(
   const { validForBlocks = VALID_BLOCKS, memo = '', maxFee } = options;
   checkArgument(Number.isSafeInteger(validForBlocks) && validForBlocks > 0, 'validForBlocks', 'a whole number above 0');
   checkArgument(typeof memo === 'string', 'memo', 'a string');
+  checkMemos(message, memo);
+  refuseHeight(options);
   checkArgument(
     (maxFee ?? null) === null || (typeof maxFee === 'bigint' && maxFee > 0n),
     'maxFee',

@@ -5,6 +5,7 @@ import * as chain from '../../../actors/pocket/chain/transactions/transaction.ts
 import { CodedError } from '../../../runtime/errors.ts';
 import { type Hex, toBytes } from '../arguments.ts';
 import { addressOfKey, type Signer } from '../signer.ts';
+import { checkMemos } from './check-memos.ts';
 
 export interface SignedTransaction extends chain.Transaction {
   /** The canonical encoding, which is what a node receives. */
@@ -28,6 +29,7 @@ export async function signTransaction(
 ): Promise<SignedTransaction> {
   const bytes = chain.signedBytes(transaction);
   checkAllPayees(transaction.message);
+  checkMemos(transaction.message, transaction.memo);
   const { publicKey } = signer;
   checkSigner(transaction, addressOfKey(publicKey));
   const signature = toBytes('the signature', await signer.sign(bytes, { kind: 'transaction', transaction }));

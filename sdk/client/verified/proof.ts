@@ -5,7 +5,7 @@ import { parseStateProof } from '../../../actors/pocket/chain/proofs/parse-state
 import type { Proven, StateProof, Trust } from '../../../actors/pocket/chain/proofs/state-proof.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { followAndVerify } from '../follow-validators.ts';
-import { toJsonHeight } from '../queries/options.ts';
+import { atHeight, toJsonHeight } from '../queries/options.ts';
 import type { Verified, VerifyOptions } from './types.ts';
 
 /** parseStateProof validates a proof, with codes that name the fault. */
@@ -38,7 +38,7 @@ export async function fetchProven(
   options: VerifyOptions,
 ): Promise<Proven> {
   checkArgument(['validators', 'block', 'header'].includes(trust?.kind), 'trust', 'a Trust, as trustGenesis returns');
-  const wanted = toJsonHeight('height', options.height ?? 0);
+  const wanted = atHeight(options).height;
   const minHeight = toJsonHeight('minHeight', options.minHeight ?? 0);
   const lowest = Math.max(minHeight, trust.kind === 'header' ? Number(trust.trusted.header.height) : 0);
   const isInsufficient = (result: unknown): boolean => wanted === 0 && Object(result).height < lowest;

@@ -29,6 +29,9 @@ test('text stays in its cell and is no formula, and a debit stays a number', () 
   ] as const) {
     const line = toCsvLine({ ...CHANGE, memo: text, foreign_address: text });
     const [row] = parse<Record<string, string>>(`${CSV_HEADER}\n${line}`, { columns: true });
-    assert.deepEqual([row!.memo, row!.counterparty, row!.amount, row!.hash], [cell, cell, '-5', '']);
+    assert.deepEqual(
+      [row!.memo, row!.counterparty, row!.amount, row!.unit, row!.hash],
+      [cell, cell, '-5', 'upokt', ''],
+    );
   }
 });

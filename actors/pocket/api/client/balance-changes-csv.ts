@@ -1,13 +1,13 @@
 import type { BalanceEntry } from '../routes/balance-changes.ts';
 
-export const CSV_HEADER = 'time,height,address,amount,reason,counterparty,memo,hash,detail,burned,cursor';
+export const CSV_HEADER = 'time,height,address,amount,reason,counterparty,memo,hash,detail,burned,cursor,unit';
 
 /** One record of RFC 4180, without its line break. Amounts are in uPOKT. */
 export function toCsvLine(change: BalanceEntry, formatAddress = (hex: string): string => hex): string {
   const { timestamp_ms, height, address, amount, reason, counterparty, memo, hash, detail, burned, cursor } = change;
   const other = change.foreign_address ?? (counterparty && formatAddress(counterparty));
   const time = new Date(timestamp_ms).toISOString();
-  return [time, height, formatAddress(address), amount, reason, other, memo, hash, detail, burned, cursor]
+  return [time, height, formatAddress(address), amount, reason, other, memo, hash, detail, burned, cursor, 'upokt']
     .map((value) => toCell(String(value ?? '')))
     .join(',');
 }

@@ -2,6 +2,7 @@ import { normalizeAddress } from '../../../../actors/pocket/chain/encoding/addre
 import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../../../../actors/pocket/chain/encoding/memo.ts';
 import { checkPayee } from '../../../../actors/pocket/chain/transactions/payees.ts';
+import { containsMnemonic } from '../../../../actors/pocket/keys/mnemonic.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { type DecimalMark, parseCellAmount, SCIENTIFIC, type Unit, unitOfCell } from './amount.ts';
 import { findTable, invalidPayments, type Row, type Table } from './table.ts';
@@ -146,6 +147,7 @@ function checkUnit(stated: string, amount: string, columnUnit: Unit): void {
 }
 
 function checkMemo(memo: string): void {
+  if (containsMnemonic(memo)) throw invalidPayments('the memo looks like a mnemonic, and would be public. Remove it');
   if (!isValidMemo(memo))
     throw invalidPayments(`a memo must be at most ${MAX_MEMO_BYTES} bytes of UTF-8, without control characters`);
   if (SCIENTIFIC.test(memo))
