@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
+import { dereference } from '../../actors/pocket/rpc/testing/dereference.ts';
 import { hasCommit } from '../../test/e2e/git.ts';
 import { ROOT, readPage } from '../../test/support/pages.ts';
 
@@ -56,7 +57,7 @@ for (const [file, listNames] of Object.entries({
   'docs/reference/errors.md': listCodes,
   'docs/reference/metrics.md': listMetrics,
   'docs/reference/config.schema.json': listFields,
-  'docs/reference/rpc.openapi.json': listFields,
+  'docs/reference/rpc.openapi.json': (json: string) => listFields(JSON.stringify(dereference(JSON.parse(json)))),
   'deploy/helm/potoroo/values.schema.json': listFields,
 })) {
   test(`${file} has every name of the last release`, { skip }, () => {

@@ -18,6 +18,7 @@ import { submitReply, submitted } from '../utility/testing/submit.ts';
 import { type RpcConfig, rpcConfigSchema } from './config.ts';
 import { getHttpStatus, RPC_ERRORS } from './errors.ts';
 import { ALL_ROUTES } from './testing/check-response.ts';
+import { dereference } from './testing/dereference.ts';
 import {
   call,
   GENESIS,
@@ -126,7 +127,11 @@ test('invalid bodies get a status and a code, and the node keeps running', async
   refused(await call(node.url + SINGLE, plain), 415, 'UNSUPPORTED_MEDIA_TYPE');
   refused(await call(node.url + SINGLE, { method: 'POST' }), 400, 'INVALID_REQUEST');
   refused(await node.get('/v1/nothing'), 404, 'ROUTE_NOT_FOUND');
-  refused(await node.get(SINGLE), 404, 'ROUTE_NOT_FOUND');
+  for (const { method, path } of ALL_ROUTES.values()) {
+    const answer = await (method === 'GET' ? node.post(`${path}?a=1`, {}) : node.get(`${path}?a=1`));
+    refused(answer, 404, 'ROUTE_NOT_FOUND');
+    assert.match(answer.body.message, new RegExp(`: use ${method}`));
+  }
   refused(await node.get('/%zz'), 400, 'BAD_HTTP');
   assert.equal((await node.get('/v1/version')).text, '1.2.3');
   assert.deepEqual((await node.get('/v1/version/build')).body, { version: '1.2.3', commit: buildCommit() ?? '' });
@@ -230,7 +235,7 @@ test('a binary batch is submitted like the same batch in JSON, and a malformed o
   refused(await post(joinByteList([new Uint8Array(1 << 20)])), 413, 'BODY_TOO_LARGE');
   for (const path of [SINGLE, '/v1/query/tx'])
     refused(await post(joinByteList(items(1)), path), 415, 'UNSUPPORTED_MEDIA_TYPE');
-  const { paths } = (await call(`${node.url}/v1/openapi.json`, {})).body;
+  const { paths } = dereference((await node.get('/v1/openapi.json')).body);
   const { content, required } = paths[BATCH].post.requestBody;
   assert.deepEqual([required, ...Object.keys(content)], [true, 'application/json', BINARY_TYPE]);
   assert.deepEqual(content['application/json'].schema.required, ['raw_hex_bytes']);
@@ -445,7 +450,7 @@ test('the server has exactly the routes of the table', async () => {
 
 test('the OpenAPI document describes every route', async () => {
   const node = await start();
-  const { body } = await node.get('/v1/openapi.json');
+  const body = dereference((await node.get('/v1/openapi.json')).body);
   assert.equal(body.openapi, '3.1.0');
   const { schema } = body.paths['/v1/query/block_txs'].post.requestBody.content['application/json'];
   assert.deepEqual(schema.properties.per_page.maximum, 1000);

@@ -16,6 +16,7 @@ export interface RouteSample {
   /** The path and the variant. It is the same on every chain. */
   readonly name: string;
   readonly path: string;
+  readonly request: object;
   /** Gives the HTTP status. It fails unless the node answers, or says that it has no such record. */
   send(): Promise<number>;
 }
@@ -48,6 +49,7 @@ export async function routeSamples(url: string): Promise<RouteSample[]> {
     return Object.entries({ ...variants, ...atPastHeight(route, variants, chain.past) }).map(([variant, request]) => ({
       name: `${path} ${variant}`.trim(),
       path,
+      request,
       send: () => send(url, route, request),
     }));
   });
@@ -178,7 +180,7 @@ function otherRequests({ latest, networkId }: Chain): Record<string, Variants> {
   };
 }
 
-function fetchRoute(url: string, { method, path }: Route, request: object): Promise<Response> {
+export function fetchRoute(url: string, { method, path }: Route, request: object): Promise<Response> {
   if (method === 'POST')
     return fetch(url + path, {
       method,
@@ -200,7 +202,7 @@ async function send(url: string, route: Route, request: object): Promise<number>
 }
 
 /** A subscription never ends, and the state file is as long as the state. This reads one block or one chunk. */
-async function readStart({ body, headers }: Response): Promise<string> {
+export async function readStart({ body, headers }: Response): Promise<string> {
   const isSubscription = headers.get('content-type')!.startsWith('text/event-stream');
   let text = '';
   for await (const chunk of body!) {

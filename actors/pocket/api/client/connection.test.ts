@@ -63,9 +63,9 @@ describe('a request', () => {
       request: z.object({ name: z.string(), from: z.int().optional() }),
       response: z.unknown(),
     };
-    const get = defineRoute({ ...parts, method: 'GET', path: '/x/:name' });
+    const get = defineRoute({ operationId: 'test', ...parts, method: 'GET', path: '/x/:name' });
     assert.deepEqual(await echo.call(get, { name: 'a/b', from: 5n }), ['/rpc/x/a%2Fb?from=5', null]);
-    const post = defineRoute({ ...parts, method: 'POST', path: '/x' });
+    const post = defineRoute({ operationId: 'test', ...parts, method: 'POST', path: '/x' });
     assert.deepEqual(await echo.call(post, { name: '', from: 5n }), ['/rpc/x', { name: '', from: 5 }]);
   });
 });
@@ -162,6 +162,7 @@ it("hiding a URL's query does not damage the node's error", async () => {
 
 describe('paging', () => {
   const list = defineRoute({
+    operationId: 'test',
     ...ABOUT,
     method: 'POST',
     path: '/list',

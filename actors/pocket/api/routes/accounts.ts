@@ -15,6 +15,7 @@ import {
 import { defineRoute } from './route.ts';
 
 export const getAccount = defineRoute({
+  operationId: 'getAccount',
   method: 'POST',
   path: '/v1/query/account',
   summary: 'Get an account at a height.',
@@ -26,17 +27,25 @@ export const getAccount = defineRoute({
 
 /** A JavaScript client uses `getAccount` instead, whose amount is a string. */
 export const getBalance = defineRoute({
+  operationId: 'getBalance',
   method: 'POST',
   path: '/v1/query/balance',
   summary: 'Get a balance at a height.',
   request: addressHeightRequest,
-  response: z.object({ balance: integer('uPOKT.') }).describe('Balance as an exact integer.'),
+  response: z
+    .object({
+      balance: integer('uPOKT. It exceeds 64 bits above 9.2 trillion POKT: /v1/query/account has it as a string.'),
+    })
+    .describe('Balance as an exact integer.'),
 });
 
-const balanceChange = z.object({ height: integer('Height from which this balance applies.'), amount });
+const balanceChange = z
+  .object({ height: integer('Height from which this balance applies.'), amount })
+  .meta({ title: 'HistoricalBalance' });
 export type BalanceChange = z.infer<typeof balanceChange>;
 
 export const listBalances = defineRoute({
+  operationId: 'listBalances',
   method: 'POST',
   path: '/v1/query/balances',
   summary: 'List the balance history of an account: one entry per block that changed it. Extension of V1.',
@@ -52,9 +61,10 @@ export const listBalances = defineRoute({
     .describe('Balances, newest first. Extension of V1.'),
 });
 
-const pool = z.object({ address: hex('20 bytes.'), name: z.string(), amount, denom: z.literal('upokt') });
+const pool = z.object({ address: hex('20 bytes.'), name: z.string(), ...coin.shape }).meta({ title: 'Pool' });
 
 export const getSupply = defineRoute({
+  operationId: 'getSupply',
   method: 'POST',
   path: '/v1/query/supply',
   summary: 'Get pool balances and total supply at a height.',
@@ -69,6 +79,7 @@ export const getSupply = defineRoute({
 });
 
 export const getAddress = defineRoute({
+  operationId: 'getAddress',
   method: 'POST',
   path: '/v1/query/address',
   summary: 'Check an address, and get it in hex and in Bech32.',

@@ -11,26 +11,28 @@ import {
   sortedListRequest,
 } from './fields.ts';
 import { actorType, chains } from './messages.ts';
-import { defineRoute } from './route.ts';
+import { defineRoute, toPascalCase } from './route.ts';
 
-export const stakedActor = z.object({
-  address: hex('20 bytes.'),
-  actor_type: actorType,
-  public_key: hex('32 bytes.'),
-  chains,
-  service_url: z.string(),
-  staked_amount: amount,
-  paused_height: integer('Height at which the actor was paused; -1 if it is not paused.'),
-  unstaking_height: integer('Height at which the stake is returned; -1 if the actor is not unstaking.'),
-  output_addr: hex('Address that receives the stake after unstaking.'),
-  missed_blocks: integer('Consecutive blocks that the validator did not sign. Extension of V1.'),
-  punished_height: integer('Height of the last offence for which it was slashed, or 0. Extension of V1.'),
-  gateways: z
-    .array(hex('20 bytes.'))
-    .optional()
-    .describe('Applications only: gateways that may sign its relays. Extension of V1.'),
-  ...lenient(actorOptionsSchema).shape,
-});
+export const stakedActor = z
+  .object({
+    address: hex('20 bytes.'),
+    actor_type: actorType,
+    public_key: hex('32 bytes.'),
+    chains,
+    service_url: z.string(),
+    staked_amount: amount,
+    paused_height: integer('Height at which the actor was paused; -1 if it is not paused.'),
+    unstaking_height: integer('Height at which the stake is returned; -1 if the actor is not unstaking.'),
+    output_addr: hex('Address that receives the stake after unstaking.'),
+    missed_blocks: integer('Consecutive blocks that the validator did not sign. Extension of V1.'),
+    punished_height: integer('Height of the last offence for which it was slashed, or 0. Extension of V1.'),
+    gateways: z
+      .array(hex('20 bytes.'))
+      .optional()
+      .describe('Applications only: gateways that may sign its relays. Extension of V1.'),
+    ...lenient(actorOptionsSchema).shape,
+  })
+  .meta({ title: 'StakedActor' });
 
 /** A validator's place in the block after the requested height. Nodes before 0.7.0 send none of these fields. */
 const validatorFields = z
@@ -71,6 +73,7 @@ function routesOf<Many extends string>(
   return {
     field: many,
     get: defineRoute({
+      operationId: `get${toPascalCase(one)}`,
       method: 'POST',
       path: `/v1/query/${one}`,
       summary: `Get an actor of type ${type} at a height.`,
@@ -78,6 +81,7 @@ function routesOf<Many extends string>(
       response: actor.describe('A staked actor.'),
     }),
     list: defineRoute({
+      operationId: `list${toPascalCase(many)}`,
       method: 'POST',
       path: `/v1/query/${many}`,
       summary: `List actors of type ${type} at a height, in any status.`,
@@ -91,7 +95,12 @@ export const ACTOR_ROUTES = {
   application: routesOf('application', 'app', 'apps'),
   servicer: routesOf('servicer', 'servicer', 'servicers'),
   fisherman: routesOf('fisherman', 'fisherman', 'fishermen'),
-  validator: routesOf('validator', 'validator', 'validators', stakedActor.extend(validatorFields.shape)),
+  validator: routesOf(
+    'validator',
+    'validator',
+    'validators',
+    stakedActor.extend(validatorFields.shape).meta({ title: 'Validator' }),
+  ),
   gateway: routesOf('gateway', 'gateway', 'gateways'),
 };
 export type ActorTypeName = keyof typeof ACTOR_ROUTES;
@@ -106,6 +115,7 @@ export function actorsOn(type: ActorTypeName, page: object): StakedActor[] {
 }
 
 export const getEpoch = defineRoute({
+  operationId: 'getEpoch',
   method: 'POST',
   path: '/v1/query/epoch',
   summary: 'Get the epoch of the block after a height, with the weights of its leaders. Extension of V1.',
@@ -116,6 +126,7 @@ export const getEpoch = defineRoute({
 });
 
 export const listSupportedChains = defineRoute({
+  operationId: 'listSupportedChains',
   method: 'POST',
   path: '/v1/query/supported_chains',
   summary: 'List the relay chains that have a servicer at a height.',

@@ -27,30 +27,36 @@ const bound = (description: string, maximum = Number.MAX_SAFE_INTEGER) =>
     .meta({ type: 'integer', format: 'int64', minimum: 0, description })
     .optional();
 
-export const balanceEntry = z.object({
-  cursor: z.string().regex(CURSOR_PATTERN).describe('Identifies the change. Send it as `cursor` to continue after it.'),
-  height: integer('Height of its block.'),
-  timestamp_ms: integer('Time of its block, ms since the epoch.'),
-  address: hex('The account.'),
-  amount: z.string().describe('uPOKT, base 10. Negative for a debit.'),
-  reason: openEnum(CHANGE_REASONS),
-  counterparty: hex('The other account or the actor, depending on the reason. May be empty.'),
-  foreign_address: z.string().optional().describe('For an IBC transfer: the account on the other chain.'),
-  detail: z.string().describe('The service, channel, actor type, offence or referendum. May be empty.'),
-  burned: z.string().describe('uPOKT of stake that a slash destroyed, base 10.'),
-  memo: z
-    .string()
-    .nullable()
-    .describe(
-      "The transaction's memo, or empty. For an IBC transfer, the packet's: null if the node did not record it.",
-    ),
-  hash: hex('Its transaction. Null if the block itself caused the change.').nullable(),
-  index: z.int().nullable().describe('Index of that transaction in the block.'),
-  message_type: z.string().nullable().describe("Full protobuf name of that transaction's message."),
-});
+export const balanceEntry = z
+  .object({
+    cursor: z
+      .string()
+      .regex(CURSOR_PATTERN)
+      .describe('Identifies the change. Send it as `cursor` to continue after it.'),
+    height: integer('Height of its block.'),
+    timestamp_ms: integer('Time of its block, ms since the epoch.'),
+    address: hex('The account.'),
+    amount: z.string().describe('uPOKT, base 10. Negative for a debit.'),
+    reason: openEnum(CHANGE_REASONS).meta({ title: 'BalanceReason' }),
+    counterparty: hex('The other account or the actor, depending on the reason. May be empty.'),
+    foreign_address: z.string().optional().describe('For an IBC transfer: the account on the other chain.'),
+    detail: z.string().describe('The service, channel, actor type, offence or referendum. May be empty.'),
+    burned: z.string().describe('uPOKT of stake that a slash destroyed, base 10.'),
+    memo: z
+      .string()
+      .nullable()
+      .describe(
+        "The transaction's memo, or empty. For an IBC transfer, the packet's: null if the node did not record it.",
+      ),
+    hash: hex('Its transaction. Null if the block itself caused the change.').nullable(),
+    index: z.int().nullable().describe('Index of that transaction in the block.'),
+    message_type: z.string().nullable().describe("Full protobuf name of that transaction's message."),
+  })
+  .meta({ title: 'BalanceChange' });
 export type BalanceEntry = z.infer<typeof balanceEntry>;
 
 export const listBalanceChanges = defineRoute({
+  operationId: 'listBalanceChanges',
   method: 'POST',
   path: '/v1/query/balance_changes',
   summary: 'List every change of a uPOKT balance with its reason, by account or by block. Extension of V1.',
@@ -62,7 +68,11 @@ export const listBalanceChanges = defineRoute({
       to_height: bound('The last block. Default, and 0: the latest.'),
       from_time_ms: bound('Only blocks at or after this time, ms since the epoch.', MAX_TIME_MS),
       to_time_ms: bound('Only blocks before this time. The chain must have reached it.', MAX_TIME_MS),
-      reason: z.enum(CHANGE_REASONS).optional().describe('Only changes with this reason.'),
+      reason: z
+        .enum(CHANGE_REASONS)
+        .meta({ title: 'BalanceReason' })
+        .optional()
+        .describe('Only changes with this reason.'),
       type: z.string().max(100).optional().describe('Only changes by transactions of this type, such as MessageSend.'),
       direction: z.enum(['in', 'out']).optional().describe('Only credits, or only debits.'),
       sort: sortField,

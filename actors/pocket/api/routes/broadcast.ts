@@ -45,10 +45,12 @@ const submitResult = z
         'Only with code 202 (expired): the blocks that do not contain the transaction. If one does, the code is 95. Absent if the node could not search.',
       ),
   })
-  .describe('Result of the submission.');
+  .describe('Result of the submission.')
+  .meta({ title: 'SubmitResult' });
 export type SubmitResult = z.infer<typeof submitResult>;
 
 export const broadcastTxSync = defineRoute({
+  operationId: 'broadcastTxSync',
   method: 'POST',
   path: '/v1/client/broadcast_tx_sync',
   summary: 'Submit one transaction. After a 503 or 504, resubmit the same bytes.',
@@ -63,6 +65,7 @@ export const broadcastTxSync = defineRoute({
 });
 
 export const broadcastTxCommit = defineRoute({
+  operationId: 'broadcastTxCommit',
   method: 'POST',
   path: '/v1/client/broadcast_tx_commit',
   summary:
@@ -84,6 +87,7 @@ export const broadcastTxCommit = defineRoute({
 });
 
 export const broadcastTxsSync = defineRoute({
+  operationId: 'broadcastTxsSync',
   method: 'POST',
   path: '/v1/client/broadcast_txs_sync',
   summary: 'Submit up to 1000 transactions. After a 503 or 504, resubmit the same bytes. Extension of V1.',

@@ -19,20 +19,23 @@ const protobuf = (what: string) =>
 
 const heightField = (min: number) => z.int().min(min).transform(BigInt);
 
-export const checkpoint = z.object({
-  height: integer('Height of the block.'),
-  chain_id: z.string().describe('The network ID.'),
-  time: z.string().describe('Time of the block, ISO 8601.'),
-  block_hash: hex('Hash of the block.'),
-  app_hash: hex('The state hash after the block.'),
-  header_hash: hex('Hash of the CometBFT header.'),
-  validators_hash: hex("CometBFT's hash of the validators of this height."),
-  next_validators_hash: hex("CometBFT's hash of the validators of the next height."),
-  signed_header: hex('tendermint.types.SignedHeader, in protobuf.'),
-});
+export const checkpoint = z
+  .object({
+    height: integer('Height of the block.'),
+    chain_id: z.string().describe('The network ID.'),
+    time: z.string().describe('Time of the block, ISO 8601.'),
+    block_hash: hex('Hash of the block.'),
+    app_hash: hex('The state hash after the block.'),
+    header_hash: hex('Hash of the CometBFT header.'),
+    validators_hash: hex("CometBFT's hash of the validators of this height."),
+    next_validators_hash: hex("CometBFT's hash of the validators of the next height."),
+    signed_header: hex('tendermint.types.SignedHeader, in protobuf.'),
+  })
+  .meta({ title: 'Checkpoint' });
 export type Checkpoint = z.infer<typeof checkpoint>;
 
 export const getCheckpoint = defineRoute({
+  operationId: 'getCheckpoint',
   method: 'POST',
   path: '/v1/ibc/checkpoint',
   summary: 'Get the checkpoint of a height: its block as a signed CometBFT header. Extension of V1.',
@@ -45,6 +48,7 @@ export const getCheckpoint = defineRoute({
 });
 
 export const getCheckpointValidators = defineRoute({
+  operationId: 'getCheckpointValidators',
   method: 'POST',
   path: '/v1/ibc/validators',
   summary: "Get the validator set of a height in CometBFT's form. Extension of V1.",
@@ -62,17 +66,20 @@ export const getCheckpointValidators = defineRoute({
     validator_set: hex('tendermint.types.ValidatorSet, in protobuf.'),
     validators: z
       .array(
-        z.object({
-          address: hex('20 bytes.'),
-          public_key: hex('Ed25519, 32 bytes.'),
-          voting_power: z.string().describe("Scaled down to CometBFT's limit. Base 10."),
-        }),
+        z
+          .object({
+            address: hex('20 bytes.'),
+            public_key: hex('Ed25519, 32 bytes.'),
+            voting_power: z.string().describe("Scaled down to CometBFT's limit. Base 10."),
+          })
+          .meta({ title: 'CheckpointValidator' }),
       )
       .describe('By falling power, then by address.'),
   }),
 });
 
 export const submitEvidence = defineRoute({
+  operationId: 'submitEvidence',
   method: 'POST',
   path: '/v1/ibc/evidence',
   summary: 'Report a false checkpoint, so that its signers are slashed. It needs no key or fee. Extension of V1.',
@@ -86,12 +93,14 @@ export const submitEvidence = defineRoute({
     height: integer('The height that the signatures name.'),
     results: z
       .array(
-        z.object({
-          address: hex('The accused validator.'),
-          hash: hex('Hash of the evidence transaction.'),
-          code: z.int().describe('0 if the mempool accepted it. Otherwise a result code, see errors.md.'),
-          message: z.string().describe('Why it was refused. Empty for code 0.'),
-        }),
+        z
+          .object({
+            address: hex('The accused validator.'),
+            hash: hex('Hash of the evidence transaction.'),
+            code: z.int().describe('0 if the mempool accepted it. Otherwise a result code, see errors.md.'),
+            message: z.string().describe('Why it was refused. Empty for code 0.'),
+          })
+          .meta({ title: 'EvidenceResult' }),
       )
       .describe('One for each vote in the commit; two if the commit and the validator set name different signers.'),
   }),

@@ -3,31 +3,36 @@ import { addressField, amount, heightRequest, hex, integer, nextCursor, openEnum
 import { voteOption } from './messages.ts';
 import { defineRoute } from './route.ts';
 
-const entry = z.object({
-  amount,
-  at_risk: amount.describe('The uPOKT of it that a slash for evidence burns.'),
-  release_height: integer('It can be withdrawn after this block.'),
-  slashed: z.boolean().describe('True if such a slash has happened, so that a withdrawal pays amount less at_risk.'),
-});
+const entry = z
+  .object({
+    amount,
+    at_risk: amount.describe('The uPOKT of it that a slash for evidence burns.'),
+    release_height: integer('It can be withdrawn after this block.'),
+    slashed: z.boolean().describe('True if such a slash has happened, so that a withdrawal pays amount less at_risk.'),
+  })
+  .meta({ title: 'Unbonding' });
 
-const delegation = z.object({
-  delegator: hex('20 bytes.'),
-  validator: hex('20 bytes.'),
-  validator_name: z.string().optional().describe('From its profile. Names are not unique.'),
-  validator_status: openEnum(['active', 'paused', 'unstaking', 'retired']).describe(
-    'A retired validator has been paid out. Everything that is delegated to it can be withdrawn at once.',
-  ),
-  shares: z.string().describe("Shares of the validator's bond, base 10."),
-  value: amount.describe('The uPOKT that the shares are worth, rewards included.'),
-  withdrawable: amount.describe('The uPOKT that a withdrawal in the next block pays.'),
-  entries: z.array(entry).describe('Unbonding tokens, oldest first.'),
-  votes: z
-    .array(z.object({ id: z.int(), option: voteOption }))
-    .describe("The delegator's own votes on the referenda that are not tallied yet."),
-});
+const delegation = z
+  .object({
+    delegator: hex('20 bytes.'),
+    validator: hex('20 bytes.'),
+    validator_name: z.string().optional().describe('From its profile. Names are not unique.'),
+    validator_status: openEnum(['active', 'paused', 'unstaking', 'retired']).describe(
+      'A retired validator has been paid out. Everything that is delegated to it can be withdrawn at once.',
+    ),
+    shares: z.string().describe("Shares of the validator's bond, base 10."),
+    value: amount.describe('The uPOKT that the shares are worth, rewards included.'),
+    withdrawable: amount.describe('The uPOKT that a withdrawal in the next block pays.'),
+    entries: z.array(entry).describe('Unbonding tokens, oldest first.'),
+    votes: z
+      .array(z.object({ id: z.int(), option: voteOption }))
+      .describe("The delegator's own votes on the referenda that are not tallied yet."),
+  })
+  .meta({ title: 'Delegation' });
 export type Delegation = z.infer<typeof delegation>;
 
 export const listDelegations = defineRoute({
+  operationId: 'listDelegations',
   method: 'POST',
   path: '/v1/query/delegations',
   summary: 'List the delegations of an account, or those to a validator. Extension of V1.',

@@ -6,33 +6,38 @@ import { defineRoute } from './route.ts';
 
 const figure = (what: string) => z.number().nullable().describe(what);
 
-const death = z.object({
-  time: z.string().describe('RFC 3339.'),
-  code: z.string(),
-  message: z.string(),
-  report: z.string().nullable().describe('Name of its crash report.'),
-});
+const death = z
+  .object({
+    time: z.string().describe('RFC 3339.'),
+    code: z.string(),
+    message: z.string(),
+    report: z.string().nullable().describe('Name of its crash report.'),
+  })
+  .meta({ title: 'ActorDeath' });
 
 /** An actor's statistics. Values are null while it is not running. */
-export const actorStats = z.object({
-  name: z.string(),
-  group: z.string(),
-  phase: z.string().describe('starting, readying, running, waiting, resting, down or ended.'),
-  restarts: z.int(),
-  uptime_s: figure('Time since the actor last started.'),
-  recovery_ms: figure('Time from the last crash until the actor was ready again.'),
-  last_death: death.nullable(),
-  mailbox: figure('Queued messages.'),
-  delay_ms: figure('Maximum recent event loop delay.'),
-  cpu: figure('CPU cores in use, averaged over the last ten seconds.'),
-  memory_bytes: figure('Heap and external memory.'),
-  heap_bytes: figure('V8 heap in use.'),
-  live_heap_bytes: figure('V8 heap after its last full garbage collection. Steady growth is a leak.').optional(),
-  external_bytes: figure('ArrayBuffers and WebAssembly memories.'),
-});
+export const actorStats = z
+  .object({
+    name: z.string(),
+    group: z.string(),
+    phase: z.string().describe('starting, readying, running, waiting, resting, down or ended.'),
+    restarts: z.int(),
+    uptime_s: figure('Time since the actor last started.'),
+    recovery_ms: figure('Time from the last crash until the actor was ready again.'),
+    last_death: death.nullable(),
+    mailbox: figure('Queued messages.'),
+    delay_ms: figure('Maximum recent event loop delay.'),
+    cpu: figure('CPU cores in use, averaged over the last ten seconds.'),
+    memory_bytes: figure('Heap and external memory.'),
+    heap_bytes: figure('V8 heap in use.'),
+    live_heap_bytes: figure('V8 heap after its last full garbage collection. Steady growth is a leak.').optional(),
+    external_bytes: figure('ArrayBuffers and WebAssembly memories.'),
+  })
+  .meta({ title: 'ActorStats' });
 export type ActorStats = z.infer<typeof actorStats>;
 
 export const listNodeActors = defineRoute({
+  operationId: 'listNodeActors',
   method: 'GET',
   path: '/v1/node/actors',
   summary: 'Get the status of each actor. Extension of V1.',
@@ -52,6 +57,7 @@ const historySample = z.object({
 export type HistorySample = z.infer<typeof historySample>;
 
 export const getNodeHistory = defineRoute({
+  operationId: 'getNodeHistory',
   method: 'GET',
   path: '/v1/node/history',
   summary: "Get the node's recent figures. Extension of V1.",
@@ -63,15 +69,18 @@ export const getNodeHistory = defineRoute({
   errors: [403, 503],
 });
 
-const crash = z.object({
-  name: z.string(),
-  actor: z.string(),
-  time: z.string().describe('RFC 3339.'),
-  code: z.string(),
-  message: z.string(),
-});
+const crash = z
+  .object({
+    name: z.string(),
+    actor: z.string(),
+    time: z.string().describe('RFC 3339.'),
+    code: z.string(),
+    message: z.string(),
+  })
+  .meta({ title: 'CrashSummary' });
 
 export const listCrashes = defineRoute({
+  operationId: 'listCrashes',
   method: 'GET',
   path: '/v1/node/crashes',
   summary: 'List stored crash reports. Extension of V1.',
@@ -80,6 +89,7 @@ export const listCrashes = defineRoute({
 });
 
 export const getCrash = defineRoute({
+  operationId: 'getCrash',
   method: 'GET',
   path: '/v1/node/crashes/:name',
   summary: 'Get a crash report, with secrets redacted. Extension of V1.',
@@ -97,33 +107,39 @@ export const getCrash = defineRoute({
 const address = z.string().regex(/^[0-9a-f]{40}$/);
 const messageId = z.string().regex(/^[0-9a-f]{64}$/);
 
-const treeBroadcast = z.object({
-  id: messageId.describe('SHA-256 of the message'),
-  author: address,
-  height: z.int().describe("This node's height when the broadcast began"),
-  size: z.int().describe('Bytes'),
-  announced_ms: z.number().describe('When this node sent or received the announcement, since the epoch'),
-  parent: address.nullable().describe('Null for the author'),
-  children: z.array(address),
-  neighbours: z.array(address),
-  source: openEnum(['self', 'parent', 'neighbour', 'author'])
-    .nullable()
-    .describe('Who delivered the message: `neighbour` and `author` are repairs. Null until it arrives'),
-  from: address.nullable().describe('The validator that delivered the first copy'),
-  elapsed_ms: z.number().nullable().describe('Time from the announcement to the first copy'),
-  copies_received: z.int(),
-  copies_sent: z.int(),
-  requests: z.int().describe('Repair requests that this node made'),
-});
+const treeBroadcast = z
+  .object({
+    id: messageId.describe('SHA-256 of the message'),
+    author: address,
+    height: z.int().describe("This node's height when the broadcast began"),
+    size: z.int().describe('Bytes'),
+    announced_ms: z.number().describe('When this node sent or received the announcement, since the epoch'),
+    parent: address.nullable().describe('Null for the author'),
+    children: z.array(address),
+    neighbours: z.array(address),
+    source: openEnum(['self', 'parent', 'neighbour', 'author'])
+      .meta({ title: 'BroadcastSource' })
+      .nullable()
+      .describe('Who delivered the message: `neighbour` and `author` are repairs. Null until it arrives'),
+    from: address.nullable().describe('The validator that delivered the first copy'),
+    elapsed_ms: z.number().nullable().describe('Time from the announcement to the first copy'),
+    copies_received: z.int(),
+    copies_sent: z.int(),
+    requests: z.int().describe('Repair requests that this node made'),
+  })
+  .meta({ title: 'TreeBroadcast' });
 export type TreeBroadcast = z.infer<typeof treeBroadcast>;
 
-const treeResponse = z.object({
-  id: messageId,
-  complete: z.boolean().describe('False if the node cannot reconstruct the plan, and lists only its own branch'),
-  nodes: z.array(z.object({ address, parent: address.nullable() })).describe('The root first'),
-});
+const treeResponse = z
+  .object({
+    id: messageId,
+    complete: z.boolean().describe('False if the node cannot reconstruct the plan, and lists only its own branch'),
+    nodes: z.array(z.object({ address, parent: address.nullable() })).describe('The root first'),
+  })
+  .meta({ title: 'BroadcastTree' });
 
 export const listTreeBroadcasts = defineRoute({
+  operationId: 'listTreeBroadcasts',
   method: 'GET',
   path: '/v1/node/broadcasts',
   summary: "List this node's part in recent tree broadcasts. Extension of V1.",

@@ -23,10 +23,12 @@ const dryRunResult = z
       ),
     ...paymentFields,
   })
-  .describe('What the transaction would do.');
+  .describe('What the transaction would do.')
+  .meta({ title: 'DryRunResult' });
 export type DryRunResult = z.infer<typeof dryRunResult>;
 
 export const dryRunTx = defineRoute({
+  operationId: 'dryRunTx',
   method: 'POST',
   path: '/v1/client/dry_run',
   summary: 'Execute an unsigned transaction on the latest state, and keep nothing. Extension of V1.',

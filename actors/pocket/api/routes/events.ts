@@ -39,7 +39,8 @@ const block = z
         'Number of votes in the first quorum that this node received. `/v1/query/blocks` has the final signers.',
       ),
   })
-  .describe('A block was committed. The last event of its height.');
+  .describe('A block was committed. The last event of its height.')
+  .meta({ title: 'BlockEvent' });
 
 const transaction = z
   .object({
@@ -54,6 +55,7 @@ const transaction = z
     amount: z.string().nullable().describe('uPOKT of a transfer or stake, base 10. Null for a voucher.'),
     voucher: z
       .object({ denom: z.string(), amount: z.string() })
+      .meta({ title: 'Voucher' })
       .optional()
       .describe('The IBC voucher that a transfer moves.'),
     memo: z.string().optional().describe('The memo of the transaction, if it has one.'),
@@ -62,17 +64,21 @@ const transaction = z
     created: z.array(z.string()).optional().describe('The IDs that it created, as in /v1/query/tx.'),
     ...paymentFields,
   })
-  .describe('A transaction was committed.');
+  .describe('A transaction was committed.')
+  .meta({ title: 'TransactionEvent' });
 
 const balanceChange = z
   .object({ event: z.literal('balance_change'), ...balanceEntry.shape })
-  .describe('A block changed a balance. The fields are those of /v1/query/balance_changes.');
+  .describe('A block changed a balance. The fields are those of /v1/query/balance_changes.')
+  .meta({ title: 'BalanceChangeEvent' });
 
-const staked = z.object({
-  address: hex('20 bytes.'),
-  staked_amount: z.string().describe('Its own uPOKT, base 10.'),
-  total_stake: z.string().optional().describe('With the delegated uPOKT that count. Absent if there are none.'),
-});
+const staked = z
+  .object({
+    address: hex('20 bytes.'),
+    staked_amount: z.string().describe('Its own uPOKT, base 10.'),
+    total_stake: z.string().optional().describe('With the delegated uPOKT that count. Absent if there are none.'),
+  })
+  .meta({ title: 'ValidatorSetMember' });
 const validators = z
   .object({
     event: z.literal('validators'),
@@ -81,7 +87,8 @@ const validators = z
     left: z.array(hex('Address.')),
     changed: z.array(staked).describe('Validators whose own or total stake changed.'),
   })
-  .describe('The validator set changed.');
+  .describe('The validator set changed.')
+  .meta({ title: 'ValidatorsEvent' });
 
 const consensus = z
   .object({
@@ -91,7 +98,8 @@ const consensus = z
     step: z.int().describe('1 NEWROUND, 2 PREPARE, 3 PRECOMMIT, 4 COMMIT, 5 DECIDE.'),
     leader: hex('Address.'),
   })
-  .describe('Consensus entered a step. The current step is also sent on connection.');
+  .describe('Consensus entered a step. The current step is also sent on connection.')
+  .meta({ title: 'ConsensusEvent' });
 
 const actor = z
   .object({
@@ -102,7 +110,8 @@ const actor = z
     reason: z.string().describe('Error code of its last crash, or empty.'),
     restarts: z.int(),
   })
-  .describe('An actor changed phase or restarted. One event per actor is also sent on connection.');
+  .describe('An actor changed phase or restarted. One event per actor is also sent on connection.')
+  .meta({ title: 'ActorEvent' });
 
 const node = z
   .object({
@@ -126,7 +135,8 @@ const node = z
     memory_bytes: z.int().describe('Resident memory of the process.'),
     actors: z.array(actorStats),
   })
-  .describe('Node status, sent every second. Unknown values are null.');
+  .describe('Node status, sent every second. Unknown values are null.')
+  .meta({ title: 'NodeEvent' });
 
 const end = z
   .object({
@@ -135,18 +145,12 @@ const end = z
     message: z.string(),
     from: integer('Height to resume from.').nullable(),
   })
-  .describe('The node closes the subscription.');
+  .describe('The node closes the subscription.')
+  .meta({ title: 'EndEvent' });
 
-export const liveEvent = z.discriminatedUnion('event', [
-  block,
-  transaction,
-  balanceChange,
-  validators,
-  consensus,
-  actor,
-  node,
-  end,
-]);
+export const liveEvent = z
+  .discriminatedUnion('event', [block, transaction, balanceChange, validators, consensus, actor, node, end])
+  .meta({ title: 'Event' });
 export type LiveEvent = z.infer<typeof liveEvent>;
 export type BlockEvent = z.infer<typeof block>;
 export type TransactionEvent = z.infer<typeof transaction>;
@@ -258,6 +262,7 @@ export function matchesFilter(
 }
 
 export const subscribeEvents = defineRoute({
+  operationId: 'subscribeEvents',
   method: 'GET',
   path: '/v1/subscribe',
   tag: 'node',

@@ -11,15 +11,20 @@ export type ActivityMinutes = (typeof ACTIVITY_MINUTES)[number];
 const cachedHeight = integer('Height of the state that was read. The response is cached, so it may not be the latest.');
 
 export const listTopAccounts = defineRoute({
+  operationId: 'listTopAccounts',
   method: 'GET',
   path: '/v1/query/top_accounts',
   summary: 'List the accounts with the largest balances. Extension of V1.',
   response: z
-    .object({ height: cachedHeight, accounts: z.array(z.object({ address: hex('20 bytes.'), amount })) })
+    .object({
+      height: cachedHeight,
+      accounts: z.array(z.object({ address: hex('20 bytes.'), amount }).meta({ title: 'TopAccount' })),
+    })
     .describe(`Up to ${TOP_ACCOUNTS} accounts, largest first. Stakes, delegations and pools do not count.`),
 });
 
 export const listVotingPowers = defineRoute({
+  operationId: 'listVotingPowers',
   method: 'GET',
   path: '/v1/query/voting_powers',
   summary: 'List the validator set with its names and voting powers. Extension of V1.',
@@ -27,17 +32,20 @@ export const listVotingPowers = defineRoute({
     .object({
       height: cachedHeight,
       validators: z.array(
-        z.object({
-          address: hex('20 bytes.'),
-          name: z.string().describe('From its profile, or empty. Names are not unique: show the address too.'),
-          voting_power: z.string().describe('Base 10.'),
-        }),
+        z
+          .object({
+            address: hex('20 bytes.'),
+            name: z.string().describe('From its profile, or empty. Names are not unique: show the address too.'),
+            voting_power: z.string().describe('Base 10.'),
+          })
+          .meta({ title: 'VotingPower' }),
       ),
     })
     .describe('The validators of the next block, sorted by address.'),
 });
 
 export const getValidatorStake = defineRoute({
+  operationId: 'getValidatorStake',
   method: 'GET',
   path: '/v1/query/validator_stake',
   summary: 'Get the own and delegated stake of all validators together. Extension of V1.',
@@ -52,31 +60,34 @@ export const getValidatorStake = defineRoute({
 
 export const PERFORMANCE_DAYS = 7;
 
-const validatorPerformance = z.object({
-  address: hex('20 bytes.'),
-  uptime: z
-    .number()
-    .nullable()
-    .describe(
-      'From 0 to 1: the share of the blocks in which it was neither paused nor counted as missing. Blocks before its stake and during its unstaking are left out. If it waited for a place in a full validator set, which is checked at 29 heights, only the blocks after that count. Null if none remains.',
-    ),
-  uptime_estimated: z
-    .boolean()
-    .describe(
-      'True if it missed so many blocks that `uptime` is from a sample of 100 to 2,000 blocks. The smallest can be off by 0.1.',
-    ),
-  annual_yield: z
-    .number()
-    .nullable()
-    .describe(
-      'The growth of a delegation after commission and before slashes, scaled to 365 days without compounding: 0.05 is 5 %. The period has 28 parts, and those with a slash or without delegations are left out. If none remains, it is what a small delegation would have earned at the current commission, from the latest 50 to 1,000 balance changes of the output address. Null without a profile or blocks.',
-    ),
-  yield_duration_ms: integer('The time that `annual_yield` covers.'),
-  slashes: z.int().describe("How often it was slashed in the period, among the chain's latest 10,000 slashes."),
-});
+const validatorPerformance = z
+  .object({
+    address: hex('20 bytes.'),
+    uptime: z
+      .number()
+      .nullable()
+      .describe(
+        'From 0 to 1: the share of the blocks in which it was neither paused nor counted as missing. Blocks before its stake and during its unstaking are left out. If it waited for a place in a full validator set, which is checked at 29 heights, only the blocks after that count. Null if none remains.',
+      ),
+    uptime_estimated: z
+      .boolean()
+      .describe(
+        'True if it missed so many blocks that `uptime` is from a sample of 100 to 2,000 blocks. The smallest can be off by 0.1.',
+      ),
+    annual_yield: z
+      .number()
+      .nullable()
+      .describe(
+        'The growth of a delegation after commission and before slashes, scaled to 365 days without compounding: 0.05 is 5 %. The period has 28 parts, and those with a slash or without delegations are left out. If none remains, it is what a small delegation would have earned at the current commission, from the latest 50 to 1,000 balance changes of the output address. Null without a profile or blocks.',
+      ),
+    yield_duration_ms: integer('The time that `annual_yield` covers.'),
+    slashes: z.int().describe("How often it was slashed in the period, among the chain's latest 10,000 slashes."),
+  })
+  .meta({ title: 'ValidatorPerformance' });
 export type ValidatorPerformance = z.infer<typeof validatorPerformance>;
 
 export const listValidatorPerformance = defineRoute({
+  operationId: 'listValidatorPerformance',
   method: 'GET',
   path: '/v1/query/validator_performance',
   summary: 'List the recent uptime and yield of the validators. Extension of V1.',
@@ -93,16 +104,19 @@ export const listValidatorPerformance = defineRoute({
 /** The most balance changes that are read for a sum of rewards. */
 export const REWARD_CHANGES = 2_000;
 
-const rewards = z.object({
-  amount: z.string().describe('uPOKT, base 10. Negative for a loss.'),
-  after_height: integer(
-    `It covers the blocks after this one; 0 is the whole chain. It is higher if the node lacks earlier blocks, or if the sum would need more than ${REWARD_CHANGES} of the account's balance changes. Request this height for the period before.`,
-  ),
-  after_time_ms: integer('Time of that block, ms since the epoch.'),
-});
+const rewards = z
+  .object({
+    amount: z.string().describe('uPOKT, base 10. Negative for a loss.'),
+    after_height: integer(
+      `It covers the blocks after this one; 0 is the whole chain. It is higher if the node lacks earlier blocks, or if the sum would need more than ${REWARD_CHANGES} of the account's balance changes. Request this height for the period before.`,
+    ),
+    after_time_ms: integer('Time of that block, ms since the epoch.'),
+  })
+  .meta({ title: 'Rewards' });
 export type Rewards = z.infer<typeof rewards>;
 
 export const getHolding = defineRoute({
+  operationId: 'getHolding',
   method: 'POST',
   path: '/v1/query/holding',
   summary: "Get an account's total holding and its rewards at a height. Extension of V1.",
@@ -136,6 +150,7 @@ const period = z.object({
 export type ActivityPeriod = z.infer<typeof period>;
 
 export const getActivity = defineRoute({
+  operationId: 'getActivity',
   method: 'POST',
   path: '/v1/query/activity',
   summary: 'Count blocks and transactions over time. Extension of V1.',
@@ -149,26 +164,29 @@ export const getActivity = defineRoute({
     ),
 });
 
-const groupSummary = z.object({
-  address: hex('20 bytes.'),
-  members: z.int().describe('Number of members.'),
-  threshold: z.int(),
-  balance: amount,
-  proposals: z
-    .array(
-      z.object({
-        id: z.int(),
-        message_type: z.string().describe('Full protobuf name.'),
-        approvals: z.int().describe('Number of approvals.'),
-        executable_height: z.int().nullable().describe('Null while it needs more approvals.'),
-        last_height: z.int().describe('It expires after this block.'),
-      }),
-    )
-    .describe('Its open proposals, sorted by ID.'),
-});
+const groupSummary = z
+  .object({
+    address: hex('20 bytes.'),
+    members: z.int().describe('Number of members.'),
+    threshold: z.int(),
+    balance: amount,
+    proposals: z
+      .array(
+        z.object({
+          id: z.int(),
+          message_type: z.string().describe('Full protobuf name.'),
+          approvals: z.int().describe('Number of approvals.'),
+          executable_height: z.int().nullable().describe('Null while it needs more approvals.'),
+          last_height: z.int().describe('It expires after this block.'),
+        }),
+      )
+      .describe('Its open proposals, sorted by ID.'),
+  })
+  .meta({ title: 'GroupSummary' });
 export type GroupSummary = z.infer<typeof groupSummary>;
 
 export const listGroupSummaries = defineRoute({
+  operationId: 'listGroupSummaries',
   method: 'POST',
   path: '/v1/query/group_summaries',
   summary: 'List the groups with their balances and open proposals. Extension of V1.',

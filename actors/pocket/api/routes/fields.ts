@@ -60,15 +60,17 @@ export const pageFields = {
   page: z.int().min(1).default(1).describe('Page number, starting at 1.'),
   per_page: z.int().min(1).max(MAX_PER_PAGE).default(30).describe('Items per page.'),
 };
-export const sortField = z.enum(['asc', 'desc']).default('desc').describe('Sort order.');
+export const sortField = z.enum(['asc', 'desc']).default('desc').describe('Sort order.').meta({ title: 'SortOrder' });
 
-export const heightRequest = z.strictObject({ height: heightField });
-export const addressHeightRequest = z.strictObject({
-  address: addressField('Address of the account.'),
-  height: heightField,
-});
-export const listRequest = heightRequest.extend(pageFields);
-export const sortedListRequest = listRequest.extend({ sort: sortField });
+export const heightRequest = z.strictObject({ height: heightField }).meta({ title: 'HeightRequest' });
+export const addressHeightRequest = z
+  .strictObject({
+    address: addressField('Address of the account.'),
+    height: heightField,
+  })
+  .meta({ title: 'AddressHeightRequest' });
+export const listRequest = heightRequest.extend(pageFields).meta({ title: 'ListRequest' });
+export const sortedListRequest = listRequest.extend({ sort: sortField }).meta({ title: 'SortedListRequest' });
 
 /** Clients treat a cursor as opaque. It depends only on the chain, so it is valid on every node. */
 const cursorField = z
@@ -80,6 +82,7 @@ export const latestRequest = z.strictObject({
   ...pageFields,
   sort: z
     .literal('desc', 'must be desc: only newest first is supported')
+    .meta({ title: 'NewestFirst' })
     .default('desc')
     .describe('Always newest first.'),
 });
@@ -88,7 +91,8 @@ export const historyRequest = latestRequest
   .refine(({ page, cursor }) => page === 1 || cursor === undefined, {
     error: 'set either page or cursor, not both',
     path: ['cursor'],
-  });
+  })
+  .meta({ title: 'HistoryRequest' });
 
 /** A JSON integer of any size. `JSON.parse` rounds one above 2^53. */
 export const integer = (what: string) =>
@@ -96,7 +100,9 @@ export const integer = (what: string) =>
 
 export const hex = (what: string) => z.string().describe(`${what} Hex.`);
 export const amount = z.string().describe('uPOKT, base 10.');
-export const coin = z.object({ amount, denom: z.literal('upokt') });
+export const coin = z
+  .object({ amount, denom: z.literal('upokt').meta({ title: 'NativeDenom' }) })
+  .meta({ title: 'Coin' });
 export const paged = {
   page: z.int().describe('The requested page.'),
   total_pages: z.int().describe('Number of pages.'),
@@ -142,7 +148,8 @@ export const searchedHeights = z
     from: integer('The first block that was searched. Above 1 if the node lacks the earlier ones.'),
     to: integer('The last block that was searched: the latest of the node. Below `from` if it has none.'),
   })
-  .describe('The transaction is in no block of this range. The range and the search come from one database snapshot.');
+  .describe('The transaction is in no block of this range. The range and the search come from one database snapshot.')
+  .meta({ title: 'SearchedHeights' });
 export type SearchedHeights = z.infer<typeof searchedHeights>;
 
 export const errorResponse = z
@@ -150,7 +157,8 @@ export const errorResponse = z
     code: z.string().describe('Stable code, see errors.md.'),
     message: z.string().describe('The problem and how to fix it.'),
   })
-  .describe('Error.');
+  .describe('Error.')
+  .meta({ title: 'ApiError' });
 
 export const stateSize = z
   .object({
@@ -159,5 +167,6 @@ export const stateSize = z
     byte_price: z.string().describe('uPOKT that a message in the next block pays for each byte that it adds.'),
   })
   .optional()
-  .describe('The size of the state. Absent before protocol version 4.');
+  .describe('The size of the state. Absent before protocol version 4.')
+  .meta({ title: 'StateSize' });
 export type StateSize = NonNullable<z.infer<typeof stateSize>>;

@@ -4,17 +4,20 @@ import { defineRoute } from './route.ts';
 
 const height = (what: string) => z.int().describe(what);
 
-export const paramHeightRequest = z.strictObject({
-  param_name: z
-    .string()
-    .regex(/^[a-z][a-z0-9_.]{0,127}$/, 'must be the name of a parameter: lower-case letters, digits, _ and .')
-    .describe('Name of a governance parameter, or of protocol state such as protocol_version or feature.<name>.'),
-  height: heightField,
-});
+export const paramHeightRequest = z
+  .strictObject({
+    param_name: z
+      .string()
+      .regex(/^[a-z][a-z0-9_.]{0,127}$/, 'must be the name of a parameter: lower-case letters, digits, _ and .')
+      .describe('Name of a governance parameter, or of protocol state such as protocol_version or feature.<name>.'),
+    height: heightField,
+  })
+  .meta({ title: 'ParamHeightRequest' });
 
-const param = z.object({ parameter_name: z.string(), parameter_value: z.string() });
+const param = z.object({ parameter_name: z.string(), parameter_value: z.string() }).meta({ title: 'ParamValue' });
 
 export const getParam = defineRoute({
+  operationId: 'getParam',
   method: 'POST',
   path: '/v1/query/param',
   summary: 'Get a governance parameter at a height.',
@@ -25,6 +28,7 @@ export const getParam = defineRoute({
 });
 
 export const listParams = defineRoute({
+  operationId: 'listParams',
   method: 'GET',
   path: '/v1/query/all_chain_params',
   summary: 'List all governance parameters at the latest height.',
@@ -32,6 +36,7 @@ export const listParams = defineRoute({
 });
 
 export const listParamChanges = defineRoute({
+  operationId: 'listParamChanges',
   method: 'POST',
   path: '/v1/query/param_history',
   summary: 'List the changes of a governance parameter.',
@@ -39,7 +44,11 @@ export const listParamChanges = defineRoute({
   response: z
     .object({
       parameter_name: z.string(),
-      changes: z.array(z.object({ height: height('The block that wrote it.'), parameter_value: z.string() })),
+      changes: z.array(
+        z
+          .object({ height: height('The block that wrote it.'), parameter_value: z.string() })
+          .meta({ title: 'ParamChange' }),
+      ),
     })
     .describe('The latest 1,000 values of a parameter up to a height, newest first. Extension of V1.'),
 });
@@ -89,6 +98,7 @@ const governance = z
 export type Governance = z.infer<typeof governance>;
 
 export const getGovernance = defineRoute({
+  operationId: 'getGovernance',
   method: 'POST',
   path: '/v1/query/governance',
   summary: 'Get the protocol version, pending upgrade, features, and parameters with their owners.',
@@ -97,6 +107,7 @@ export const getGovernance = defineRoute({
 });
 
 export const listSessions = defineRoute({
+  operationId: 'listSessions',
   method: 'GET',
   path: '/v1/query/sessions',
   summary: 'List the open sessions with their parameters.',
@@ -104,14 +115,16 @@ export const listSessions = defineRoute({
     .object({
       height: height('The latest committed height.'),
       sessions: z.array(
-        z.object({
-          session_height: height('Its first block.'),
-          session_number: z.int(),
-          num_session_blocks: z.int(),
-          params: z
-            .record(z.string(), z.string())
-            .describe('The parameters that it keeps. Empty in protocol version 1.'),
-        }),
+        z
+          .object({
+            session_height: height('Its first block.'),
+            session_number: z.int(),
+            num_session_blocks: z.int(),
+            params: z
+              .record(z.string(), z.string())
+              .describe('The parameters that it keeps. Empty in protocol version 1.'),
+          })
+          .meta({ title: 'OpenSession' }),
       ),
     })
     .describe('The unsettled sessions and the session of the next block, oldest first. Extension of V1.'),

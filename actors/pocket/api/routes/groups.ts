@@ -7,6 +7,7 @@ import { defineRoute } from './route.ts';
 const group = lenient(groupSchema);
 
 export const getGroup = defineRoute({
+  operationId: 'getGroup',
   method: 'POST',
   path: '/v1/query/group',
   summary: 'Get a group account.',
@@ -15,6 +16,7 @@ export const getGroup = defineRoute({
 });
 
 export const listGroups = defineRoute({
+  operationId: 'listGroups',
   method: 'POST',
   path: '/v1/query/groups',
   summary: 'List the group accounts.',
@@ -28,16 +30,20 @@ export const listGroups = defineRoute({
 
 const proposal = lenient(proposalSchema)
   .extend({ message: proposedMessage })
-  .describe('An open proposal. Extension of V1.');
+  .describe('An open proposal. Extension of V1.')
+  .meta({ title: 'Proposal' });
 export type Proposal = z.infer<typeof proposal>;
 
-export const proposalRequest = z.strictObject({
-  group: addressField('Group address.'),
-  id: z.int().min(1).describe('Proposal ID.'),
-  height: heightField,
-});
+export const proposalRequest = z
+  .strictObject({
+    group: addressField('Group address.'),
+    id: z.int().min(1).describe('Proposal ID.'),
+    height: heightField,
+  })
+  .meta({ title: 'ProposalRequest' });
 
 export const getProposal = defineRoute({
+  operationId: 'getProposal',
   method: 'POST',
   path: '/v1/query/proposal',
   summary: "Get a group's open proposal.",
@@ -46,6 +52,7 @@ export const getProposal = defineRoute({
 });
 
 export const listProposals = defineRoute({
+  operationId: 'listProposals',
   method: 'POST',
   path: '/v1/query/proposals',
   summary: "List a group's open proposals.",

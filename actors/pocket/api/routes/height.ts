@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { defineRoute } from './route.ts';
 
 export const getHeight = defineRoute({
+  operationId: 'getHeight',
   method: 'GET',
   path: '/v1/query/height',
   summary: 'Get the latest committed height.',

@@ -22,6 +22,7 @@ const endState = z.string().describe('INIT, TRYOPEN or OPEN.');
 const latestHeight = integer('The latest height, whose state this is.');
 
 export const proveIbcKeys = defineRoute({
+  operationId: 'proveIbcKeys',
   method: 'POST',
   path: '/v1/ibc/proofs',
   summary: 'Prove the presence or absence of keys in the IBC state.',
@@ -33,11 +34,13 @@ export const proveIbcKeys = defineRoute({
     .object({
       height: integer('The height whose state hash the proofs lead to.'),
       proofs: z.array(
-        z.object({
-          key: z.string(),
-          value: hex('Null if the key is absent.').nullable(),
-          proof: hex('An ibc.core.commitment.v1.MerkleProof of the value, or of its absence.'),
-        }),
+        z
+          .object({
+            key: z.string(),
+            value: hex('Null if the key is absent.').nullable(),
+            proof: hex('An ibc.core.commitment.v1.MerkleProof of the value, or of its absence.'),
+          })
+          .meta({ title: 'IbcProof' }),
       ),
       checkpoint: checkpoint.optional().describe('The checkpoint of that height, if the request names none.'),
     })
@@ -45,6 +48,7 @@ export const proveIbcKeys = defineRoute({
 });
 
 export const listIbcEntries = defineRoute({
+  operationId: 'listIbcEntries',
   method: 'POST',
   path: '/v1/ibc/state',
   summary: 'List raw entries of the latest IBC state.',
@@ -59,7 +63,9 @@ export const listIbcEntries = defineRoute({
     .object({
       height: latestHeight,
       entries: z.array(
-        z.object({ key: z.string(), value: hex('The value.'), height: integer('Height of its last change.') }),
+        z
+          .object({ key: z.string(), value: hex('The value.'), height: integer('Height of its last change.') })
+          .meta({ title: 'IbcEntry' }),
       ),
       next_cursor: nextCursor,
     })
@@ -67,6 +73,7 @@ export const listIbcEntries = defineRoute({
 });
 
 export const listTokenBalances = defineRoute({
+  operationId: 'listTokenBalances',
   method: 'POST',
   path: '/v1/query/token_balances',
   summary: "List an account's uPOKT and IBC vouchers.",
@@ -81,7 +88,7 @@ export const listTokenBalances = defineRoute({
   response: z
     .object({
       height: integer('Block height.'),
-      balances: z.array(z.object({ denom, path, amount })),
+      balances: z.array(z.object({ denom, path, amount }).meta({ title: 'TokenBalance' })),
       next_cursor: nextCursor,
     })
     .describe('The first page starts with uPOKT. Vouchers follow, sorted by name. Extension of V1.'),
@@ -89,49 +96,58 @@ export const listTokenBalances = defineRoute({
 
 export type TokenBalances = z.infer<typeof listTokenBalances.response>;
 
-const client = z.object({
-  client_id: z.string(),
-  chain_id: z.string().describe('As its creator gave it. Anyone can create a client with any chain ID.'),
-  status: openEnum(['active', 'expired', 'frozen', 'replaced']).describe('At the time of the latest block.'),
-  substitute: z.string().nullable().describe('The client that replaced it.'),
-  latest_revision: decimal('Revision of its newest consensus state.'),
-  latest_height: decimal('Height of its newest consensus state.'),
-  trusting_period_ms: z.int(),
-  expires_at_ms: z.int().describe('When it expires without an update, in ms since 1970.'),
-});
+const client = z
+  .object({
+    client_id: z.string(),
+    chain_id: z.string().describe('As its creator gave it. Anyone can create a client with any chain ID.'),
+    status: openEnum(['active', 'expired', 'frozen', 'replaced']).describe('At the time of the latest block.'),
+    substitute: z.string().nullable().describe('The client that replaced it.'),
+    latest_revision: decimal('Revision of its newest consensus state.'),
+    latest_height: decimal('Height of its newest consensus state.'),
+    trusting_period_ms: z.int(),
+    expires_at_ms: z.int().describe('When it expires without an update, in ms since 1970.'),
+  })
+  .meta({ title: 'IbcClient' });
 
-const connection = z.object({
-  connection_id: z.string(),
-  client_id: z.string(),
-  state: endState,
-  counterparty_client_id: z.string(),
-  counterparty_connection_id: z.string().describe('Empty in state INIT.'),
-});
+const connection = z
+  .object({
+    connection_id: z.string(),
+    client_id: z.string(),
+    state: endState,
+    counterparty_client_id: z.string(),
+    counterparty_connection_id: z.string().describe('Empty in state INIT.'),
+  })
+  .meta({ title: 'IbcConnection' });
 
-const channel = z.object({
-  channel_id: z.string(),
-  state: endState,
-  connection_id: z.string(),
-  client_id: z.string().describe('The client in use: that of the connection, or its substitute.'),
-  chain_id: z.string(),
-  counterparty_port_id: z.string(),
-  counterparty_channel_id: z.string().describe('Empty in state INIT.'),
-  open_packets: z.int().describe('Sent, and neither acknowledged nor timed out.'),
-});
+const channel = z
+  .object({
+    channel_id: z.string(),
+    state: endState,
+    connection_id: z.string(),
+    client_id: z.string().describe('The client in use: that of the connection, or its substitute.'),
+    chain_id: z.string(),
+    counterparty_port_id: z.string(),
+    counterparty_channel_id: z.string().describe('Empty in state INIT.'),
+    open_packets: z.int().describe('Sent, and neither acknowledged nor timed out.'),
+  })
+  .meta({ title: 'IbcChannel' });
 
-const packet = z.object({
-  channel_id: z.string(),
-  sequence: decimal('Its number on the channel.'),
-  sender: z.string(),
-  receiver: z.string(),
-  denom,
-  path,
-  amount,
-  timeout_ns: decimal("Nanoseconds since 1970, by the other chain's clock."),
-  height: integer('The height at which it was sent, or that of a later snapshot that this node started from.'),
-});
+const packet = z
+  .object({
+    channel_id: z.string(),
+    sequence: decimal('Its number on the channel.'),
+    sender: z.string(),
+    receiver: z.string(),
+    denom,
+    path,
+    amount,
+    timeout_ns: decimal("Nanoseconds since 1970, by the other chain's clock."),
+    height: integer('The height at which it was sent, or that of a later snapshot that this node started from.'),
+  })
+  .meta({ title: 'OpenPacket' });
 
 export const getIbcSummary = defineRoute({
+  operationId: 'getIbcSummary',
   method: 'POST',
   path: '/v1/ibc/summary',
   summary: 'List clients, connections, channels, open packets and escrows.',
@@ -153,27 +169,32 @@ export const getIbcSummary = defineRoute({
 
 export type IbcSummary = z.infer<typeof getIbcSummary.response>;
 
-const quota = z.object({
-  max: z.string().nullable().describe('The largest net flow in a window. Null for no limit.'),
-  used: z.string().describe('What counts against `max`. For outflow, it includes `pending`.'),
-  available: z.string().nullable().describe('The largest transfer that fits now. Null for no limit.'),
-  releases: z
-    .array(z.object({ time_ms: integer('Block time, in ms since 1970.'), amount: z.string() }))
-    .describe('When parts of `used` leave the window, earliest first.'),
-});
+const quota = z
+  .object({
+    max: z.string().nullable().describe('The largest net flow in a window. Null for no limit.'),
+    used: z.string().describe('What counts against `max`. For outflow, it includes `pending`.'),
+    available: z.string().nullable().describe('The largest transfer that fits now. Null for no limit.'),
+    releases: z
+      .array(z.object({ time_ms: integer('Block time, in ms since 1970.'), amount: z.string() }))
+      .describe('When parts of `used` leave the window, earliest first.'),
+  })
+  .meta({ title: 'RateLimitQuota' });
 
-const rateLimit = z.object({
-  channel_id: z.string(),
-  denom: z.string(),
-  path: z.string().nullable().describe('Null for a voucher that has no supply on this chain.'),
-  window_ms: integer('The length of the sliding window.'),
-  inflow: quota,
-  outflow: quota,
-  pending: z.string().describe('The tokens in open packets. They reserve outflow.'),
-});
+const rateLimit = z
+  .object({
+    channel_id: z.string(),
+    denom: z.string(),
+    path: z.string().nullable().describe('Null for a voucher that has no supply on this chain.'),
+    window_ms: integer('The length of the sliding window.'),
+    inflow: quota,
+    outflow: quota,
+    pending: z.string().describe('The tokens in open packets. They reserve outflow.'),
+  })
+  .meta({ title: 'RateLimit' });
 export type RateLimit = z.infer<typeof rateLimit>;
 
 export const listRateLimits = defineRoute({
+  operationId: 'listRateLimits',
   method: 'POST',
   path: '/v1/ibc/rate_limits',
   summary: 'List the rate limits of channels, with their current flow.',

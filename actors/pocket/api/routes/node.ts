@@ -4,20 +4,24 @@ import { defineRoute } from './route.ts';
 
 /** Routes about the node itself. */
 
-const syncState = openEnum(['unsynced', 'sync_mode', 'pacemaker', 'synced', 'unknown']).describe(
-  'unsynced: the target height is unknown, or no peer serves the missing blocks. sync_mode: downloading blocks. pacemaker: a synced validator that takes part in consensus. synced: any other synced node. unknown: consensus is not responding.',
-);
+const syncState = openEnum(['unsynced', 'sync_mode', 'pacemaker', 'synced', 'unknown'])
+  .describe(
+    'unsynced: the target height is unknown, or no peer serves the missing blocks. sync_mode: downloading blocks. pacemaker: a synced validator that takes part in consensus. synced: any other synced node. unknown: consensus is not responding.',
+  )
+  .meta({ title: 'SyncState' });
 
-const standbyStatus = z.object({
-  address: z.string().describe('Host and port.'),
-  state: openEnum(['serving', 'lagging', 'unreachable', 'diverged', 'unknown']).describe(
-    'serving: it is up to date and answers queries. diverged: it holds another chain. unknown: not checked yet.',
-  ),
-  height: integer('Its latest block when it last responded, up to the latest of this node.').nullable(),
-  lag_blocks: integer('Committed blocks above that height, at the last check.').nullable(),
-  lag_seconds: z.number().describe('Time since it was last up to date; 0 while it is.'),
-  error: z.string().describe('The error code if it is unreachable; else empty.'),
-});
+const standbyStatus = z
+  .object({
+    address: z.string().describe('Host and port.'),
+    state: openEnum(['serving', 'lagging', 'unreachable', 'diverged', 'unknown']).describe(
+      'serving: it is up to date and answers queries. diverged: it holds another chain. unknown: not checked yet.',
+    ),
+    height: integer('Its latest block when it last responded, up to the latest of this node.').nullable(),
+    lag_blocks: integer('Committed blocks above that height, at the last check.').nullable(),
+    lag_seconds: z.number().describe('Time since it was last up to date; 0 while it is.'),
+    error: z.string().describe('The error code if it is unreachable; else empty.'),
+  })
+  .meta({ title: 'StandbyStatus' });
 export type StandbyStatus = z.infer<typeof standbyStatus>;
 
 const health = z
@@ -65,10 +69,12 @@ const health = z
     diagnostics: z.boolean().optional().describe('Present and false if `rpc.diagnostics` is off.'),
     standbys: z.array(standbyStatus).optional().describe('The hosts of database.read_url; absent if it is not set.'),
   })
-  .describe('Node health.');
+  .describe('Node health.')
+  .meta({ title: 'Health' });
 export type Health = z.infer<typeof health>;
 
 export const getHealth = defineRoute({
+  operationId: 'getHealth',
   method: 'GET',
   path: '/v1/health',
   tag: 'node',
@@ -78,6 +84,7 @@ export const getHealth = defineRoute({
 });
 
 export const getReadiness = defineRoute({
+  operationId: 'getReadiness',
   method: 'GET',
   path: '/v1/health/ready',
   tag: 'node',
@@ -88,6 +95,7 @@ export const getReadiness = defineRoute({
 });
 
 export const getVersion = defineRoute({
+  operationId: 'getVersion',
   method: 'GET',
   path: '/v1/version',
   tag: 'node',
@@ -98,6 +106,7 @@ export const getVersion = defineRoute({
 });
 
 export const getBuild = defineRoute({
+  operationId: 'getBuild',
   method: 'GET',
   path: '/v1/version/build',
   tag: 'node',
@@ -114,6 +123,7 @@ export const getBuild = defineRoute({
 });
 
 export const getGenesis = defineRoute({
+  operationId: 'getGenesis',
   method: 'GET',
   path: '/v1/genesis',
   tag: 'node',
@@ -123,6 +133,7 @@ export const getGenesis = defineRoute({
 });
 
 export const getGenesisState = defineRoute({
+  operationId: 'getGenesisState',
   method: 'GET',
   path: '/v1/genesis/state',
   tag: 'node',
@@ -133,6 +144,7 @@ export const getGenesisState = defineRoute({
 });
 
 export const getRetention = defineRoute({
+  operationId: 'getRetention',
   method: 'GET',
   path: '/v1/query/retention',
   summary: 'Get the range of heights that this node has. Extension of V1.',
@@ -153,6 +165,7 @@ export const getRetention = defineRoute({
 });
 
 export const getConsensusState = defineRoute({
+  operationId: 'getConsensusState',
   method: 'GET',
   path: '/v1/consensus/state',
   summary: 'Get the consensus height, round and step.',
@@ -177,20 +190,24 @@ export const getConsensusState = defineRoute({
         })
         .describe('Sync progress. Extension of V1.'),
     })
+    .meta({ title: 'ConsensusState' })
     .describe('Consensus state.'),
   errors: [503],
 });
 
-const peer = z.object({
-  peer_id: z.string(),
-  address: hex('Validator address proven by the peer, or empty.'),
-  multiaddr: z.string(),
-  connected: z.boolean(),
-  direction: z.string(),
-  addresses: z.array(z.string()).describe('Multiaddrs that the peer advertises.').default([]),
-});
+const peer = z
+  .object({
+    peer_id: z.string(),
+    address: hex('Validator address proven by the peer, or empty.'),
+    multiaddr: z.string(),
+    connected: z.boolean(),
+    direction: z.string(),
+    addresses: z.array(z.string()).describe('Multiaddrs that the peer advertises.').default([]),
+  })
+  .meta({ title: 'Peer' });
 
 export const listPeers = defineRoute({
+  operationId: 'listPeers',
   method: 'GET',
   path: '/v1/p2p/peers',
   summary: 'List peers. Extension of V1.',

@@ -1,12 +1,14 @@
 import * as z from 'zod';
 import { hex } from './fields.ts';
 
-const payment = z.object({
-  from: hex('The account, group or pool that paid.'),
-  to: hex('The account that was paid.'),
-  amount: z.string().describe('In the smallest unit, base 10.'),
-  denom: z.string().describe('upokt, or the name of an IBC voucher.'),
-});
+const payment = z
+  .object({
+    from: hex('The account, group or pool that paid.'),
+    to: hex('The account that was paid.'),
+    amount: z.string().describe('In the smallest unit, base 10.'),
+    denom: z.string().describe('upokt, or the name of an IBC voucher.'),
+  })
+  .meta({ title: 'Payment' });
 export type Payment = z.infer<typeof payment>;
 
 /** Who was paid, in a committed transaction and in its event. Nodes before 0.7.0 send neither field. */

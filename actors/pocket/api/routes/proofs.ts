@@ -13,12 +13,13 @@ import {
 } from './fields.ts';
 import { paramHeightRequest } from './governance.ts';
 import { proposalRequest } from './groups.ts';
-import { defineRoute } from './route.ts';
+import { defineRoute, toPascalCase } from './route.ts';
 import { serviceRequest } from './services.ts';
 
 /** A proof is a document with its own version, so its schema is strict: a field that nobody verifies must not pass. */
 function defineProof<Request extends z.ZodType>(name: string, summary: string, request: Request) {
   return defineRoute({
+    operationId: `prove${toPascalCase(name)}`,
     method: 'POST',
     path: `/v1/proof/${name}`,
     summary: `${summary} \`potoroo verify\` verifies the response offline. Extension of V1.`,
@@ -46,7 +47,10 @@ export const proveActor = defineProof(
   'actor',
   'Get a staked actor at a height, with its proof.',
   z.strictObject({
-    actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)).describe('Actor type.'),
+    actor_type: z
+      .enum(ACTOR_KINDS.map(({ name }) => name))
+      .meta({ title: 'ActorType' })
+      .describe('Actor type.'),
     address: addressField('Address of the actor.'),
     height: heightField,
   }),
@@ -109,17 +113,20 @@ export const proveParam = defineProof(
   paramHeightRequest,
 );
 
-const validatorChange = z.object({
-  height: integer('Height of the header. The new set decides the blocks above it.'),
-  header: hex('Canonical bytes of the header.'),
-  commit_qc: hex('Canonical bytes of its commit certificate, which the previous set signed.'),
-  next_validators: lenient(stateProofJsonSchema.shape.validators).describe(
-    'The new validator set, ordered by address.',
-  ),
-});
+const validatorChange = z
+  .object({
+    height: integer('Height of the header. The new set decides the blocks above it.'),
+    header: hex('Canonical bytes of the header.'),
+    commit_qc: hex('Canonical bytes of its commit certificate, which the previous set signed.'),
+    next_validators: lenient(stateProofJsonSchema.shape.validators).describe(
+      'The new validator set, ordered by address.',
+    ),
+  })
+  .meta({ title: 'ValidatorChange' });
 export type ValidatorChange = z.infer<typeof validatorChange>;
 
 export const listValidatorChanges = defineRoute({
+  operationId: 'listValidatorChanges',
   method: 'POST',
   path: '/v1/proof/validator_changes',
   summary: 'List the headers that changed the validator set, with their certificates. Extension of V1.',

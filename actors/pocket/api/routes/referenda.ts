@@ -21,29 +21,39 @@ const STATUSES = ['voting', 'passed', 'rejected', 'no_quorum', 'executed', 'expi
 
 const { height, expiry_height, messages, result: _, ...terms } = referendumSchema.shape;
 
-const referendum = z.object({
-  ...terms,
-  status: openEnum(STATUSES).describe('A passed one awaits its execution, unless it is a poll.'),
-  submit_height: height,
-  last_height: expiry_height,
-  closed_height: integer(
-    'The block of its execution or expiry, or of a tally that left nothing to execute. Absent while it is open.',
-  ).optional(),
-  messages: z.array(z.object({ ...messages.element.shape, ...nestedMessage.shape })).describe(messages.description!),
-  tally: z
-    .object({ ...tallySchema.shape, has_quorum: z.boolean(), passes: z.boolean() })
-    .describe('The result. During the vote, the result if it ended at the requested height.'),
-});
+const referendum = z
+  .object({
+    ...terms,
+    status: openEnum(STATUSES)
+      .meta({ title: 'ReferendumStatus' })
+      .describe('A passed one awaits its execution, unless it is a poll.'),
+    submit_height: height,
+    last_height: expiry_height,
+    closed_height: integer(
+      'The block of its execution or expiry, or of a tally that left nothing to execute. Absent while it is open.',
+    ).optional(),
+    messages: z
+      .array(z.object({ ...messages.element.shape, ...nestedMessage.shape }).meta({ title: 'ReferendumMessage' }))
+      .describe(messages.description!),
+    tally: z
+      .object({ ...tallySchema.shape, has_quorum: z.boolean(), passes: z.boolean() })
+      .meta({ title: 'Tally' })
+      .describe('The result. During the vote, the result if it ended at the requested height.'),
+  })
+  .meta({ title: 'Referendum' });
 export type Referendum = z.infer<typeof referendum>;
 
-const validatorVote = z.object({
-  validator: hex('20 bytes.'),
-  name: z.string().describe('From its profile, or empty.'),
-  option: voteOption,
-});
+const validatorVote = z
+  .object({
+    validator: hex('20 bytes.'),
+    name: z.string().describe('From its profile, or empty.'),
+    option: voteOption,
+  })
+  .meta({ title: 'ValidatorVote' });
 export type ValidatorVote = z.infer<typeof validatorVote>;
 
 export const getReferendum = defineRoute({
+  operationId: 'getReferendum',
   method: 'POST',
   path: '/v1/query/referendum',
   summary: 'Get an open or ended referendum, with its tally. Extension of V1.',
@@ -57,10 +67,12 @@ export const getReferendum = defineRoute({
           'The validators that have voted, by address. Absent after the tally: request the height before `end_height`.',
         ),
     })
+    .meta({ title: 'ReferendumWithVotes' })
     .describe('A referendum.'),
 });
 
 export const listReferenda = defineRoute({
+  operationId: 'listReferenda',
   method: 'POST',
   path: '/v1/query/referenda',
   summary: 'List open and ended referenda, newest first. Extension of V1.',
@@ -76,16 +88,19 @@ export const listReferenda = defineRoute({
     .describe('Referenda, newest first.'),
 });
 
-const castVote = z.object({
-  height: integer('Height of its block.'),
-  voter: hex('The signer.'),
-  validator: hex("The validator for which it voted. Empty for a delegator's vote."),
-  option: voteOption,
-  replaced: z.boolean().describe('True if a later vote has replaced it.'),
-});
+const castVote = z
+  .object({
+    height: integer('Height of its block.'),
+    voter: hex('The signer.'),
+    validator: hex("The validator for which it voted. Empty for a delegator's vote."),
+    option: voteOption,
+    replaced: z.boolean().describe('True if a later vote has replaced it.'),
+  })
+  .meta({ title: 'CastVote' });
 export type CastVote = z.infer<typeof castVote>;
 
 export const listReferendumVotes = defineRoute({
+  operationId: 'listReferendumVotes',
   method: 'POST',
   path: '/v1/query/referendum_votes',
   summary: 'List the votes on an open or ended referendum. Extension of V1.',

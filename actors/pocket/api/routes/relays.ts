@@ -43,6 +43,7 @@ const session = z
 export type Session = z.infer<typeof session>;
 
 export const getSession = defineRoute({
+  operationId: 'getSession',
   method: 'POST',
   path: '/v1/client/get_session',
   summary: 'Get the session of an application. Defaults to the session of the next block.',
@@ -59,6 +60,7 @@ export const getSession = defineRoute({
 });
 
 export const listFishermanSessions = defineRoute({
+  operationId: 'listFishermanSessions',
   method: 'POST',
   path: '/v1/client/get_fisherman_sessions',
   summary: 'List the sessions that a fisherman samples. Defaults to those of the next block.',
@@ -71,26 +73,31 @@ export const listFishermanSessions = defineRoute({
     .object({
       session_height: integer('First block.'),
       num_session_blocks: integer('Session length in blocks.'),
-      sessions: z.array(z.object({ application: hex('Application address.'), service: z.string() })),
+      sessions: z.array(
+        z.object({ application: hex('Application address.'), service: z.string() }).meta({ title: 'FishermanSession' }),
+      ),
       total_sessions: z.int(),
       ...paged,
     })
     .describe('The sessions that a fisherman samples, sorted by application and service. Extension of V1.'),
 });
 
-const claim = z.object({
-  servicer: hex('Servicer address.'),
-  application: hex('Application address.'),
-  service: z.string().describe('Relay chain.'),
-  session_height: integer('First block of the session.'),
-  root: hex('48 bytes: root hash of the relay trie, total compute units, and number of relays.'),
-  amount,
-  proved: z.boolean(),
-  settle_height: integer('The claim is settled at the end of this block.'),
-});
+const claim = z
+  .object({
+    servicer: hex('Servicer address.'),
+    application: hex('Application address.'),
+    service: z.string().describe('Relay chain.'),
+    session_height: integer('First block of the session.'),
+    root: hex('48 bytes: root hash of the relay trie, total compute units, and number of relays.'),
+    amount,
+    proved: z.boolean(),
+    settle_height: integer('The claim is settled at the end of this block.'),
+  })
+  .meta({ title: 'Claim' });
 export type Claim = z.infer<typeof claim>;
 
 export const listClaims = defineRoute({
+  operationId: 'listClaims',
   method: 'POST',
   path: '/v1/query/claims',
   summary: 'List open relay claims.',

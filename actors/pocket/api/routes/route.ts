@@ -24,6 +24,8 @@ export interface Schema<Input = unknown, Output = unknown> extends ResponseSchem
 
 /** Clients repeat a request whose response is lost, so every route must be safe to repeat. */
 export interface Route<Request extends Schema | undefined = Schema | undefined, Response extends Schema = Schema> {
+  /** Generated clients name their functions after it, so it never changes. */
+  readonly operationId: string;
   readonly method: 'GET' | 'POST';
   /** A segment such as `:name` is filled from the request's field of that name. */
   readonly path: string;
@@ -48,6 +50,11 @@ export function defineRoute<Response extends Schema, Request extends Schema | un
   route: Route<Request, Response>,
 ): Route<Request, Response> {
   return route;
+}
+
+/** `report_cards` as `ReportCards`, for the names of operations and schemas. */
+export function toPascalCase(name: string): string {
+  return name.replace(/(?:^|_)(.)/g, (_match, letter: string) => letter.toUpperCase());
 }
 
 type TypesOf<S extends Schema> = NonNullable<S['~standard']['types']>;

@@ -6,9 +6,12 @@ import { defineRoute } from './route.ts';
 /** Routes for services, reports and report cards. */
 
 const service = lenient(serviceSchema);
-export const serviceRequest = z.strictObject({ id: serviceField, height: heightField });
+export const serviceRequest = z
+  .strictObject({ id: serviceField, height: heightField })
+  .meta({ title: 'ServiceRequest' });
 
 export const getService = defineRoute({
+  operationId: 'getService',
   method: 'POST',
   path: '/v1/query/service',
   summary: 'Get a service with its prices and difficulty.',
@@ -17,6 +20,7 @@ export const getService = defineRoute({
 });
 
 export const listServices = defineRoute({
+  operationId: 'listServices',
   method: 'POST',
   path: '/v1/query/services',
   summary: 'List the services that have an owner or were paid for recently.',
@@ -29,6 +33,7 @@ export const listServices = defineRoute({
 const servicerListRequest = listRequest.extend({ servicer: addressField('Only this servicer.').optional() });
 
 export const listReports = defineRoute({
+  operationId: 'listReports',
   method: 'POST',
   path: '/v1/query/reports',
   summary: "List the fishermen's unsettled reports.",
@@ -38,10 +43,13 @@ export const listReports = defineRoute({
     .describe('Unsettled reports, in the order in which they are settled. Extension of V1.'),
 });
 
-const reportCard = z.object({ servicer: hex('Servicer address.'), ...reportCardSchema.shape });
+const reportCard = z
+  .object({ servicer: hex('Servicer address.'), ...reportCardSchema.shape })
+  .meta({ title: 'ReportCard' });
 export type ReportCard = z.infer<typeof reportCard>;
 
 export const listReportCards = defineRoute({
+  operationId: 'listReportCards',
   method: 'POST',
   path: '/v1/query/report_cards',
   summary: "List the servicers' report cards.",

@@ -20,27 +20,30 @@ import { txMessage } from './messages.ts';
 import { paymentFields } from './payments.ts';
 import { defineRoute } from './route.ts';
 
-const transaction = z.object({
-  hash: hex('SHA3-256 of the transaction.'),
-  height: integer('Height, 0 while unconfirmed.'),
-  index: z.int().describe('Index in the block.'),
-  txMsg: z
-    .object({
-      fee: coin,
-      message: txMessage,
-      nonce: z.string(),
-      signature: z.object({ public_key: hex('32 bytes.'), signature: hex('64 bytes.') }),
-      network_id: z.string().describe('Extension of V1.'),
-      valid_until_height: integer('Last height at which it can be committed. Extension of V1.'),
-      memo: z.string().optional().describe('Text from the signer. Absent if there is none. Extension of V1.'),
-      max_fee: coin
-        .optional()
-        .describe(
-          'The most that the signer pays, state growth included. Absent if there is no limit. Extension of V1.',
-        ),
-    })
-    .describe('The decoded transaction.'),
-});
+const transaction = z
+  .object({
+    hash: hex('SHA3-256 of the transaction.'),
+    height: integer('Height, 0 while unconfirmed.'),
+    index: z.int().describe('Index in the block.'),
+    txMsg: z
+      .object({
+        fee: coin,
+        message: txMessage,
+        nonce: z.string(),
+        signature: z.object({ public_key: hex('32 bytes.'), signature: hex('64 bytes.') }),
+        network_id: z.string().describe('Extension of V1.'),
+        valid_until_height: integer('Last height at which it can be committed. Extension of V1.'),
+        memo: z.string().optional().describe('Text from the signer. Absent if there is none. Extension of V1.'),
+        max_fee: coin
+          .optional()
+          .describe(
+            'The most that the signer pays, state growth included. Absent if there is no limit. Extension of V1.',
+          ),
+      })
+      .meta({ title: 'TxBody' })
+      .describe('The decoded transaction.'),
+  })
+  .meta({ title: 'Transaction' });
 export type DecodedTx = z.infer<typeof transaction>;
 
 export const committedTx = z
@@ -69,13 +72,18 @@ export const committedTx = z
       ),
     tx: transaction,
   })
-  .describe('A committed transaction.');
+  .describe('A committed transaction.')
+  .meta({ title: 'CommittedTx' });
 export type CommittedTx = z.infer<typeof committedTx>;
 
 /** With the code TX_NOT_FOUND, nodes after version 0.5.0 say what they searched. */
-const txNotFound = errorResponse.extend({ searched: recentField(searchedHeights) }).describe('Error.');
+const txNotFound = errorResponse
+  .extend({ searched: recentField(searchedHeights) })
+  .describe('Error.')
+  .meta({ title: 'TxNotFound' });
 
 export const getTx = defineRoute({
+  operationId: 'getTx',
   method: 'POST',
   path: '/v1/query/tx',
   summary: 'Get a committed transaction by hash.',
@@ -85,6 +93,7 @@ export const getTx = defineRoute({
 });
 
 export const listBlockTxs = defineRoute({
+  operationId: 'listBlockTxs',
   method: 'POST',
   path: '/v1/query/block_txs',
   summary: 'List the transactions of a block.',
@@ -102,9 +111,11 @@ const history = z
     pruned_below: prunedBelow,
     ...paged,
   })
-  .describe('Committed transactions, newest first.');
+  .describe('Committed transactions, newest first.')
+  .meta({ title: 'TxHistory' });
 
 export const listTxs = defineRoute({
+  operationId: 'listTxs',
   method: 'POST',
   path: '/v1/query/txs',
   summary: 'List committed transactions, newest first. Extension of V1.',
@@ -113,6 +124,7 @@ export const listTxs = defineRoute({
 });
 
 export const listAccountTxs = defineRoute({
+  operationId: 'listAccountTxs',
   method: 'POST',
   path: '/v1/query/account_txs',
   summary: 'List the transactions that an account sent or received, newest first.',
@@ -121,6 +133,7 @@ export const listAccountTxs = defineRoute({
 });
 
 export const listUnconfirmedTxs = defineRoute({
+  operationId: 'listUnconfirmedTxs',
   method: 'POST',
   path: '/v1/query/unconfirmed_txs',
   summary: 'List the transactions in the mempool, oldest first.',

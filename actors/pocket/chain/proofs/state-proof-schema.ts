@@ -27,11 +27,12 @@ const height = (what: string) => z.int().min(-1).describe(what);
 
 const accountJson = z
   .strictObject({ address: hexOf(20, 'Account address.'), amount })
-  .describe('A value of the account tree.');
+  .describe('A value of the account tree.')
+  .meta({ title: 'AccountRecord' });
 const actorJson = z
   .strictObject({
     address: hexOf(20, 'Actor address.'),
-    actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)),
+    actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)).meta({ title: 'ActorType' }),
     public_key: hexOf(32, 'Public key.'),
     chains: z.array(z.string()).describe('Relay chains that it serves or uses.'),
     service_url: z.string(),
@@ -59,14 +60,16 @@ const actorJson = z
       .describe('Its earlier services, stake and gateways, for sessions that are still open.'),
     ...actorOptionsSchema.shape,
   })
-  .describe('A value of the app, servicer, fish, val or gateway tree.');
+  .describe('A value of the app, servicer, fish, val or gateway tree.')
+  .meta({ title: 'ActorRecord' });
 const paramJson = z
   .strictObject({
     parameter_name: z.string(),
     parameter_value: z.string(),
     height: height('Height of the last change.'),
   })
-  .describe('A value of the params tree.');
+  .describe('A value of the params tree.')
+  .meta({ title: 'ParamRecord' });
 
 const sessionJson = z
   .strictObject({
@@ -76,7 +79,8 @@ const sessionJson = z
     seed: hexOf(32, 'Hash of the block before it.'),
     proof_seed: hex('Hash of the block before its proof window; empty until then.'),
   })
-  .describe('A value of the session tree.');
+  .describe('A value of the session tree.')
+  .meta({ title: 'SessionRecord' });
 const claimJson = z
   .strictObject({
     servicer: hexOf(20, 'Servicer address.'),
@@ -88,7 +92,8 @@ const claimJson = z
     proved: z.boolean(),
     settle_height: height('The claim is settled at the end of this block.'),
   })
-  .describe('A value of the claim tree.');
+  .describe('A value of the claim tree.')
+  .meta({ title: 'ClaimRecord' });
 
 /**
  * A state proof as it is served and saved to files. Verifying it needs only a root of trust. Its type is declared
@@ -134,14 +139,17 @@ export const stateProofJsonSchema = z
     commit_qc: hex('Canonical bytes of the commit certificate; empty for genesis.'),
     validators: z
       .array(
-        z.strictObject({
-          address: hexOf(20, 'Validator address.'),
-          public_key: hexOf(32, 'Public key.'),
-          power: amount.describe('Voting power, base 10.'),
-        }),
+        z
+          .strictObject({
+            address: hexOf(20, 'Validator address.'),
+            public_key: hexOf(32, 'Public key.'),
+            power: amount.describe('Voting power, base 10.'),
+          })
+          .meta({ title: 'ProofValidator' }),
       )
       .min(1)
       .max(MAX_VALIDATORS)
       .describe('The validator set of the block, ordered by address.'),
   })
-  .describe('A value of the state, or its absence, with its proof.');
+  .describe('A value of the state, or its absence, with its proof.')
+  .meta({ title: 'StateProof' });

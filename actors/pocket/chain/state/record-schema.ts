@@ -7,38 +7,48 @@ export const hex = (what: string) => z.string().describe(`${what} Hex.`);
 export const decimal = (what: string) => z.string().describe(`${what} Base 10.`);
 export const count = (what: string) => z.int().min(0).describe(what);
 const weights = (what: string) =>
-  z.array(z.strictObject({ address: hex('A validator.'), weight: z.string().describe('Base 10.') })).describe(what);
+  z
+    .array(
+      z
+        .strictObject({ address: hex('A validator.'), weight: z.string().describe('Base 10.') })
+        .meta({ title: 'ValidatorWeight' }),
+    )
+    .describe(what);
 
-export const epochSchema = z.strictObject({
-  number: count('Epoch 0 is the first block of protocol version 5.'),
-  last_height: count('Height of its last block.'),
-  seed: hex('Seeds the draws of its leaders. Empty in epoch 0.'),
-  leaders: weights('The weights that its leaders are drawn by. Empty in epoch 0.'),
-  next_leaders: weights('The weights of the next epoch.'),
-  delegated: weights("The uPOKT that count towards each validator's stake, beside its own."),
-});
+export const epochSchema = z
+  .strictObject({
+    number: count('Epoch 0 is the first block of protocol version 5.'),
+    last_height: count('Height of its last block.'),
+    seed: hex('Seeds the draws of its leaders. Empty in epoch 0.'),
+    leaders: weights('The weights that its leaders are drawn by. Empty in epoch 0.'),
+    next_leaders: weights('The weights of the next epoch.'),
+    delegated: weights("The uPOKT that count towards each validator's stake, beside its own."),
+  })
+  .meta({ title: 'EpochRecord' });
 
-export const bondSchema = z.strictObject({
-  validator: hex('Its address.'),
-  tokens: z.string().describe('The uPOKT that are staked with it beside its own, in base 10.'),
-  shares: decimal('The shares of all its delegators.'),
-  positions: count('Delegators that have shares or unbonding tokens with it.'),
-  slashes: z.array(count('A height.')).describe('Its slashes for evidence, oldest first.'),
-  votes: z.array(
-    z.strictObject({
-      id: count('A referendum. It may have ended.'),
-      option: z.enum(VOTE_OPTIONS).nullable().describe("The validator's own vote."),
-      yes: decimal('The shares whose owners voted yes.'),
-      no: decimal('The shares whose owners voted no.'),
-      abstain: decimal('The shares whose owners abstained.'),
-    }),
-  ),
-});
+export const bondSchema = z
+  .strictObject({
+    validator: hex('Its address.'),
+    tokens: z.string().describe('The uPOKT that are staked with it beside its own, in base 10.'),
+    shares: decimal('The shares of all its delegators.'),
+    positions: count('Delegators that have shares or unbonding tokens with it.'),
+    slashes: z.array(count('A height.')).describe('Its slashes for evidence, oldest first.'),
+    votes: z.array(
+      z.strictObject({
+        id: count('A referendum. It may have ended.'),
+        option: z.enum(VOTE_OPTIONS).meta({ title: 'VoteOption' }).nullable().describe("The validator's own vote."),
+        yes: decimal('The shares whose owners voted yes.'),
+        no: decimal('The shares whose owners voted no.'),
+        abstain: decimal('The shares whose owners abstained.'),
+      }),
+    ),
+  })
+  .meta({ title: 'BondRecord' });
 
 export const pricesSchema = z.strictObject({
   compute_units: count('Price of a call whose method is not listed.'),
   methods: z
-    .array(z.strictObject({ name: z.string(), units: count('Price of a call.') }))
+    .array(z.strictObject({ name: z.string(), units: count('Price of a call.') }).meta({ title: 'MethodPrice' }))
     .describe('Prices by method.'),
 });
 
@@ -59,7 +69,8 @@ export const serviceSchema = z
       .array(serviceSettingsSchema.extend({ until: count('Start height of the last session that it applies to.') }))
       .describe('Earlier prices and targets, which apply to sessions that have already begun.'),
   })
-  .describe('A service, with the prices and target of the next session.');
+  .describe('A service, with the prices and target of the next session.')
+  .meta({ title: 'Service' });
 
 export const reportIdSchema = z.strictObject({
   fisherman: hex('Fisherman address.'),
@@ -85,23 +96,31 @@ export const reportSchema = z
     proved: z.boolean(),
     settle_height: count('The report is settled at the end of this block.'),
   })
-  .describe("A fisherman's unsettled report.");
+  .describe("A fisherman's unsettled report.")
+  .meta({ title: 'Report' });
 
-export const reportCardSchema = z.strictObject({
-  service: z.string().describe('Service ID.'),
-  reports: count('Settled reports that the card covers: the latest 24 at most.'),
-  samples: count('Their samples.'),
-  correct: count('Their correct samples.'),
-  score_ppm: count('Share of correct samples, in parts per million.'),
-  pay_ppm: count('Share of its pay that the servicer keeps, in parts per million.'),
-});
+export const reportCardSchema = z
+  .strictObject({
+    service: z.string().describe('Service ID.'),
+    reports: count('Settled reports that the card covers: the latest 24 at most.'),
+    samples: count('Their samples.'),
+    correct: count('Their correct samples.'),
+    score_ppm: count('Share of correct samples, in parts per million.'),
+    pay_ppm: count('Share of its pay that the servicer keeps, in parts per million.'),
+  })
+  .meta({ title: 'ReportCardRecord' });
 
 export const reportCardsSchema = z
   .strictObject({ servicer: hex('Servicer address.'), cards: z.array(reportCardSchema) })
-  .describe('The report cards of a servicer.');
+  .describe('The report cards of a servicer.')
+  .meta({ title: 'ReportCardsRecord' });
 
 export const revenueSharesSchema = z
-  .array(z.strictObject({ address: hex('Recipient.'), basis_points: count('Its share, in hundredths of a percent.') }))
+  .array(
+    z
+      .strictObject({ address: hex('Recipient.'), basis_points: count('Its share, in hundredths of a percent.') })
+      .meta({ title: 'RevenueShare' }),
+  )
   .describe("Parts of a servicer's pay that go to other addresses.");
 
 /** Fields that an actor has only if they are set. */

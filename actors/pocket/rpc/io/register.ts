@@ -71,6 +71,7 @@ export function registerRaw<R extends Route>(
     method,
     url: path,
     schema: {
+      operationId: route.operationId,
       tags: [tag],
       summary,
       ...(request && { [part === 'query' ? 'querystring' : part]: request }),

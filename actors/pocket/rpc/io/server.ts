@@ -10,7 +10,7 @@ import type { ApiOptions } from './context.ts';
 import { registerCors } from './cors.ts';
 import { sendError, sendMalformedHttpError } from './error-responses.ts';
 import { isWebSocketRequest } from './live/upgrades.ts';
-import { registerOpenApi } from './openapi.ts';
+import { registerOpenApi } from './openapi/document.ts';
 import type { RequestGate } from './request-gate.ts';
 
 /** Largest body of any route but the batch. A transaction of the largest size fits as hex. */
@@ -53,15 +53,24 @@ export async function createServer(options: ApiOptions, gate: RequestGate): Prom
   app.setSerializerCompiler(() => toJson);
   app.setReplySerializer(toJson);
   app.setErrorHandler((error, _request, reply) => sendError(options, reply, error));
-  app.setNotFoundHandler(({ method, url }, reply) =>
-    sendError(options, reply, new CodedError('ROUTE_NOT_FOUND', `no route ${method} ${url}: see /v1/openapi.json`)),
-  );
+  app.setNotFoundHandler((request, reply) => sendError(options, reply, routeNotFound(app, request)));
   beginRequests(app, gate, options.position);
   await registerCors(app, config.cors_origins);
   // This must follow CORS, because a cross-origin page can read a rejection only if it has the CORS headers.
   admitRequests(app, gate);
   await registerOpenApi(app, options.version);
   return app;
+}
+
+/** A wrong method has the same status and code as a wrong path, as in released nodes. */
+function routeNotFound(app: FastifyInstance, { method, url }: FastifyRequest): CodedError {
+  const path = url.split('?')[0]!;
+  const fixes = { GET: 'use GET', POST: 'use POST, with the fields in a JSON body' };
+  const other = (['GET', 'POST'] as const).find((one) => app.findRoute({ method: one, url: path }) !== null);
+  const message = other
+    ? `${path} does not accept ${method}: ${fixes[other]}`
+    : `no route ${method} ${url}: see /v1/openapi.json`;
+  return new CodedError('ROUTE_NOT_FOUND', message);
 }
 
 /** Binds, and publishes the address. @throws PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */

@@ -21,7 +21,8 @@ export const groupSchema = z
       .array(z.int())
       .describe('IDs of its proposals in the state. Expired ones stay until its next message.'),
   })
-  .describe('An account that M of N members control.');
+  .describe('An account that M of N members control.')
+  .meta({ title: 'Group' });
 
 export const proposalSchema = z
   .strictObject({
@@ -34,4 +35,5 @@ export const proposalSchema = z
     executable_height: count('First height at which it can be executed; null below the threshold.').nullable(),
     last_height: count('Last height at which it can be approved or executed.'),
   })
-  .describe("A group's proposal.");
+  .describe("A group's proposal.")
+  .meta({ title: 'ProposalRecord' });

@@ -11,6 +11,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { createHistoryQueries } from '../../../rpc/io/queries/history.ts';
+import { dereference } from '../../../rpc/testing/dereference.ts';
 import { healthyPeers, startNode } from '../../../rpc/testing/node.ts';
 import { databaseConfigSchema } from '../../config.ts';
 import { openDatabase } from '../../testing/earlier-rows.ts';
@@ -177,7 +178,7 @@ test('a pruned chain', async (t) => {
   await t.test('refuses a pruned height in every query route, and marks lists as incomplete', async () => {
     const node = await startNode(healthyPeers(), {}, server.url);
     try {
-      const { paths } = (await node.get('/v1/openapi.json')).body;
+      const { paths } = dereference((await node.get('/v1/openapi.json')).body);
       const values: Record<string, string> = { param_name: 'message_send_fee', id: '0001' };
       let routes = 0;
       for (const path of Object.keys(paths).filter((one) => /^\/v1\/query\//.test(one))) {

@@ -1,10 +1,14 @@
 import swagger from '@fastify/swagger';
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
-import { BINARY_TYPE, HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
+import { BINARY_TYPE, HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../../api/routes/route.ts';
+import { shareComponents } from './components.ts';
+import { EXAMPLES } from './recorded-examples.ts';
+import type { Document, Example, Operation } from './types.ts';
 
 const DESCRIPTION =
   'Pocket Network V1 routes and shapes. Every error is {code, message}; the codes are in errors.md. ' +
+  'Examples are from a local network. In responses, lists are cut to their first items, and hex above 64 bytes to 16 bytes. ' +
   `The response header ${NETWORK_HEADER} names the network, and ${HEIGHT_HEADER} a height that the node had committed when the request arrived. ${SYNCING_HEADER} is present while the node knows that it is not in sync.`;
 
 /** Serves the OpenAPI document, generated from the route table. */
@@ -12,8 +16,25 @@ export async function registerOpenApi(app: FastifyInstance, version: string): Pr
   await app.register(swagger, {
     openapi: { openapi: '3.1.0', info: { title: 'Potoroo node API', version, description: DESCRIPTION } },
     transform: ({ schema, url }) => ({ schema: convertSchemas(withBinaryBody(schema ?? {}), 'input') as object, url }),
+    transformObject: (generated) =>
+      completeDocument((generated as { openapiObject: object }).openapiObject as Document),
   });
   app.get('/v1/openapi.json', { schema: { hide: true } }, (_request, reply) => reply.send(app.swagger()));
+}
+
+function completeDocument(document: Document): object {
+  const operations = Object.values(document.paths).flatMap((methods) => Object.values(methods));
+  for (const operation of operations) {
+    const example = EXAMPLES[operation.operationId];
+    if (example !== undefined) addExample(operation, JSON.parse(example));
+  }
+  return { ...document, components: shareComponents(operations) };
+}
+
+function addExample({ parameters = [], requestBody, responses }: Operation, example: Example): void {
+  for (const parameter of parameters) parameter.example = example.request[parameter.name];
+  if (requestBody !== undefined) requestBody.content['application/json']!.example = example.request;
+  for (const media of Object.values(responses[200]!.content!)) media.example = example.response;
 }
 
 /** Lists both content types of a route that also accepts a binary body. */
@@ -48,6 +69,8 @@ function jsonSchema(schema: z.core.$ZodType, io: 'input' | 'output'): object {
           (key) => json.required!.includes(key) || metaOf(shape[key]).isAlwaysSent,
         );
       }
+      // Without a format, many generators choose 32 bits, which hold no time in ms.
+      if (json.type === 'integer' && json.maximum === Number.MAX_SAFE_INTEGER) json.format = 'int64';
       delete json.documentedAs;
       delete json.isAlwaysSent;
     },
