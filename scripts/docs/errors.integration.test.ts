@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { RESULT_CODES } from '../../actors/pocket/utility/core/result-codes.ts';
 import { ROOT } from '../../test/support/pages.ts';
 import { errorsReference } from './errors.ts';
 
@@ -49,4 +50,6 @@ test('the reference has one row for each code, with all its meanings', async () 
   const codes = page.match(/^\| `\w+`/gm)!;
   assert.equal(new Set(codes).size, codes.length);
   assert.match(page, /^\| `ROUTE_NOT_FOUND` .*openapi.*metrics server/m);
+  for (const [code, number] of Object.entries(RESULT_CODES))
+    assert.match(page, new RegExp(`^\\| \`${code}\` \\| ${number} \\| \\S`, 'm'));
 });

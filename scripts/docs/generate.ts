@@ -9,6 +9,7 @@ import { DASHBOARDS } from './dashboards/dashboards.ts';
 import { grafanaJson } from './dashboards/panels.ts';
 import { errorsReference } from './errors.ts';
 import { chartRules, chartValuesSchema, chartYaml } from './helm-chart.ts';
+import { httpReference } from './http/page.ts';
 import { metricsReference } from './metrics.ts';
 import { openapiReference } from './openapi.ts';
 import { alertsReference } from './operations/alerts.ts';
@@ -30,6 +31,7 @@ type Generator = (built: string) => string | Promise<string>;
 /** The generated files, by path in the repository. */
 const GENERATED: Readonly<Record<string, Generator>> = {
   'docs/reference/rpc.openapi.json': openapiReference,
+  'docs/reference/http.md': httpReference,
   'docs/reference/errors.md': errorsReference,
   'docs/reference/metrics.md': metricsReference,
   'docs/reference/parameters.md': parametersReference,

@@ -9,11 +9,11 @@ import { cached, digestOf } from '../support/cache.ts';
 import { withExtraCertificates } from '../support/environment.ts';
 import { postJson } from '../support/http.ts';
 import { ROOT } from '../support/pages.ts';
+import { installPython } from '../support/python.ts';
 import type { Fixture } from '../support/relays/fixture.ts';
 import { RunningProcess } from '../support/running-command.ts';
 
 const CLIENTS = join(ROOT, 'test', 'relays', 'clients');
-const PYTHON = join('bin', 'python');
 
 /** The path of the binary. Its npm wrapper is a script, and killing that would leave anvil running. */
 export function anvil(): string {
@@ -39,14 +39,7 @@ export function installJavaScriptClients(): string {
 
 /** Returns the interpreter that has web3.py. */
 export function installPythonClient(): string {
-  const requirements = join(CLIENTS, 'requirements.txt');
-  // A virtual environment works only with the version of Python that created it.
-  const version = /\d+\.\d+/.exec(execFileSync('python3', ['--version'], { encoding: 'utf8' }))![0];
-  const environment = cached(`web3-py${version}-${digestOf(requirements)}`, (directory) => {
-    runIn(directory, 'python3', '-m', 'venv', '.');
-    runIn(directory, join(directory, PYTHON), '-m', 'pip', 'install', '--quiet', '--requirement', requirements);
-  });
-  return join(environment, PYTHON);
+  return installPython('web3-py', join(CLIENTS, 'requirements.txt'));
 }
 
 /** Starts a program of that package. It runs until its standard input ends. */

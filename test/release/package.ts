@@ -20,7 +20,7 @@ const PRODUCT = [
   /^dist\/types\/([\w/-]+\.d\.ts|package\.json)$/,
   /^wasm\/build\/\w+\.(plain|simd|relaxed)\.wasm$/,
   /^actors\/pocket\/chain\/proto\/[\w/]+\.proto$/,
-  /^examples\/(README\.md|[\w-]+\.(mjs|sql))$/,
+  /^examples\/(README\.md|[\w-]+\.(mjs|py|sql))$/,
   /^docs\/([\w/-]+\.md|reference\/[\w.-]+\.json|images\/[\w-]+\.png)$/,
   /^bench\/(README\.md|results\/[\w-]+\.(md|svg))$/,
   /^deploy\/(systemd\/potoroo(-\w+)*\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,

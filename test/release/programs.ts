@@ -1,13 +1,15 @@
 /** The programs of the manual and the examples, run in the project against its network. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { decodeTransaction, signerFromMnemonic } from '../../sdk/client.ts';
+import { followHttpGuide } from '../api-contract/http-guide.ts';
 import { shellBlocks } from '../support/pages.ts';
 import { step } from '../support/step.ts';
 import { MNEMONIC, type Network } from './network.ts';
 
 export async function checkPrograms(network: Network): Promise<void> {
   const { client, genesisHash } = network;
-  const { shellEnv, run } = network.project;
+  const { directory, shellEnv, run } = network.project;
   const runScript = (script: string) => run([process.execPath, '--input-type=module', '-e', script]);
 
   /** Runs the shell blocks of a page. */
@@ -36,6 +38,10 @@ console.log(await pay('${client.url}', '${genesisHash}', '${MNEMONIC}', '${'a1'.
     assert.match(output, /has 250 uPOKT\.\nBlock \d+: 250 uPOKT from \w+\nReceived 250 uPOKT\.\n/);
     assert.match(output, /^height,.*\n.*,250,upokt,\d+,0\n.*,1000000,upokt,\d+,0\n$/m);
   });
+
+  await step('curl and the Python example work as the HTTP guide says', () =>
+    followHttpGuide(directory, join(directory, 'node_modules/potoroo')),
+  );
 
   await step('the node answers every typed query', () => checkQueries(network));
 }

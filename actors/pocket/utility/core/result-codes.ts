@@ -10,7 +10,7 @@ import {
  * The result code that clients see for each error. Codes below 200 come from the earlier implementation, and those from
  * 201 are Potoroo's. A code is never reused.
  */
-const RESULT_CODES: Readonly<Record<string, number>> = {
+export const RESULT_CODES: Readonly<Record<string, number>> = {
   TX_SIGNER_INVALID: 3,
   NOT_OWNER: 3,
   TX_SIGNATURE_INVALID: 10,
