@@ -255,7 +255,7 @@ test('the command prints a CSV that adds up to the balance, says where it stops,
     await client.balance(ALICE.hex),
   );
   assert.equal(rows[1]!.memo, `'${MEMO}`);
-  const { stdout, stderr } = await run(url, '--limit', '1', '--from-time', '1970-01-01');
+  const { stdout, stderr } = await run(url, '--wide', '--limit', '1', '--from-time', '1970-01-01');
   assert.match(stdout, new RegExp(`^time .*\\n.* -4 +transfer +${SHOP.hex} .*\\n$`));
   assert.ok(stderr.includes(`--cursor ${rows.at(-1)!.cursor},`), stderr);
   const pruned = await run(partial.url, '--csv');

@@ -70,9 +70,9 @@ function assertHas<T extends object>(actual: T | null | undefined, fields: Parti
 }
 
 const delegationsOf = (options: Parameters<Client['delegations']>[0]) => collect(client.delegations(options));
-const trustAt = async (height = 0): Promise<Trust> => ({
+const trustAt = async (): Promise<Trust> => ({
   kind: 'block',
-  hash: fromHex((await client.block({ height })).blockHash),
+  hash: fromHex((await client.block()).blockHash),
 });
 
 test('validators have profiles, and delegations are filtered and paged at any height', async () => {
