@@ -20,7 +20,9 @@ export async function followHttpGuide(directory: string, PACKAGE: string): Promi
   const paste = (commands: string) => pasteIntoShell(directory, commands, { PACKAGE });
 
   assert.match(await paste(blocks.get('Read')!), /"coins":\[{"amount":"0"/);
-  const paid = await paste(blocks.get('Pay from Python')!.replace(/^pip .*/m, `source '${dirname(interpreter)}/activate'`));
+  const paid = await paste(
+    blocks.get('Pay from Python')!.replace(/^pip .*/m, `source '${dirname(interpreter)}/activate'`),
+  );
   const [, hash] = /^Signed (\w{64})\nCommitted .*\nDeposit of 1500000 uPOKT with the memo '1042'$/m.exec(paid) ?? [];
   assert.ok(hash, paid);
   assert.equal(JSON.parse(await paste(blocks.get('Page through a history')!)).changes[0].hash, hash);
