@@ -11,6 +11,7 @@ import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts
 import { Client, messages, signerFromKey } from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
+import { checkUnitsAndNames } from './command-tree.ts';
 import { startHome } from './start-home.ts';
 
 const profile = { name: 'Test', commission: 0 };
@@ -129,4 +130,48 @@ test('status and an export say what control of the network costs, which an allow
     (await potoroo(...command, '--owner', 'keep')).stderr,
     /have 33% of all stake, and a referendum needs 40%/,
   );
+});
+
+const DATED = String.raw`\d+ \(about \d{4}-\d\d-\d\d \d\d:\d\d UTC\)`;
+
+test('a transaction that would fail is held back or sent with a warning, and one that follows a pending one is sent', async () => {
+  const wrongKey = 'validator profile alice --validator validator --name Mine';
+  const balance = await client.balance(ALICE.hex);
+  assert.match(await run(`${wrongKey} --wait`, 1), /TX_REFUSED: nothing was sent.*TX_SIGNER_INVALID/);
+  assert.equal(await client.balance(ALICE.hex), balance);
+  assert.match(await run(wrongKey), /^warning: .* would fail.*^state +accepted/ms);
+  assert.match(await run(`${wrongKey} --wait --allow-failure`, 1), /^warning: .* would fail.*^state +committed/ms);
+  assert.match(await run(`${wrongKey} --wait --json`, 1), /^warning: .* would fail.*"result_code":3/ms);
+  await run('stake delegate alice validator 100pokt');
+  const receipt = await run('stake undelegate alice validator 1.5pokt --wait');
+  assert.match(receipt, new RegExp(`^result +1\\.5 POKT can be withdrawn after height ${DATED}$`, 'm'));
+  assert.equal(receipt.match(/0\.01 POKT/g)!.length, 1, 'the fee is shown once');
+});
+
+test('receipts, tables and errors say what stays behind, and when it is released', async () => {
+  const move = `stake redelegate alice validator ${B.hex} 20pokt`;
+  assert.match(await run(`${move} --dry-run`), new RegExp(`^expect +5% stay behind.* ${DATED}$`, 'm'));
+  assert.match(await run(`${move} --wait`), new RegExp(`^result +1 POKT \\(5%\\) stay behind.* ${DATED}$`, 'm'));
+  assert.match(await run('stake list alice'), new RegExp(`^poto1\\w+ +1\\.5 POKT +0 POKT +${DATED}$`, 'm'));
+  assert.match(await run('stake withdraw alice validator', 1), new RegExp(`before height ${DATED}`));
+});
+
+test('a statement of one date has that day, and fits a terminal', async () => {
+  const [latest] = (await run('query balance-changes alice --all --field timestamp_ms')).split('\n');
+  const day = new Date(Number(latest)).toISOString().slice(0, 10);
+  const statement = await run(`query balance-changes alice --from-time ${day} --to-time ${day}`);
+  assert.match(statement, new RegExp(`^${day} .* -0\\.01 POKT +fee`, 'm'));
+  assert.doesNotMatch(statement + (await run('query txs alice --all')), /^.{121}/m);
+  assert.match(await run(`query balance-changes alice --from-time ${day} --to-time 2020-01-01`, 2), /Swap them/);
+});
+
+test('every amount takes a unit, and every address the name of a key', async () => {
+  process.env.POTOROO_HOME = layout.home;
+  await checkUnitsAndNames(layout);
+});
+
+test('`all` empties an account, although its recipient is new and growth has a price', async () => {
+  assert.match(await run(`account send alice ${'d'.repeat(40)} all --wait`), /state growth/);
+  assert.equal(await client.balance(ALICE.hex), 0n);
+  assert.match(await run('account send alice bob all', 1), /INSUFFICIENT_FUNDS/);
 });
