@@ -77,7 +77,10 @@ export function withBroadcast(command: Command): Command {
   return withNode(command)
     .option('--wait', 'wait until the node is ready, and until the transaction is committed or expires', false)
     .addOption(new Option('--dry-run', dryRun).conflicts(['wait', 'generateOnly']))
-    .option('--allow-failure', 'send it even if it would fail and pay its fee, as a script without --wait does')
+    .option(
+      '--allow-failure',
+      'send it even if it would fail and pay its fee; implied by --json, and in a script without --wait',
+    )
     .jsonOption();
 }
 

@@ -15,12 +15,13 @@ const MAX_PENDING = 100;
 
 interface FailureFlags {
   readonly wait: boolean;
+  readonly json: boolean;
   readonly allowFailure?: boolean;
 }
 
 /**
  * Holds back a transaction that would fail. A pending transaction may remove the cause, so it is refused only if it
- * still fails after those. A script without --wait does not ask for the result, and is never held up.
+ * still fails after those. A script that reads the receipt's JSON, or does not wait for the result, only gets a warning.
  * @returns the latest forecast
  * @throws TX_REFUSED
  */
@@ -28,9 +29,9 @@ export async function refuseFailure(
   client: NodeClient,
   transaction: UnsignedTransaction,
   forecast: DryRunResult | null,
-  { wait, allowFailure }: FailureFlags,
+  { wait, json, allowFailure }: FailureFlags,
 ): Promise<DryRunResult | null> {
-  if (!wouldFail(forecast) || allowFailure || !(wait || process.stdout.isTTY)) return forecast;
+  if (!wouldFail(forecast) || allowFailure || json || !(wait || process.stdout.isTTY)) return forecast;
   if (!(await unlessUnavailable(waitForPending(client)))) return forecast;
   const latest = await tryDryRun(client, transaction);
   if (latest?.accepted) requireSuccess(latest, 'nothing was sent without --allow-failure, because the transaction');

@@ -1,16 +1,10 @@
 import { deleteKey, protectKey, renameKey } from '../../../actors/pocket/keys/keystore.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import {
-  type CommonFlags,
-  findKey,
-  keysDirectory,
-  type TargetFlags,
-  unlockKey,
-  withKeys,
-} from '../../client/resolve-node.ts';
+import { type CommonFlags, findKey, unlockKey, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags } from '../../terminal/password.ts';
 import { confirm, print, printJson, usageError } from '../../terminal/terminal.ts';
+import { inOwnDirectory } from './own-directory.ts';
 import { showKey } from './show.ts';
 import { checkUnused, findValidatorHome, warnIfValidatorKey } from './validator-home.ts';
 
@@ -92,9 +86,4 @@ A validator key is deleted only with --validator, and never while a node or \`po
       if (flags.json) printJson({ name: key.name, address: key.address, deleted: true });
       else print(`${key.name} (${key.address}) deleted`);
     });
-}
-
-/** A key that is changed or deleted is never looked up in a local network that merely runs here. */
-function inOwnDirectory(flags: TargetFlags): TargetFlags {
-  return { ...flags, keysDir: keysDirectory(flags) };
 }

@@ -6,6 +6,7 @@ import { checkNewKeyFlags, chooseProtection } from '../../terminal/password.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { deleteCommand, passwdCommand, renameCommand } from './change-commands.ts';
 import { checkMnemonicFlags, createKeyWithMnemonic, type MnemonicFlags, recoverCommand } from './mnemonic-commands.ts';
+import { inOwnDirectory } from './own-directory.ts';
 import { keyToJson, type ShowFlags, showKey, shownPrefix } from './show.ts';
 import { deriveCommand, exportCommand, importCommand } from './transfer-commands.ts';
 
@@ -65,9 +66,11 @@ function listCommand(): Command {
       const prefix = await shownPrefix(flags);
       const shown = keys.map((key) => keyToJson(key, prefix));
       if (flags.json) return printJson(shown);
-      const rows = shown.map(({ address, bech32 = '', encrypted, name }) => {
+      const rows = shown.map(({ address, bech32 = '', encrypted, name, alias = name }) => {
         const protection = encrypted ? 'encrypted' : 'clear    ';
-        return flags.bech32 ? [bech32, protection, name] : [address, protection, name, bech32];
+        if (flags.bech32) return [bech32, protection, alias];
+        // Scripts take the last word for the name.
+        return [address, protection, alias, process.stdout.isTTY ? bech32 : ''];
       });
       print(formatColumns(rows));
     });
@@ -81,5 +84,5 @@ function showCommand(): Command {
     .option('--dir <directory>', 'use the account keys of this local network')
     .jsonOption()
     .examples('potoroo keys show alice')
-    .action(async (wanted: string, flags: ShowFlags) => showKey(await findKey(wanted, flags), flags));
+    .action(async (wanted: string, flags: ShowFlags) => showKey(await findKey(wanted, inOwnDirectory(flags)), flags));
 }

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { type CommonFlags, localAddressPrefix } from '../../client/resolve-node.ts';
@@ -11,7 +12,17 @@ export interface ShowFlags extends CommonFlags {
 /** The JSON form of a key's public information. With a prefix, it also has the address in Bech32. */
 export function keyToJson({ name, address, publicKey, encrypted, path }: KeyInfo, prefix?: string) {
   const bech32 = prefix === undefined ? {} : { bech32: toBech32(address, prefix) };
-  return { name, address, ...bech32, public_key: publicKey, encrypted, path };
+  // `name` is always that of the file. A local network has further names for two of its keys.
+  const own = basename(path, '.json');
+  return {
+    name: own,
+    ...(name !== own && { alias: name }),
+    address,
+    ...bech32,
+    public_key: publicKey,
+    encrypted,
+    path,
+  };
 }
 
 export async function showKey(key: KeyInfo, flags: ShowFlags): Promise<void> {

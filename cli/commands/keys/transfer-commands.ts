@@ -12,6 +12,7 @@ import { type CommonFlags, keysDirectory, unlockKey, withKeys } from '../../clie
 import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
+import { inOwnDirectory } from './own-directory.ts';
 import { showKey } from './show.ts';
 import { warnIfValidatorKey } from './validator-home.ts';
 
@@ -75,7 +76,7 @@ export function exportCommand(): Command {
     .action(async (wanted: string, flags: ExportFlags) => {
       const { out, format } = flags;
       if (format === 'raw' && flags.newPasswordFile !== undefined) throw usageError('--format raw has no password');
-      const { value: key, typed } = await unlockKey(wanted, flags);
+      const { value: key, typed } = await unlockKey(wanted, inOwnDirectory(flags));
       await writeSecretFile(out, await exportedText(key.seed, flags, typed));
       if (flags.json) printJson({ out, format, address: key.address });
       else print(`${out}: the private key of ${key.address}${format === 'raw' ? ', unencrypted' : ''}`);
@@ -106,7 +107,7 @@ export function deriveCommand(): Command {
     .examples('potoroo keys derive alice 1 --name alice-1')
     .action(async (wanted: string, text: string, flags: NewKeyFlags) => {
       const index = parseIndex('<index>', text);
-      const { value: key, typed } = await unlockKey(wanted, flags);
+      const { value: key, typed } = await unlockKey(wanted, inOwnDirectory(flags));
       await addKey(deriveChildSeed(key.seed, index), flags, typed);
     });
 }

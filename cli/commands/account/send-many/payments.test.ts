@@ -41,6 +41,7 @@ test('a list is the same however a spreadsheet has saved it', () => {
       ],
     );
   }
+  assert.equal(read(`to,amount,memo\n${A},1500000,1.5 POKT\n${B},2000000,2 POKT`).length, 2);
   assert.equal(read(Buffer.from(`name,to,amount\ncafé,${A},5`, 'latin1'))[0]!.amount, 5n);
 });
 

@@ -31,8 +31,8 @@ export interface Payment {
   readonly memo: string;
 }
 
-/** One amount that a comma has split into two cells. */
-const SPLIT_AMOUNT = /^\d{1,3},\d{3}(?:\.\d+)?$|^[\d.]+,[\d.]+\s?[uµ]?pokt$/i;
+/** One amount that a comma has split into two cells. A memo that repeats the amount in POKT is not. */
+const SPLIT_AMOUNT = /^\d{1,3},\d{3}(?:\.\d+)?$|^(?!(\d+)000000,\1\D)(?:[\d.]+,\d+|\d{1,3},\d{3}\.\d+)\s?[uµ]?pokt$/i;
 
 /** A mistyped address still has a longer word than any label. */
 const RESEMBLES_ADDRESS = /\w{20}/;

@@ -1,0 +1,9 @@
+import { keysDirectory, type TargetFlags } from '../../client/resolve-node.ts';
+
+/**
+ * `keys` never looks in a local network that merely runs here. It asks no node, so it cannot tell on which network its
+ * output will be used.
+ */
+export function inOwnDirectory(flags: TargetFlags): TargetFlags {
+  return { ...flags, keysDir: keysDirectory(flags) };
+}
