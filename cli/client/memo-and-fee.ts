@@ -1,6 +1,7 @@
 import { Option } from 'commander';
 import { parseTokens } from '../../actors/pocket/api/text/amounts.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/encoding/memo.ts';
+import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
 import { usageError } from '../terminal/terminal.ts';
 
 export interface MemoAndFeeFlags {
@@ -11,6 +12,8 @@ export interface MemoAndFeeFlags {
 export function memoOption(): Option {
   const description = `public text for the recipient, such as a deposit ID; at most ${MAX_MEMO_BYTES} bytes`;
   return new Option('--memo <text>', description).argParser((text) => {
+    if (containsMnemonic(text))
+      throw usageError('--memo looks like a mnemonic. A memo is public, so anyone could take the funds');
     // Node.js puts U+FFFD in the place of an argument's bytes that are not UTF-8.
     if (isValidMemo(text) && !text.includes('\ufffd')) return text;
     throw usageError(`--memo must be at most ${MAX_MEMO_BYTES} bytes of UTF-8, without control characters`);

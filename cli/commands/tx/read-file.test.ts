@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { send } from '../../../sdk/client/transactions/messages.ts';
 import { toTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
-import { readParts } from './read-file.ts';
+import { memoOption } from '../../client/memo-and-fee.ts';
+import { readParts, readTransaction } from './read-file.ts';
 
 const directory = temporaryDirectory();
 
@@ -23,4 +24,11 @@ test('combining files repeats no message, loses no memo, and mixes no networks',
   assert.throws(() => readParts([first, write('c', { memo: '17' })], undefined), /has a memo/);
   assert.throws(() => readParts([first, write('d', { networkId: 'main' })], undefined), /network main, not test/);
   assert.throws(() => readParts([first], 'main'), /network test, not main/);
+});
+
+test('a mnemonic is refused as the memo of a file or an option, and is not quoted', () => {
+  const memo = `${'abandon '.repeat(11)}about`;
+  const message = /^(?!.*abandon).*mnemonic/;
+  assert.throws(() => readTransaction(write('e', { memo })), { code: 'TX_MEMO_INVALID', message });
+  assert.throws(() => memoOption().parseArg!(memo, ''), { code: 'USAGE', message });
 });

@@ -2,16 +2,20 @@ import type { UnsignedTransaction } from '../../../actors/pocket/chain/transacti
 import { CodedError } from '../../../runtime/errors.ts';
 import { parseJson } from '../../../runtime/formats/text.ts';
 import { readText } from '../../../runtime/io/files/file.ts';
+import { checkMemos } from '../../../sdk/client/transactions/check-memos.ts';
 import type { SignedTransaction } from '../../../sdk/client/transactions/sign.ts';
 import { isSigned, parseTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
 
 /** The largest transaction twice in hex, as UTF-16, with room to spare. */
 const MAX_FILE_BYTES = 16 * 2 ** 20;
 
-/** @throws TX_FILE_INVALID, FILE_UNUSABLE */
+/** @throws TX_FILE_INVALID, TX_MEMO_INVALID, FILE_UNUSABLE */
 export function readTransaction(name: string): UnsignedTransaction | SignedTransaction {
   const file = { name, code: 'TX_FILE_INVALID', maxBytes: MAX_FILE_BYTES };
-  return parseTransactionFile(parseJson(readText(file), file));
+  const transaction = parseTransactionFile(parseJson(readText(file), file));
+  // Another program may have made it, and even a dry run shows the memo to a node.
+  checkMemos(transaction.message, transaction.memo);
+  return transaction;
 }
 
 /** Reads files whose messages go into another transaction. They are of one network. @throws as readTransaction */
