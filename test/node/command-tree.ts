@@ -50,7 +50,8 @@ const EXTRAS: readonly (readonly [RegExp, string])[] = [
   [/^validator profile|^service edit/, '--name Name'],
   [/^validator stake/, '127.0.0.1:1'],
   [/^account send-many/, '--output-dir unsigned --journal journal'],
-  [/^genesis/, '--chain-id walk'],
+  [/^genesis(?: export)?$/, '--chain-id walk'],
+  [/^genesis founder/, '--name Name --announce 127.0.0.1 --commission 10% --unencrypted'],
   [/^genesis$/, `--validator ${toHex(A.publicKey)}@127.0.0.1:1`],
 ];
 
@@ -110,7 +111,7 @@ async function outcomeOf(words: readonly string[]): Promise<string> {
   if (words.includes('--generate-only')) assert.match(stderr, /^(?:the fee|the cost|fees) /m, 'it has a forecast');
   const varying = /nonce|bytes|height|time|until|proof|hash|sha256|changed/;
   const lines = stdout.replaceAll(cwd, '').split('\n').filter(Boolean);
-  if (words[0] === 'genesis' && words[1] !== 'export') lines.push(readFileSync(join(cwd, FILLERS.file!), 'utf8'));
+  if (words[0] === 'genesis' && words[1] === FILLERS.file) lines.push(readFileSync(join(cwd, FILLERS.file!), 'utf8'));
   return JSON.stringify(lines.map((line) => JSON.parse(line, (key, value) => (varying.test(key) ? undefined : value))));
 }
 

@@ -63,7 +63,7 @@ the same height. See docs/operate/restart.md.
 `)
     .examples(
       'potoroo genesis export genesis-2.json --home ./node --height 1200000 --chain-id example-2',
-      'potoroo genesis export genesis-2.json --home ./node --chain-id example-2 --validators 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa',
+      'potoroo genesis export genesis-2.json --home ./node --chain-id example-2 --validators VALIDATOR1,VALIDATOR2',
     )
     .action(async (file: string, _flags: unknown, self: Command) => {
       // `genesis` has some of the same options, and consumes them.
