@@ -16,6 +16,7 @@ const SOURCES =
 const INSTALLED = /^(node_modules|dist|build|target)$/;
 const SOURCE_PATH = new RegExp(`\`((?:${SOURCES.join('|')})/[\\w./-]*)\``, 'g');
 const INDEX = 'docs/README.md';
+const SUBINDEXES = ['docs/reference/cli.md', 'docs/protocol/README.md', 'docs/internals/README.md'];
 
 function listFiles(directory: string): string[] {
   return readdirSync(join(ROOT, directory), { withFileTypes: true }).flatMap((entry) => {
@@ -48,7 +49,7 @@ test('every link in the package resolves inside the package', () => {
 });
 
 test('the index lists every page', () => {
-  const listed = new Set([INDEX, ...findLinks(ROOT, INDEX), ...findLinks(ROOT, 'docs/reference/cli.md')]);
+  const listed = new Set([INDEX, ...[INDEX, ...SUBINDEXES].flatMap((index) => findLinks(ROOT, index))]);
   assert.deepEqual(
     manual.filter((page) => !listed.has(page)),
     [],
