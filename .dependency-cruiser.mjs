@@ -1,4 +1,4 @@
-/** The import rules of docs/architecture.md. */
+/** The import rules of docs/internals/architecture.md. */
 
 /** From top to bottom. A layer may import only the layers below it. */
 const LAYERS = [

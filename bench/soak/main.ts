@@ -58,7 +58,7 @@ function reportBeside(samples: string): SoakResult['report'] {
 function runNetwork(file: string, stop: AbortSignal): Promise<SoakResult['report']> {
   process.stderr.write(`${command}\n`);
   return withLocalnet([...parameters, '--json'], async (network) => {
-    if (stop.aborted) network.end();
+    if (stop.aborted) void network.end();
     stop.addEventListener('abort', () => network.end());
     await watch(network, file);
     const code = (await network.exit) ?? 1;

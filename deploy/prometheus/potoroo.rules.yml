@@ -278,7 +278,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The state on {{ $labels.instance }} is above half of max_state_bytes, so new accounts have a rising price"
-          page: docs/operate/state-size.md#raise-the-limit
+          page: docs/network/govern.md#raise-the-state-limit
 
       - alert: PotorooSubscribersCutOff
         # More than 20 slow subscribers were disconnected in ten minutes.

@@ -72,7 +72,7 @@ test('the pages that messages, alerts and comments name exist', () => {
       /\.(tsx?|m?js|py|sql|proto|ya?ml|service|tpl|txt)$|^(deploy|bin|\.ci)\/|^docs\/.*\.json$/.test(file),
     )
     .flatMap((file) =>
-      [...read(file).matchAll(/\bdocs\/[\w/-]+\.md(?:#[\w-]+)?/g)].flatMap(([page]) =>
+      [...read(file).matchAll(/(?<!scripts\/)\bdocs\/[\w/-]+\.md(?:#[\w-]+)?/g)].flatMap(([page]) =>
         repository.has(page) ? [] : `${file}: ${page}`,
       ),
     );

@@ -1,4 +1,4 @@
-/** `npm run test:e2e`: see --help, and docs/develop/testing.md. */
+/** `npm run test:e2e`: see --help, and docs/internals/testing.md. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { CACHE } from '../support/cache.ts';

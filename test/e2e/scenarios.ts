@@ -1,4 +1,4 @@
-/** The table of `npm run test:e2e`. See docs/develop/testing.md. */
+/** The table of `npm run test:e2e`. See docs/internals/testing.md. */
 import { randomInt } from 'node:crypto';
 import { byronFixtures, chromium, goFor, linux, mountNamespace, programs, python, valkey } from './requirements.ts';
 import { preparation, type Release, type Scenario } from './scenario.ts';

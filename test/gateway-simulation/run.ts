@@ -1,4 +1,4 @@
-/** `npm run sim:gateway`: see --help, and docs/develop/gateway-simulation.md. */
+/** `npm run sim:gateway`: see --help, and docs/internals/gateway-simulation.md. */
 import { EXTENSION } from '../../runtime/built.ts';
 import { UsageError } from '../simulation/args.ts';
 import { runSeeds } from '../simulation/jobs.ts';

@@ -1,4 +1,4 @@
-/** `npm run sim:ledger`: see --help, and docs/develop/ledger-simulation.md. */
+/** `npm run sim:ledger`: see --help, and docs/internals/ledger-simulation.md. */
 import { EXTENSION } from '../../runtime/built.ts';
 import { UsageError } from '../simulation/args.ts';
 import { runSeeds } from '../simulation/jobs.ts';

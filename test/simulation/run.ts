@@ -1,4 +1,4 @@
-/** `npm run sim`: see --help, and docs/develop/simulation.md. */
+/** `npm run sim`: see --help, and docs/internals/simulation.md. */
 import { EXTENSION } from '../../runtime/built.ts';
 import { help, parseSimulationArgs, type SimulationArgs, scenarioOf, UsageError } from './args.ts';
 import { addTally, emptyTally, runSeed } from './batch.ts';

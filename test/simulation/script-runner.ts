@@ -35,7 +35,7 @@ interface Drop {
   readonly to: readonly string[];
 }
 
-/** Runs a script on a simulated network. docs/develop/simulation.md lists the commands. */
+/** Runs a script on a simulated network. docs/internals/simulation.md lists the commands. */
 export class ScriptRunner {
   #world: World | null = null;
   readonly #drops: Drop[] = [];

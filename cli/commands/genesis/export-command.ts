@@ -59,7 +59,7 @@ Open claims return to their applications, and deposits to their submitters. Unst
 delegations are paid out. The supply of uPOKT stays the same, apart from unbonding tokens that were slashed.
 Delegations, groups, IBC channels and vouchers are kept, and the command lists what it drops. A state above 16 MiB
 goes into a second file, NAME.state.jsonl, which must stay beside NAME.json. Every node writes the same files for
-the same height. See docs/operate/restart.md.
+the same height. See docs/network/restart.md.
 `)
     .examples(
       'potoroo genesis export genesis-2.json --home ./node --height 1200000 --chain-id example-2',

@@ -8,7 +8,7 @@ import { TestNetwork } from './test-network.ts';
 test('a chain advances only when it is driven, and a wait for more fails', async (t) => {
   const network = await TestNetwork.start(temporaryDirectory(), { fullNodes: 1, mode: 'process' });
   try {
-    await t.test('a killed node catches up, as in docs/develop/testing.md', async () => {
+    await t.test('a killed node catches up, as in docs/internals/testing.md', async () => {
       await network.control('kill', 2);
       await network.advanceTo(20);
       await network.control('start', 2);
