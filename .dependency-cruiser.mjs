@@ -115,7 +115,7 @@ const rules = [
     to: {
       path: '^(actors|runtime|config)/',
       pathNot:
-        '^actors/pocket/(chain/|api/|rpc/core/advice\\.ts$)|^runtime/(errors|logging/printable|supervision/records/crash-report)\\.ts$',
+        '^actors/pocket/(chain/|api/|rpc/core/health/advice\\.ts$)|^runtime/(errors|logging/printable|supervision/records/crash-report)\\.ts$',
     },
   },
   { name: 'no-cycles', from: {}, to: { circular: true } },

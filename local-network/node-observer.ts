@@ -1,6 +1,6 @@
 import { AdminClient } from '../actors/nodes/admin.ts';
 import { getConsensusState, getHealth } from '../actors/pocket/api/routes/node.ts';
-import { listUnconfirmedTxs } from '../actors/pocket/api/routes/transactions.ts';
+import { listUnconfirmedTxs } from '../actors/pocket/api/routes/transactions/transactions.ts';
 import type { ActorStatus } from '../runtime/supervision/child-spec.ts';
 import { latestHeight } from '../sdk/node/block-hashes.ts';
 import { NodeClient } from '../sdk/node/node-client.ts';

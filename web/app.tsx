@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { findRootCauses } from '../actors/pocket/rpc/core/advice.ts';
+import { findRootCauses } from '../actors/pocket/rpc/core/health/advice.ts';
 import { acceptingBech32 } from './components/address-forms.tsx';
 import { copied } from './components/copy.tsx';
 import { Problems } from './components/frame/problems.tsx';

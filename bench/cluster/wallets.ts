@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { broadcastTxCommit } from '../../actors/pocket/api/routes/broadcast.ts';
+import { broadcastTxCommit } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { BlockFollower } from '../../local-network/load/block-follower.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { Connection } from './connection.ts';

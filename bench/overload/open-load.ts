@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { broadcastTxsSync } from '../../actors/pocket/api/routes/broadcast.ts';
+import { broadcastTxsSync } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { isAccepted } from '../../actors/pocket/chain/transactions/submission-codes.ts';
 import { BlockFollower } from '../../local-network/load/block-follower.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';

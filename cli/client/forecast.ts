@@ -1,4 +1,4 @@
-import type { DryRunResult } from '../../actors/pocket/api/routes/dry-run.ts';
+import type { DryRunResult } from '../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { formatTokens } from '../../actors/pocket/api/text/amounts.ts';
 import { messagesRunBy } from '../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';

@@ -1,5 +1,5 @@
-import type { Cost } from '../../actors/pocket/api/routes/cost.ts';
-import type { DryRunResult } from '../../actors/pocket/api/routes/dry-run.ts';
+import type { Cost } from '../../actors/pocket/api/routes/transactions/cost.ts';
+import type { DryRunResult } from '../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { formatTokens, toPokt } from '../../actors/pocket/api/text/amounts.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import type { CommittedTransaction, TransactionCost } from '../../sdk/client/queries/types.ts';

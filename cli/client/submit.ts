@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import type { DryRunResult } from '../../actors/pocket/api/routes/dry-run.ts';
+import type { DryRunResult } from '../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import { paidRecipientsOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
 import {

@@ -1,4 +1,4 @@
-import { getValidatorStake } from '../../actors/pocket/api/routes/explorer.ts';
+import { getValidatorStake } from '../../actors/pocket/api/routes/holders/explorer.ts';
 import { VOTE_WEIGHT } from '../../actors/pocket/chain/consensus/voting-rules.ts';
 import { divideUp, max } from '../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';

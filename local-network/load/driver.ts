@@ -1,4 +1,4 @@
-import { broadcastTxsSync } from '../../actors/pocket/api/routes/broadcast.ts';
+import { broadcastTxsSync } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { isAccepted } from '../../actors/pocket/chain/transactions/submission-codes.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';

@@ -1,7 +1,7 @@
 import { searchedIn } from '../../actors/pocket/api/client/transaction-search.ts';
 import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { getGenesis } from '../../actors/pocket/api/routes/node.ts';
-import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
+import { getTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { canStakeAnyKey, voteWeightInForce } from '../../actors/pocket/chain/consensus/voting-rules.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
 import { httpUrl } from '../../runtime/io/http/listen.ts';

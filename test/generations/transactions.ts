@@ -1,4 +1,4 @@
-import { listUnconfirmedTxs } from '../../actors/pocket/api/routes/transactions.ts';
+import { listUnconfirmedTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { Client, type LocalSigner, type Message, messages, signerFromKey } from '../../sdk/client.ts';
 import { ChainDriver } from '../support/networks/chain-driver.ts';

@@ -1,8 +1,8 @@
 import { getHealth } from '../../actors/pocket/api/routes/node.ts';
-import type { Claim } from '../../actors/pocket/api/routes/relays.ts';
-import { listClaims } from '../../actors/pocket/api/routes/relays.ts';
-import { listReports } from '../../actors/pocket/api/routes/services.ts';
-import { listUnconfirmedTxs } from '../../actors/pocket/api/routes/transactions.ts';
+import type { Claim } from '../../actors/pocket/api/routes/relays/relays.ts';
+import { listClaims } from '../../actors/pocket/api/routes/relays/relays.ts';
+import { listReports } from '../../actors/pocket/api/routes/relays/services.ts';
+import { listUnconfirmedTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { computeDraw, needsProof } from '../../actors/pocket/chain/relays/claim-draw.ts';

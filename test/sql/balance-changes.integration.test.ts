@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { parse } from 'csv-parse/sync';
 import { readEventStream } from '../../actors/pocket/api/client/event-stream.ts';
-import type { BalanceEntry } from '../../actors/pocket/api/routes/balance-changes.ts';
+import type { BalanceEntry } from '../../actors/pocket/api/routes/holders/balance-changes.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';

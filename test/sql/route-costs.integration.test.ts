@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
-import { broadcastTxSync } from '../../actors/pocket/api/routes/broadcast.ts';
+import { broadcastTxSync } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';

@@ -14,7 +14,7 @@ import {
   sessionStartedAt,
 } from '../../actors/pocket/chain/relays/session.ts';
 import { sessionWindows } from '../../actors/pocket/chain/relays/windows.ts';
-import { claimedBytes } from '../../actors/pocket/chain/state/claim.ts';
+import { claimedBytes } from '../../actors/pocket/chain/state/relays/claim.ts';
 import type { Tally } from './tally.ts';
 
 /** The file's own form; its `meta` explains the fields. Byte strings are hex, amounts are decimal text. */

@@ -1,4 +1,4 @@
-import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
+import type { CommittedTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { movedBy, stakeRecipientOf } from '../data/message.ts';
 import { formatPokt, UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';

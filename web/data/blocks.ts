@@ -1,5 +1,5 @@
 import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
-import type { ActivityPeriod } from '../../actors/pocket/api/routes/explorer.ts';
+import type { ActivityPeriod } from '../../actors/pocket/api/routes/holders/explorer.ts';
 import { measurePace } from '../../actors/pocket/api/text/height-dates.ts';
 
 /** Number of recent blocks that the page keeps. */

@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
-import { listVotingPowers } from '../../actors/pocket/api/routes/explorer.ts';
-import { getParam } from '../../actors/pocket/api/routes/governance.ts';
+import { getParam } from '../../actors/pocket/api/routes/governance/governance.ts';
+import { listVotingPowers } from '../../actors/pocket/api/routes/holders/explorer.ts';
 import { api } from './api.ts';
 import { Query } from './query.ts';
 

@@ -1,4 +1,4 @@
-import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
+import type { CommittedTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import type { TypedMessageJson } from '../../actors/pocket/chain/transactions/message-codecs.ts';
 
 interface Tokens {

@@ -1,9 +1,9 @@
 import { signal } from '@preact/signals';
-import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
-import { listGroupSummaries } from '../../actors/pocket/api/routes/explorer.ts';
+import { listReferenda } from '../../actors/pocket/api/routes/governance/referenda.ts';
+import { getSupply } from '../../actors/pocket/api/routes/holders/accounts.ts';
+import { listGroupSummaries } from '../../actors/pocket/api/routes/holders/explorer.ts';
 import { getIbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
-import { listReferenda } from '../../actors/pocket/api/routes/referenda.ts';
-import { listServices } from '../../actors/pocket/api/routes/services.ts';
+import { listServices } from '../../actors/pocket/api/routes/relays/services.ts';
 import { api } from './api.ts';
 import { Query } from './query.ts';
 

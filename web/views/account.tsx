@@ -1,6 +1,6 @@
-import { getAccount } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
-import { listAccountTxs } from '../../actors/pocket/api/routes/transactions.ts';
+import { getAccount } from '../../actors/pocket/api/routes/holders/accounts.ts';
+import { listAccountTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { ChangeTable, loadChanges } from '../components/changes/change-table.tsx';
 import { Commands } from '../components/commands.tsx';
 import { Deadline } from '../components/deadline.tsx';

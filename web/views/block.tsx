@@ -4,7 +4,7 @@ import {
   getBlock,
   listBlocks,
 } from '../../actors/pocket/api/routes/blocks.ts';
-import { listBlockTxs } from '../../actors/pocket/api/routes/transactions.ts';
+import { listBlockTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { Title } from '../components/frame/title.tsx';
 import { Properties } from '../components/properties.tsx';
 import { PagedResult } from '../components/results/paged-result.tsx';

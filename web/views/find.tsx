@@ -1,7 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import { isOutage } from '../../actors/pocket/api/client/errors.ts';
 import { getBlock } from '../../actors/pocket/api/routes/blocks.ts';
-import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
+import { getTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { Title } from '../components/frame/title.tsx';
 import { Failure, Loading } from '../components/results/query-result.tsx';

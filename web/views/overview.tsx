@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
-import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
-import { getValidatorStake } from '../../actors/pocket/api/routes/explorer.ts';
-import { listReferenda } from '../../actors/pocket/api/routes/referenda.ts';
-import { listTxs } from '../../actors/pocket/api/routes/transactions.ts';
+import { listReferenda } from '../../actors/pocket/api/routes/governance/referenda.ts';
+import { getSupply } from '../../actors/pocket/api/routes/holders/accounts.ts';
+import { getValidatorStake } from '../../actors/pocket/api/routes/holders/explorer.ts';
+import { listTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { BlockTable } from '../components/block-table.tsx';
 import { LatestBlock } from '../components/charts/latest-block.tsx';
 import { Title } from '../components/frame/title.tsx';

@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { type Governance, getGovernance } from '../../actors/pocket/api/routes/governance.ts';
+import { type Governance, getGovernance } from '../../actors/pocket/api/routes/governance/governance.ts';
 import { paramMeaning } from '../../actors/pocket/api/text/params.ts';
 import { Copy } from '../components/copy.tsx';
 import { Deadline } from '../components/deadline.tsx';

@@ -1,5 +1,9 @@
-import { listBalanceChanges } from '../../actors/pocket/api/routes/balance-changes.ts';
-import { type Referendum as Found, getReferendum, listReferenda } from '../../actors/pocket/api/routes/referenda.ts';
+import {
+  type Referendum as Found,
+  getReferendum,
+  listReferenda,
+} from '../../actors/pocket/api/routes/governance/referenda.ts';
+import { listBalanceChanges } from '../../actors/pocket/api/routes/holders/balance-changes.ts';
 import { type Action, Commands } from '../components/commands.tsx';
 import { Deadline } from '../components/deadline.tsx';
 import { NestedMessages } from '../components/field.tsx';

@@ -1,4 +1,4 @@
-import { listServices } from '../../actors/pocket/api/routes/services.ts';
+import { listServices } from '../../actors/pocket/api/routes/relays/services.ts';
 import type { ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
 import { Title } from '../components/frame/title.tsx';
 import { PagedResult } from '../components/results/paged-result.tsx';

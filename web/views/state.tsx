@@ -1,6 +1,6 @@
-import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { listTopAccounts } from '../../actors/pocket/api/routes/explorer.ts';
+import { getSupply } from '../../actors/pocket/api/routes/holders/accounts.ts';
+import { listTopAccounts } from '../../actors/pocket/api/routes/holders/explorer.ts';
 import { Title } from '../components/frame/title.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
 import { ValidatorTable } from '../components/holders/validators.tsx';

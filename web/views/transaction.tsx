@@ -1,4 +1,4 @@
-import { type CommittedTx, getTx } from '../../actors/pocket/api/routes/transactions.ts';
+import { type CommittedTx, getTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { Field } from '../components/field.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { ParameterChange, SettledHeight } from '../components/governance/parameter.tsx';

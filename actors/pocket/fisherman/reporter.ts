@@ -1,14 +1,14 @@
 import type { Logger } from 'pino';
 import { orNull, toErrorRecord } from '../../../runtime/errors.ts';
 import { readAllPages } from '../api/client/paging.ts';
-import { listReports } from '../api/routes/services.ts';
+import { listReports } from '../api/routes/relays/services.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { decodeCountedRelay } from '../chain/relays/counted-relay.ts';
 import { missingProofFine } from '../chain/relays/payment.ts';
 import { decodeRelayMeta } from '../chain/relays/relay.ts';
 import type { ReportJson } from '../chain/state/record-json.ts';
+import type { MessageReport } from '../chain/transactions/messages/service-messages.ts';
 import { buildReport, buildReportProof, needsReportProof, reportPay } from '../chain/transactions/report-proof.ts';
-import type { MessageReport } from '../chain/transactions/service-messages.ts';
 import { FeeBudget } from '../relay/chain/fee-budget.ts';
 import { type NodeApi, PINNED } from '../relay/chain/node-api.ts';
 import { type ChainTip, type SessionTerms, termsFinder } from '../relay/chain/session-terms.ts';

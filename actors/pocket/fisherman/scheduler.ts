@@ -3,7 +3,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { readAllPages } from '../api/client/paging.ts';
-import { listFishermanSessions } from '../api/routes/relays.ts';
+import { listFishermanSessions } from '../api/routes/relays/relays.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Sample } from '../chain/transactions/report-proof.ts';
 import type { NodeApi } from '../relay/chain/node-api.ts';

@@ -6,8 +6,8 @@ import { computeDraw, drawnPosition, needsProof } from '../chain/relays/claim-dr
 import { missingProofFine, priceOfUnits, splitPayment } from '../chain/relays/payment.ts';
 import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
 import { canDelayClaim, type SessionWindows, settlementHeight } from '../chain/relays/windows.ts';
-import { claimKey } from '../chain/state/claim.ts';
-import { FULL_SCORE } from '../chain/state/report-cards.ts';
+import { claimKey } from '../chain/state/relays/claim.ts';
+import { FULL_SCORE } from '../chain/state/relays/report-cards.ts';
 import { submissionFees } from '../chain/transactions/fees.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { FeeBudget } from '../relay/chain/fee-budget.ts';

@@ -6,7 +6,7 @@ import { addressToBech32, Client, fromHex, type Message, messages, type Trust, t
 import { until } from '../../../test/support/command.ts';
 import { pruneAll } from '../../../test/support/real-ledger.ts';
 import { fetchTransport } from '../api/client/transport.ts';
-import { knownMessage } from '../api/routes/messages.ts';
+import { knownMessage } from '../api/routes/transactions/messages.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
 import { signerOf } from '../chain/transactions/message-codecs.ts';
 import { connect } from '../persistence/testing/harness.ts';

@@ -9,7 +9,7 @@ import { OutputMonitor } from '../relay/chain/output-monitor.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
 import type { RpcStart } from './config.ts';
 import { cached } from './core/cached.ts';
-import { canServeQueries } from './core/health.ts';
+import { canServeQueries } from './core/health/health.ts';
 import { NodePosition } from './core/node-position.ts';
 import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';

@@ -8,7 +8,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../../../runtime/io/postgres/embedded/embedded.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
-import { type CommittedTx, listAccountTxs } from '../api/routes/transactions.ts';
+import { type CommittedTx, listAccountTxs } from '../api/routes/transactions/transactions.ts';
 import { blockHash, bodyRoot, encodeHeader, type Header } from '../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../chain/consensus/consensus.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';

@@ -17,7 +17,7 @@ import { splitValues } from '../chain/blocks/value-parts.ts';
 import { hexHashes } from '../chain/encoding/hash-list.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';
-import type { SessionStart } from '../chain/state/session-start.ts';
+import type { SessionStart } from '../chain/state/relays/session-start.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import type { PersistenceProtocol, RelayRequest } from '../persistence/protocol.ts';
@@ -54,10 +54,10 @@ import { type StateView, stateView, touchedPools } from './core/state-view.ts';
 import type { GossipIntake } from './gossip-intake.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
-import { readCheckpoints } from './read-checkpoints.ts';
-import { readGroups } from './read-groups.ts';
-import { readIbc } from './read-ibc.ts';
-import { readValidators } from './read-validators.ts';
+import { readCheckpoints } from './reads/read-checkpoints.ts';
+import { readGroups } from './reads/read-groups.ts';
+import { readIbc } from './reads/read-ibc.ts';
+import { readValidators } from './reads/read-validators.ts';
 import type { Verifier } from './verifier.ts';
 
 /** Ends the search for includable transactions after 17 reads, even if new ones keep arriving. */

@@ -9,7 +9,7 @@ import type { QuorumGuard } from './core/forecast/quorum-guard.ts';
 import type { TipView } from './core/mempool/admission.ts';
 import type { PreparedTransaction } from './core/prepared-transaction.ts';
 import type { LedgerRules } from './core/rules.ts';
-import { readView } from './read-view.ts';
+import { readView } from './reads/read-view.ts';
 
 /** Makes the forecasts for admission. It reads the validators once for each height, and other state only if it must. */
 export class Forecaster {

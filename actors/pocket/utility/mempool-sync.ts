@@ -34,7 +34,7 @@ import { Forecaster } from './forecaster.ts';
 import { MempoolJournal } from './journal/journal.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { DropReason, UtilityProtocol } from './protocol.ts';
-import { readTip } from './read-tip.ts';
+import { readTip } from './reads/read-tip.ts';
 
 export type UtilityContext = Context<UtilityProtocol, UtilityStart>;
 type Committed = MessageOf<(typeof persistenceProtocol)['emit']['committed']>;

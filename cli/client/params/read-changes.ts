@@ -1,4 +1,4 @@
-import { getGovernance } from '../../../actors/pocket/api/routes/governance.ts';
+import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { readAddressFormat } from '../text/display.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { DryRunResult } from '../../../actors/pocket/api/routes/dry-run.ts';
-import { listUnconfirmedTxs } from '../../../actors/pocket/api/routes/transactions.ts';
+import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
+import { listUnconfirmedTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { tryDryRun, wouldFail } from '../forecast.ts';

@@ -1,5 +1,5 @@
 import type { Database, Transaction } from '../../../actors/pocket/persistence/io/database.ts';
-import { isLostConnection } from '../../../actors/pocket/persistence/io/database-errors.ts';
+import { isLostConnection } from '../../../actors/pocket/persistence/io/server/database-errors.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 
 interface Limits {

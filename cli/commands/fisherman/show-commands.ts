@@ -1,6 +1,6 @@
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
-import { listFishermanSessions } from '../../../actors/pocket/api/routes/relays.ts';
-import { listReports } from '../../../actors/pocket/api/routes/services.ts';
+import { listFishermanSessions } from '../../../actors/pocket/api/routes/relays/relays.ts';
+import { listReports } from '../../../actors/pocket/api/routes/relays/services.ts';
 import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';

@@ -1,5 +1,9 @@
 import { Argument } from 'commander';
-import { type Governance, getGovernance, listSessions } from '../../../actors/pocket/api/routes/governance.ts';
+import {
+  type Governance,
+  getGovernance,
+  listSessions,
+} from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { sessionStartFrom } from '../../../actors/pocket/chain/activation/conditions.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';

@@ -1,4 +1,4 @@
-import { getGovernance } from '../../../actors/pocket/api/routes/governance.ts';
+import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { getGenesis } from '../../../actors/pocket/api/routes/node.ts';
 import { parseParam, parsePeriodMs } from '../../../actors/pocket/api/text/params.ts';
 import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';

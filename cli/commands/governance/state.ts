@@ -1,4 +1,4 @@
-import { type Governance, getGovernance } from '../../../actors/pocket/api/routes/governance.ts';
+import { type Governance, getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { formatParam, formatPeriod, formatRange, paramMeaning } from '../../../actors/pocket/api/text/params.ts';
 import { PARAM_RULES } from '../../../actors/pocket/chain/governance/param-rules.ts';
 import { UNIT_SUFFIXES } from '../../../actors/pocket/chain/governance/param-spec.ts';

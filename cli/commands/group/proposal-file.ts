@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { getProposal } from '../../../actors/pocket/api/routes/groups.ts';
+import { getProposal } from '../../../actors/pocket/api/routes/governance/groups.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { encodeMessage, messageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { CodedError } from '../../../runtime/errors.ts';

@@ -1,5 +1,5 @@
 import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
-import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
+import { getParam } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { getHeight } from '../../../actors/pocket/api/routes/height.ts';
 import { storedSkips, storedUpgradeV2 } from '../../../actors/pocket/chain/activation/activation.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';

@@ -1,8 +1,8 @@
 import { Option } from 'commander';
 import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
 import { CSV_HEADER, toCsvLine } from '../../../actors/pocket/api/client/balance-changes-csv.ts';
-import { type BalanceEntry, CHANGE_REASONS } from '../../../actors/pocket/api/routes/balance-changes.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
+import { type BalanceEntry, CHANGE_REASONS } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';

@@ -1,10 +1,10 @@
 import { parseAnswer } from '../../../actors/pocket/api/client/node-error.ts';
-import { getAccount, getBalance, getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
 import { type Block, getBlock } from '../../../actors/pocket/api/routes/blocks.ts';
-import { getGovernance, getParam } from '../../../actors/pocket/api/routes/governance.ts';
+import { getGovernance, getParam } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { getHeight } from '../../../actors/pocket/api/routes/height.ts';
+import { getAccount, getBalance, getSupply } from '../../../actors/pocket/api/routes/holders/accounts.ts';
 import type { RequestOf, ResponseOf, Route } from '../../../actors/pocket/api/routes/route.ts';
-import { type CommittedTx, getTx } from '../../../actors/pocket/api/routes/transactions.ts';
+import { type CommittedTx, getTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';

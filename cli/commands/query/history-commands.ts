@@ -1,7 +1,7 @@
 import { readCursorPage } from '../../../actors/pocket/api/client/paging.ts';
-import { listBalances } from '../../../actors/pocket/api/routes/accounts.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { type CommittedTx, listAccountTxs } from '../../../actors/pocket/api/routes/transactions.ts';
+import { listBalances } from '../../../actors/pocket/api/routes/holders/accounts.ts';
+import { type CommittedTx, listAccountTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';

@@ -1,4 +1,4 @@
-import type { CommittedTx } from '../../../actors/pocket/api/routes/transactions.ts';
+import type { CommittedTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/paths.ts';
 
 interface Tokens {

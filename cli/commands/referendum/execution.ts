@@ -1,4 +1,4 @@
-import type { DryRunResult } from '../../../actors/pocket/api/routes/dry-run.ts';
+import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { Referendum } from '../../../sdk/client/queries/types.ts';
 import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';

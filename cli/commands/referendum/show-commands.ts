@@ -1,8 +1,12 @@
 import { Argument } from 'commander';
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
-import type { DryRunResult } from '../../../actors/pocket/api/routes/dry-run.ts';
-import { getReferendum, listReferenda, MAX_REFERENDA_PER_PAGE } from '../../../actors/pocket/api/routes/referenda.ts';
+import {
+  getReferendum,
+  listReferenda,
+  MAX_REFERENDA_PER_PAGE,
+} from '../../../actors/pocket/api/routes/governance/referenda.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';

@@ -1,8 +1,8 @@
-import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
+import { getParam } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { findPricesProblem, MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/pricing/price.ts';
 import { type PricesJson, parsePricesJson } from '../../../actors/pocket/chain/state/record-json.ts';
-import { isServiceName, SERVICE_NAME_FIX } from '../../../actors/pocket/chain/state/service.ts';
+import { isServiceName, SERVICE_NAME_FIX } from '../../../actors/pocket/chain/state/relays/service.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';

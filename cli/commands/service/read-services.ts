@@ -1,8 +1,8 @@
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { listSupportedChains } from '../../../actors/pocket/api/routes/actors.ts';
-import { getService, listServices } from '../../../actors/pocket/api/routes/services.ts';
+import { getService, listServices } from '../../../actors/pocket/api/routes/relays/services.ts';
 import { type ServiceJson, serviceJson } from '../../../actors/pocket/chain/state/record-json.ts';
-import { defaultService } from '../../../actors/pocket/chain/state/service.ts';
+import { defaultService } from '../../../actors/pocket/chain/state/relays/service.ts';
 import { orNull } from '../../../runtime/errors.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 

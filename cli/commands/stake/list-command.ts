@@ -1,6 +1,6 @@
 import { followCursor } from '../../../actors/pocket/api/client/paging.ts';
-import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/delegations.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
+import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { nodeAddressPrefix, resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';

@@ -1,4 +1,4 @@
-import type { DryRunResult } from '../../../actors/pocket/api/routes/dry-run.ts';
+import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { MAX_ENTRIES } from '../../../actors/pocket/chain/state/delegation/delegator.ts';

@@ -4,7 +4,7 @@ import type {
   RelayStatus,
   RoleState,
   ServicerStatus,
-} from '../../../actors/pocket/api/routes/relay-status.ts';
+} from '../../../actors/pocket/api/routes/relays/relay-status.ts';
 
 const STATE_TEXTS: Readonly<Record<RoleState, string>> = {
   stopped: 'stopped',

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { homeLayout } from '../../../actors/home-layout.ts';
-import type { Role } from '../../../actors/pocket/api/routes/relay-status.ts';
+import type { Role } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
 import { probeRelayRoles } from '../../../actors/pocket/relay/status/probe.ts';
 import { acquireLock } from '../../../runtime/io/files/file-lock.ts';
 import { closeHttp, listenHttp, writeAddressFile } from '../../../runtime/io/http/listen.ts';

@@ -1,7 +1,7 @@
 import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
 import type { StandbyStatus } from '../../../actors/pocket/api/routes/node.ts';
-import type { RelayStatus } from '../../../actors/pocket/api/routes/relay-status.ts';
-import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/advice.ts';
+import type { RelayStatus } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
+import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { known } from '../../../local-network/node-observer.ts';
 import { formatDuration } from '../../../runtime/logging/duration.ts';
 import { describeTakeover, type TakeoverCost } from '../../client/takeover.ts';

@@ -1,6 +1,6 @@
 import { BACKEND_ADVICE } from '../../../actors/pocket/relay/status/core/backend-advice.ts';
 import { listRelayProblems } from '../../../actors/pocket/relay/status/core/problems.ts';
-import { getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/advice.ts';
+import { getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { GENERATED, markdownTable } from '../modules.ts';
 import { HEALTH_REASONS } from './health-reasons.ts';
 import { linkToPage } from './page-link.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { posix } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { ADVICE } from '../../../actors/pocket/rpc/core/advice.ts';
+import { ADVICE } from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { pages, ROOT, readPage } from '../../../test/support/pages.ts';
 import { FileSet } from '../testing/links.ts';
 import { chartReference } from './chart.ts';

@@ -2,17 +2,22 @@
 
 export { followCursor, readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 export { subscribe } from '../../../actors/pocket/api/client/subscribe.ts';
-export { getAccount, getSupply, listBalances } from '../../../actors/pocket/api/routes/accounts.ts';
 export { ACTOR_ROUTES, actorsOn, getEpoch } from '../../../actors/pocket/api/routes/actors.ts';
 export { getBlock } from '../../../actors/pocket/api/routes/blocks.ts';
-export { getGovernance } from '../../../actors/pocket/api/routes/governance.ts';
-export { getGroup, getProposal, listGroups, listProposals } from '../../../actors/pocket/api/routes/groups.ts';
+export { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
+export {
+  getGroup,
+  getProposal,
+  listGroups,
+  listProposals,
+} from '../../../actors/pocket/api/routes/governance/groups.ts';
+export { getReferendum } from '../../../actors/pocket/api/routes/governance/referenda.ts';
+export { getAccount, getSupply, listBalances } from '../../../actors/pocket/api/routes/holders/accounts.ts';
 export { listTokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
 export { getHealth, getRetention } from '../../../actors/pocket/api/routes/node.ts';
-export { getReferendum } from '../../../actors/pocket/api/routes/referenda.ts';
-export { getSession, listClaims } from '../../../actors/pocket/api/routes/relays.ts';
-export { listServices } from '../../../actors/pocket/api/routes/services.ts';
-export { getTx, listAccountTxs, listBlockTxs } from '../../../actors/pocket/api/routes/transactions.ts';
+export { getSession, listClaims } from '../../../actors/pocket/api/routes/relays/relays.ts';
+export { listServices } from '../../../actors/pocket/api/routes/relays/services.ts';
+export { getTx, listAccountTxs, listBlockTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 export { DEFAULT_ADDRESS_PREFIX, looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 export { checkTypeFilter } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 export { addressToHex } from '../address.ts';

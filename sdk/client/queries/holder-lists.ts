@@ -1,9 +1,9 @@
 import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { followCursor, readAllPages } from '../../../actors/pocket/api/client/paging.ts';
-import { listDelegations } from '../../../actors/pocket/api/routes/delegations.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { listReferenda, MAX_REFERENDA_PER_PAGE } from '../../../actors/pocket/api/routes/referenda.ts';
+import { listReferenda, MAX_REFERENDA_PER_PAGE } from '../../../actors/pocket/api/routes/governance/referenda.ts';
+import { listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
 import type { RequestOf, ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { ReferendaOptions } from './options.ts';

@@ -1,5 +1,5 @@
 import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
-import { getGovernance, getParam, listParams } from '../../../actors/pocket/api/routes/governance.ts';
+import { getGovernance, getParam, listParams } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { orNull } from '../../../runtime/errors.ts';
 import { atHeight, type QueryOptions } from './options.ts';
 

@@ -3,7 +3,7 @@ import {
   type Scripted,
   scriptedTransport,
 } from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
-import { broadcastTxCommit } from '../../../actors/pocket/api/routes/broadcast.ts';
+import { broadcastTxCommit } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { Client } from '../client.ts';
 import { signerFromKey } from '../signer.ts';
 import { send } from '../transactions/messages.ts';

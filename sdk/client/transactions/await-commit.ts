@@ -2,9 +2,9 @@ import { sleep } from '../../../actors/pocket/api/client/abort.ts';
 import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { checkTimeout, isOutage } from '../../../actors/pocket/api/client/errors.ts';
 import { scanBlocks, searchedIn } from '../../../actors/pocket/api/client/transaction-search.ts';
-import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/broadcast.ts';
 import type { SearchedHeights } from '../../../actors/pocket/api/routes/fields.ts';
-import { getTx } from '../../../actors/pocket/api/routes/transactions.ts';
+import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
+import { getTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import {
   isAccepted,

@@ -1,6 +1,6 @@
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import type { NodePosition } from '../../../actors/pocket/api/client/transport.ts';
-import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/broadcast.ts';
+import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import {
   isAccepted,

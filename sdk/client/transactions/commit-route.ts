@@ -1,7 +1,7 @@
 import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { checkTimeout } from '../../../actors/pocket/api/client/errors.ts';
-import { broadcastTxCommit } from '../../../actors/pocket/api/routes/broadcast.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+import { broadcastTxCommit } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { CommitOptions } from './pending.ts';

@@ -1,5 +1,5 @@
 import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { type DryRunResult, dryRunTx } from '../../../actors/pocket/api/routes/dry-run.ts';
+import { type DryRunResult, dryRunTx } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { checkAllPayees } from '../../../actors/pocket/chain/transactions/payees.ts';
 import { signedBytes, type UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';

@@ -8,10 +8,10 @@ import type { MethodUnits } from '../../../actors/pocket/chain/pricing/price.ts'
 import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
 import { DEFAULT_VOTING_BLOCKS, type GroupPolicy } from '../../../actors/pocket/chain/state/groups/group.ts';
 import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
-import type { MessageRateLimit } from '../../../actors/pocket/chain/transactions/governance-messages.ts';
-import type { ProposedMessage } from '../../../actors/pocket/chain/transactions/group-messages.ts';
-import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';
 import { recipientOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { MessageRateLimit } from '../../../actors/pocket/chain/transactions/messages/governance-messages.ts';
+import type { ProposedMessage } from '../../../actors/pocket/chain/transactions/messages/group-messages.ts';
+import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/messages/ibc-messages.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { big, type Hex, toBytes } from '../arguments.ts';
 import type { ActorType } from '../queries/types.ts';

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import { getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
+import { getSupply } from '../../../actors/pocket/api/routes/holders/accounts.ts';
 import {
   getIbcSummary,
   type IbcSummary,
   listIbcEntries,
   listTokenBalances,
 } from '../../../actors/pocket/api/routes/ibc.ts';
-import { getTx } from '../../../actors/pocket/api/routes/transactions.ts';
+import { getTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';

@@ -1,5 +1,5 @@
 import { isQuorumOf } from '../../../actors/pocket/chain/consensus/validators.ts';
-import type { HaltCause } from '../../../actors/pocket/rpc/core/halt-causes.ts';
+import type { HaltCause } from '../../../actors/pocket/rpc/core/health/halt-causes.ts';
 import type { INCIDENTS } from '../faults/faults.ts';
 import type { RandomSource } from '../world/random-source.ts';
 import { checkRejoin, checkResume, checkTrickle, TRICKLE_WINDOW_MS } from './bounds.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MESSAGE_VOTE, STEP_COMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { HALT_CAUSES } from '../../../actors/pocket/rpc/core/halt-causes.ts';
+import { HALT_CAUSES } from '../../../actors/pocket/rpc/core/health/halt-causes.ts';
 import { parseSimulationArgs, scenarioOf } from '../args.ts';
 import { INCIDENTS } from '../faults/faults.ts';
 import { simulate } from '../scenario.ts';

@@ -3,7 +3,7 @@ import { listValidators } from '../../../actors/pocket/api/routes/actors.ts';
 import { getBlock } from '../../../actors/pocket/api/routes/blocks.ts';
 import { getRetention } from '../../../actors/pocket/api/routes/node.ts';
 import type { ResponseOf, Route } from '../../../actors/pocket/api/routes/route.ts';
-import { listTxs } from '../../../actors/pocket/api/routes/transactions.ts';
+import { listTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { signedBytes, signTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { ALL_ROUTES } from '../../../actors/pocket/rpc/testing/check-response.ts';

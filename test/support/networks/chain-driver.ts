@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { broadcastTxsSync } from '../../../actors/pocket/api/routes/broadcast.ts';
+import { broadcastTxsSync } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { isAccepted } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import type { LocalnetLayout } from '../../../local-network/files.ts';
 import { TransactionSource } from '../../../local-network/load/transactions.ts';

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listUnconfirmedTxs } from '../../../actors/pocket/api/routes/transactions.ts';
+import { listUnconfirmedTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { type NodeCommand, serveControl } from '../../../local-network/control.ts';
 import { type LocalnetStatus, localnetLayout, type NodeStatus, writeStatus } from '../../../local-network/files.ts';
 import { published } from '../../../local-network/localnet.ts';

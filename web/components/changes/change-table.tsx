@@ -1,5 +1,5 @@
-import { listBalances } from '../../../actors/pocket/api/routes/accounts.ts';
-import { type BalanceEntry, listBalanceChanges } from '../../../actors/pocket/api/routes/balance-changes.ts';
+import { listBalances } from '../../../actors/pocket/api/routes/holders/accounts.ts';
+import { type BalanceEntry, listBalanceChanges } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
 import { api } from '../../data/api.ts';
 import type { ChangeRequest } from '../../data/changes.ts';
 import { type CursorPage, fillPage } from '../../data/fill-page.ts';

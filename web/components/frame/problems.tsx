@@ -1,4 +1,4 @@
-import { type Advice, findRootCauses, getAdvice } from '../../../actors/pocket/rpc/core/advice.ts';
+import { type Advice, findRootCauses, getAdvice } from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { connection, health, refusal } from '../../data/live.ts';
 import { fieldName } from '../../text/message.ts';
 

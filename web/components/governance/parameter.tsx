@@ -1,6 +1,6 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
-import { getGovernance, listParamChanges } from '../../../actors/pocket/api/routes/governance.ts';
+import { getGovernance, listParamChanges } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { formatParam, formatPeriod, paramMeaning } from '../../../actors/pocket/api/text/params.ts';
 import { HEX_ADDRESS } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';

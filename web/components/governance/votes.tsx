@@ -4,7 +4,7 @@ import {
   getReferendum,
   listReferendumVotes,
   type ValidatorVote,
-} from '../../../actors/pocket/api/routes/referenda.ts';
+} from '../../../actors/pocket/api/routes/governance/referenda.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/delegations.ts';
+import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { getHolding, type Rewards } from '../../../actors/pocket/api/routes/explorer.ts';
+import { getHolding, type Rewards } from '../../../actors/pocket/api/routes/holders/explorer.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import type { CodedError } from '../../../runtime/errors.ts';
 import { api } from '../../data/api.ts';

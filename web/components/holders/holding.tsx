@@ -1,4 +1,4 @@
-import { getHolding, REWARD_CHANGES } from '../../../actors/pocket/api/routes/explorer.ts';
+import { getHolding, REWARD_CHANGES } from '../../../actors/pocket/api/routes/holders/explorer.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
 import { summaryCount } from '../../data/live.ts';

@@ -2,7 +2,7 @@ import {
   listValidatorPerformance,
   PERFORMANCE_DAYS,
   type ValidatorPerformance,
-} from '../../../actors/pocket/api/routes/explorer.ts';
+} from '../../../actors/pocket/api/routes/holders/explorer.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
 import { summaryCount } from '../../data/live.ts';

@@ -1,4 +1,4 @@
-import { listReportCards, listReports, type ReportCard } from '../../../actors/pocket/api/routes/services.ts';
+import { listReportCards, listReports, type ReportCard } from '../../../actors/pocket/api/routes/relays/services.ts';
 import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';

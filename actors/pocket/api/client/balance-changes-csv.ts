@@ -1,4 +1,4 @@
-import type { BalanceEntry } from '../routes/balance-changes.ts';
+import type { BalanceEntry } from '../routes/holders/balance-changes.ts';
 
 export const CSV_HEADER = 'time,height,address,amount,reason,counterparty,memo,hash,detail,burned,cursor,unit';
 

@@ -1,5 +1,5 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { listBalanceChanges } from '../routes/balance-changes.ts';
+import { listBalanceChanges } from '../routes/holders/balance-changes.ts';
 import type { RequestOf, ResponseOf } from '../routes/route.ts';
 import type { Connection, RequestOptions } from './connection.ts';
 

@@ -1,6 +1,6 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { toCursor } from '../routes/change-position.ts';
 import { DIAGNOSTIC_EVENTS, EVENTS, isChainEvent, liveEvent, MAX_ADDRESSES } from '../routes/events.ts';
+import { toCursor } from '../routes/holders/change-position.ts';
 import { sleep } from './abort.ts';
 import type { Connection } from './connection.ts';
 import { isOutage } from './errors.ts';

@@ -1,4 +1,3 @@
-import { fromCursor, positionAt } from '../routes/change-position.ts';
 import {
   type EventFilter,
   type EventName,
@@ -7,6 +6,7 @@ import {
   matchesChangeEvent,
   matchesFilter,
 } from '../routes/events.ts';
+import { fromCursor, positionAt } from '../routes/holders/change-position.ts';
 
 /** A subscriber that has this many unread events leaves its connection, and resumes when it has read them. */
 const MAX_QUEUED_EVENTS = 10_000;

@@ -10,8 +10,8 @@ import {
   paged,
   sortedListRequest,
 } from './fields.ts';
-import { actorType, chains } from './messages.ts';
 import { defineRoute, toPascalCase } from './route.ts';
+import { actorType, chains } from './transactions/messages.ts';
 
 export const stakedActor = z
   .object({

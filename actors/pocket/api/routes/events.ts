@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { balanceEntry, changeCursorField } from './balance-changes.ts';
-import { fromCursor, splitPosition } from './change-position.ts';
 import { actorStats } from './diagnostics.ts';
 import { addressField, hex, integer, queryHeight, recentField } from './fields.ts';
+import { balanceEntry, changeCursorField } from './holders/balance-changes.ts';
+import { fromCursor, splitPosition } from './holders/change-position.ts';
 import { getConsensusState, getHealth } from './node.ts';
-import { paymentFields } from './payments.ts';
 import { defineRoute } from './route.ts';
+import { paymentFields } from './transactions/payments.ts';
 
 /** The events that clients can subscribe to. */
 export const EVENTS = ['block', 'transaction', 'balance_change', 'validators', 'consensus', 'actor', 'node'] as const;

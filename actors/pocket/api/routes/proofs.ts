@@ -11,10 +11,10 @@ import {
   lenient,
   serviceField,
 } from './fields.ts';
-import { paramHeightRequest } from './governance.ts';
-import { proposalRequest } from './groups.ts';
+import { paramHeightRequest } from './governance/governance.ts';
+import { proposalRequest } from './governance/groups.ts';
+import { serviceRequest } from './relays/services.ts';
 import { defineRoute, toPascalCase } from './route.ts';
-import { serviceRequest } from './services.ts';
 
 /** A proof is a document with its own version, so its schema is strict: a field that nobody verifies must not pass. */
 function defineProof<Request extends z.ZodType>(name: string, summary: string, request: Request) {

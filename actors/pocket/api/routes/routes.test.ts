@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as z from 'zod';
 import { ALL_ROUTES } from '../../rpc/testing/check-response.ts';
 import { getHealth } from './node.ts';
-import { getTx } from './transactions.ts';
+import { getTx } from './transactions/transactions.ts';
 
 test('every response accepts unknown fields, except a proof', () => {
   const strict = [...ALL_ROUTES.values()].filter(({ response }) =>

@@ -5,7 +5,7 @@ import { genesisJson } from '../genesis/genesis.ts';
 import { parseGenesis } from '../genesis/parse-genesis.ts';
 import { protocolVersion } from '../governance/protocol-state.ts';
 import { DEFAULT_OWNER, V2_PARAMS } from '../state/params.ts';
-import { decodeService, defaultService, encodeService } from '../state/service.ts';
+import { decodeService, defaultService, encodeService } from '../state/relays/service.ts';
 import { activatedAt, paramsAt, scheduleOf } from './activation.ts';
 
 const [validator, owner, operator] = [testKey(1), testKey(2).hex, testKey(3).hex];

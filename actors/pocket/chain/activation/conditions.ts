@@ -6,7 +6,7 @@ import { type RelayRules, readRelayRules } from '../relays/relay-rules.ts';
 import { sessionRules } from '../relays/session-rules.ts';
 import { sessionWindows } from '../relays/windows.ts';
 import { integerParam } from '../state/param-value.ts';
-import type { SessionStart } from '../state/session-start.ts';
+import type { SessionStart } from '../state/relays/session-start.ts';
 
 /** A term with the largest price table, rounded up. */
 const SERVICE_TERM_BYTES = 5_000;

@@ -11,7 +11,7 @@ import { LATEST_VERSION } from '../governance/versions.ts';
 import type { Account } from '../state/account.ts';
 import { groupAddress, newGroup } from '../state/groups/group.ts';
 import { POOL_APP_STAKE, POOL_SERVICER_STAKE, POOL_VALIDATOR_STAKE } from '../state/pools.ts';
-import { defaultService } from '../state/service.ts';
+import { defaultService } from '../state/relays/service.ts';
 import { canOmittedValidatorReturn, type ExportOptions, exportGenesis } from './export-genesis.ts';
 import { ExportLosses } from './export-losses.ts';
 import { type FullGenesis, genesisJson, genesisValidators, maxValidators } from './genesis.ts';

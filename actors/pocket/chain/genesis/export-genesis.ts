@@ -24,15 +24,15 @@ import {
   NO_HEIGHT,
 } from '../state/actor.ts';
 import type { Bond } from '../state/bond.ts';
-import type { Claim } from '../state/claim.ts';
 import { commissionAt, type Profile } from '../state/delegation/profile.ts';
 import type { Group } from '../state/groups/group.ts';
 import { checkParamValue } from '../state/param-value.ts';
 import { addedByRelays, IBC_PARAMS, isOwnerParam } from '../state/params.ts';
 import { POOL_IBC_ESCROW, POOL_VALIDATOR_STAKE } from '../state/pools.ts';
 import type { Referendum } from '../state/referenda/referendum.ts';
-import type { ReportCards } from '../state/report-cards.ts';
-import type { Service } from '../state/service.ts';
+import type { Claim } from '../state/relays/claim.ts';
+import type { ReportCards } from '../state/relays/report-cards.ts';
+import type { Service } from '../state/relays/service.ts';
 import { type FullGenesis, type Genesis, STAKE_POOLS } from './genesis.ts';
 import { normalizeGenesis } from './parse-genesis.ts';
 

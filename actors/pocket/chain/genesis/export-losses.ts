@@ -5,7 +5,7 @@ import { hasRule } from '../governance/versions.ts';
 import { type Account, sumAmounts } from '../state/account.ts';
 import { ACTOR_TYPE_NAMES, NO_HEIGHT } from '../state/actor.ts';
 import type { Group } from '../state/groups/group.ts';
-import type { Report } from '../state/report.ts';
+import type { Report } from '../state/relays/report.ts';
 import type { Withdrawal } from './export-delegations.ts';
 import { type ExportedState, hasHadIbc, NO_HOLDERS } from './export-genesis.ts';
 

@@ -16,9 +16,9 @@ import {
 } from '../state/groups/group.ts';
 import { isAnyPoolAddress, isPoolAddress } from '../state/pools.ts';
 import { parsePricesJson } from '../state/record-json.ts';
-import { MAX_REPORT_SAMPLES } from '../state/report.ts';
-import { CARD_REPORTS, MAX_CARDS, type ReportCards } from '../state/report-cards.ts';
-import { isServiceName, SERVICE_NAME_FIX, type Service } from '../state/service.ts';
+import { MAX_REPORT_SAMPLES } from '../state/relays/report.ts';
+import { CARD_REPORTS, MAX_CARDS, type ReportCards } from '../state/relays/report-cards.ts';
+import { isServiceName, SERVICE_NAME_FIX, type Service } from '../state/relays/service.ts';
 import { address, amount, whole } from './genesis-fields.ts';
 
 /** The parts of a genesis file that exist from protocol version 2. Each message says how to fix the entry. */

@@ -34,8 +34,8 @@ import {
   POOL_VALIDATOR_STAKE,
 } from '../state/pools.ts';
 import { pricesJson } from '../state/record-json.ts';
-import { type ReportCards, withoutExpiries } from '../state/report-cards.ts';
-import type { Service } from '../state/service.ts';
+import { type ReportCards, withoutExpiries } from '../state/relays/report-cards.ts';
+import type { Service } from '../state/relays/service.ts';
 
 /** Bytes reserved for a header: a fixed part, and a part of the QC for each validator. */
 export const HEADER_BYTES = 2_048;

@@ -2,7 +2,6 @@ import { blockHash, decodeHeader } from '../blocks/block.ts';
 import { toHex } from '../encoding/hex.ts';
 import type { Actor, Term } from '../state/actor.ts';
 import { type ActorOptionsJson, actorOptionsJson } from '../state/actor-options.ts';
-import type { Claim } from '../state/claim.ts';
 import {
   type DelegatorJson,
   delegatorJson,
@@ -27,7 +26,8 @@ import {
   type ReferendumJson,
   referendumRecordJson,
 } from '../state/referenda/referendum-json.ts';
-import type { SessionStart } from '../state/session-start.ts';
+import type { Claim } from '../state/relays/claim.ts';
+import type { SessionStart } from '../state/relays/session-start.ts';
 import {
   ACTOR_KINDS,
   decodeStateValue,

@@ -14,7 +14,6 @@ import { parseGenesis } from '../genesis/parse-genesis.ts';
 import { encodeAccount } from '../state/account.ts';
 import { encodeActor } from '../state/actor.ts';
 import { encodeBond } from '../state/bond.ts';
-import { claimKey, encodeClaim } from '../state/claim.ts';
 import { encodeDelegator } from '../state/delegation/delegator.ts';
 import { encodeProfile } from '../state/delegation/profile.ts';
 import { EPOCH_KEY, encodeEpoch } from '../state/epoch.ts';
@@ -27,10 +26,11 @@ import {
   referendumKey,
   referendumRecordKey,
 } from '../state/referenda/referendum.ts';
-import { encodeReport, reportKey } from '../state/report.ts';
-import { addToCards, encodeReportCards } from '../state/report-cards.ts';
-import { defaultService, encodeService, serviceKey } from '../state/service.ts';
-import { encodeSessionStart, sessionKey } from '../state/session-start.ts';
+import { claimKey, encodeClaim } from '../state/relays/claim.ts';
+import { encodeReport, reportKey } from '../state/relays/report.ts';
+import { addToCards, encodeReportCards } from '../state/relays/report-cards.ts';
+import { defaultService, encodeService, serviceKey } from '../state/relays/service.ts';
+import { encodeSessionStart, sessionKey } from '../state/relays/session-start.ts';
 import { stateHashOf } from '../state/state-root.ts';
 import { decodeStateValue, PROVABLE_TREES, type ProvableTree, trieKeyOf } from '../state/state-values.ts';
 import { TEST_NETWORK, testGenesis, testHeader, testHeaderQc, testValidators } from '../testing/fixtures.ts';

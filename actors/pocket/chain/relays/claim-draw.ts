@@ -1,7 +1,7 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { uint64At } from '../encoding/bigint.ts';
 import { sharedBytes } from '../encoding/shared-bytes.ts';
-import { claimedBytes } from '../state/claim.ts';
+import { claimedBytes } from '../state/relays/claim.ts';
 import type { RelayRules } from './relay-rules.ts';
 
 type Claimed = Parameters<typeof claimedBytes>[0];

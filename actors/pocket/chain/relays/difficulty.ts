@@ -1,7 +1,7 @@
 import { min } from '../encoding/bigint.ts';
 import { BASE_TARGET, encodeTarget, nextAverage, nextTarget } from '../pricing/relay-mining.ts';
 import { integerParam } from '../state/param-value.ts';
-import type { Service, ServiceSettings } from '../state/service.ts';
+import type { Service, ServiceSettings } from '../state/relays/service.ts';
 import type { RelayRules } from './relay-rules.ts';
 
 /** Keeps the moving average, with its rounding, below 2^64. */

@@ -1,7 +1,7 @@
 import { min } from '../encoding/bigint.ts';
 import { BASE_TARGET, claimedAmount } from '../pricing/relay-mining.ts';
 import type { RevenueShare } from '../state/actor-options.ts';
-import { FULL_SCORE, payFactor, type ReportCard } from '../state/report-cards.ts';
+import { FULL_SCORE, payFactor, type ReportCard } from '../state/relays/report-cards.ts';
 import type { RelayRules } from './relay-rules.ts';
 
 /** In basis points. */

@@ -1,7 +1,7 @@
 import { VOTING_PARAMS } from '../consensus/voting-rules.ts';
 import { PARAM_SPECS } from '../governance/parameters.ts';
 import { type Params, PROTOCOL_VERSION } from '../governance/protocol-state.ts';
-import type { SessionParam } from '../state/session-start.ts';
+import type { SessionParam } from '../state/relays/session-start.ts';
 import { type RelayRules, readRelayRules } from './relay-rules.ts';
 
 const parsed = new WeakMap<readonly SessionParam[], RelayRules>();

@@ -4,7 +4,7 @@ import { compareBytes, toHex } from '../encoding/hex.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { hasRule } from '../governance/versions.ts';
 import { type Actor, termAt } from '../state/actor.ts';
-import type { SessionStart } from '../state/session-start.ts';
+import type { SessionStart } from '../state/relays/session-start.ts';
 import type { RelayRules } from './relay-rules.ts';
 import { sessionParams } from './session-rules.ts';
 

@@ -4,9 +4,9 @@ import { decodeTarget, relayProbability } from '../pricing/relay-mining.ts';
 import type { Bond } from './bond.ts';
 import { mapOptions, type VoteOption } from './delegation/vote-option.ts';
 import type { Epoch, Weight } from './epoch.ts';
-import type { Measurements, Report, ReportId } from './report.ts';
-import { cardScore, cardTotals, payFactor, type ReportCards } from './report-cards.ts';
-import type { Service, ServiceSettings } from './service.ts';
+import type { Measurements, Report, ReportId } from './relays/report.ts';
+import { cardScore, cardTotals, payFactor, type ReportCards } from './relays/report-cards.ts';
+import type { Service, ServiceSettings } from './relays/service.ts';
 
 /** Records as the API, state proofs and SQL views show them. Bytes are hex. */
 

@@ -9,7 +9,7 @@ import { checkMessage, decodeMessage, encodeMessage } from '../transactions/mess
 import type { Message } from '../transactions/messages.ts';
 import { buildReport } from '../transactions/report-proof.ts';
 import { POOL_DAO } from './pools.ts';
-import { addToCards, cardScore, payFactor, type ReportCards } from './report-cards.ts';
+import { addToCards, cardScore, payFactor, type ReportCards } from './relays/report-cards.ts';
 
 const address = (number: number): Uint8Array => new Uint8Array(20).fill(number);
 const signer = address(9);

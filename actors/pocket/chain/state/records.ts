@@ -1,5 +1,4 @@
 import { type Bond, decodeBond, encodeBond } from './bond.ts';
-import { type Claim, claimKey, decodeClaim, encodeClaim } from './claim.ts';
 import { type Delegator, decodeDelegator, encodeDelegator } from './delegation/delegator.ts';
 import { decodeProfile, encodeProfile, type Profile } from './delegation/profile.ts';
 import { decodeEpoch, EPOCH_KEY, type Epoch, encodeEpoch } from './epoch.ts';
@@ -11,9 +10,10 @@ import {
   type ReferendumRecord,
   referendumRecordKey,
 } from './referenda/referendum.ts';
-import { decodeReport, encodeReport, type Report, reportKey } from './report.ts';
-import { decodeReportCards, encodeReportCards, type ReportCards, reportCardsKey } from './report-cards.ts';
-import { decodeService, encodeService, type Service, serviceKey } from './service.ts';
+import { type Claim, claimKey, decodeClaim, encodeClaim } from './relays/claim.ts';
+import { decodeReport, encodeReport, type Report, reportKey } from './relays/report.ts';
+import { decodeReportCards, encodeReportCards, type ReportCards, reportCardsKey } from './relays/report-cards.ts';
+import { decodeService, encodeService, type Service, serviceKey } from './relays/service.ts';
 
 /**
  * Records are the state values that need no code of their own in persistence. The ledger, the database rows, snapshots,

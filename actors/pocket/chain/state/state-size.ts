@@ -5,7 +5,7 @@ import type { Actor, Term } from './actor.ts';
 import type { Delegator } from './delegation/delegator.ts';
 import { locatePositions } from './delegation/outline.ts';
 import { RECORD_KINDS, type RecordTree, type RecordTypes } from './records.ts';
-import { encodeService, type Service } from './service.ts';
+import { encodeService, type Service } from './relays/service.ts';
 
 /**
  * `state_bytes`: the memory that a node needs for the entries that stay until someone removes them. From protocol

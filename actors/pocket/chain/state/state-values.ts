@@ -11,7 +11,6 @@ import {
   decodeActor,
 } from './actor.ts';
 import { type Bond, decodeBond } from './bond.ts';
-import { type Claim, decodeClaim } from './claim.ts';
 import { type Delegator, decodeDelegator } from './delegation/delegator.ts';
 import { decodeProfile, type Profile } from './delegation/profile.ts';
 import { decodeEpoch, type Epoch } from './epoch.ts';
@@ -20,10 +19,11 @@ import { decodeProposal, type Proposal } from './groups/proposal.ts';
 import { decodeParam } from './params.ts';
 import type { RecordTree } from './records.ts';
 import { decodeReferendumRecord, type ReferendumRecord } from './referenda/referendum.ts';
-import { decodeReport, type Report } from './report.ts';
-import { decodeReportCards, type ReportCards } from './report-cards.ts';
-import { decodeService, type Service } from './service.ts';
-import { decodeSessionStart, type SessionStart } from './session-start.ts';
+import { type Claim, decodeClaim } from './relays/claim.ts';
+import { decodeReport, type Report } from './relays/report.ts';
+import { decodeReportCards, type ReportCards } from './relays/report-cards.ts';
+import { decodeService, type Service } from './relays/service.ts';
+import { decodeSessionStart, type SessionStart } from './relays/session-start.ts';
 
 /** The tries for which proofs can be requested. */
 export const PROVABLE_TREES = [

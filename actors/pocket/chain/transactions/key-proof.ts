@@ -7,8 +7,8 @@ import { equalBytes, toHex } from '../encoding/hex.ts';
 import { KeyProofTermsSchema } from '../gen/message_pb.ts';
 import type { Params } from '../governance/protocol-state.ts';
 import { ACTOR_VALIDATOR } from '../state/actor.ts';
-import type { KeyProof, MessageStake } from './account-messages.ts';
 import { messagesRunBy } from './message-codecs.ts';
+import type { KeyProof, MessageStake } from './messages/account-messages.ts';
 import type { Message } from './messages.ts';
 
 /**

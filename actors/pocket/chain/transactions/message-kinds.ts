@@ -1,8 +1,8 @@
-import type { GovernanceMessage } from './governance-messages.ts';
-import type { MemberMessage, ProposedMessage } from './group-messages.ts';
-import type { ReferendumMessage } from './holder-messages.ts';
-import type { IbcTransactionMessage } from './ibc-messages.ts';
 import { kindOf, signerOf } from './message-codecs.ts';
+import type { GovernanceMessage } from './messages/governance-messages.ts';
+import type { MemberMessage, ProposedMessage } from './messages/group-messages.ts';
+import type { ReferendumMessage } from './messages/holder-messages.ts';
+import type { IbcTransactionMessage } from './messages/ibc-messages.ts';
 import type { EvidenceMessage, Message, StakingMessage, Submission } from './messages.ts';
 
 /**

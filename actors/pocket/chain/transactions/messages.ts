@@ -1,6 +1,7 @@
 import { NATIVE_DENOM } from '../ibc/packet.ts';
 import type { CheckpointVote } from '../ibc/vote-types.ts';
-import type { ClaimId } from '../state/claim.ts';
+import type { ClaimId } from '../state/relays/claim.ts';
+import type { Evidence } from './evidence.ts';
 import type {
   MessageDelegate,
   MessageEditStake,
@@ -8,15 +9,19 @@ import type {
   MessageStake,
   MessageUndelegate,
   StakingMessage,
-} from './account-messages.ts';
-import type { Evidence } from './evidence.ts';
-import type { GovernanceMessage } from './governance-messages.ts';
-import type { MemberMessage, MessageGroupCreate, MessageGroupUpdate } from './group-messages.ts';
-import type { DelegationMessage, MessageBatch, ReferendumMessage } from './holder-messages.ts';
-import type { IbcTransactionMessage, MessageIbc, MessageTransfer } from './ibc-messages.ts';
-import type { MessageReport, MessageReportProof, MessageRevenueShare, MessageService } from './service-messages.ts';
+} from './messages/account-messages.ts';
+import type { GovernanceMessage } from './messages/governance-messages.ts';
+import type { MemberMessage, MessageGroupCreate, MessageGroupUpdate } from './messages/group-messages.ts';
+import type { DelegationMessage, MessageBatch, ReferendumMessage } from './messages/holder-messages.ts';
+import type { IbcTransactionMessage, MessageIbc, MessageTransfer } from './messages/ibc-messages.ts';
+import type {
+  MessageReport,
+  MessageReportProof,
+  MessageRevenueShare,
+  MessageService,
+} from './messages/service-messages.ts';
 
-export type * from './account-messages.ts';
+export type * from './messages/account-messages.ts';
 
 /** Claims the relays that a servicer has served in a session. */
 export interface MessageClaim extends ClaimId {

@@ -2,8 +2,8 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { equalBytes } from '../encoding/hex.ts';
 import { merklePath, merkleRoot, merkleTree, rootOfPath } from '../encoding/merkle.ts';
 import { drawnPosition, drawOf, needsProof } from '../relays/claim-draw.ts';
-import { type Measurements, type ReportId, reportedBytes, reportIdOf } from '../state/report.ts';
-import type { MessageReport, MessageReportProof } from './service-messages.ts';
+import { type Measurements, type ReportId, reportedBytes, reportIdOf } from '../state/relays/report.ts';
+import type { MessageReport, MessageReportProof } from './messages/service-messages.ts';
 
 /** Builds, draws and proves a fisherman's reports. */
 

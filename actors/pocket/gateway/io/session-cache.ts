@@ -3,7 +3,7 @@ import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { FailureCache } from '../../../../runtime/io/http/failure-cache.ts';
 import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
-import type { Session as SessionJson } from '../../api/routes/relays.ts';
+import type { Session as SessionJson } from '../../api/routes/relays/relays.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { ChainView } from '../../relay/chain/chain-view.ts';
 import type { NodeApi } from '../../relay/chain/node-api.ts';

@@ -1,5 +1,5 @@
 import { orNull } from '../../../../runtime/errors.ts';
-import { getGovernance } from '../../api/routes/governance.ts';
+import { getGovernance } from '../../api/routes/governance/governance.ts';
 import { getHealth } from '../../api/routes/node.ts';
 import type { PotorooChain } from '../io/potoroo-chain.ts';
 import { type Checks, checkFunds, checkHead, type Purpose } from './finding.ts';

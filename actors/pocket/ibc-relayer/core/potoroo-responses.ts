@@ -1,6 +1,6 @@
 /** Converts a Potoroo node's responses. Each function throws if a value is malformed. */
 import type { Checkpoint } from '../../api/routes/checkpoints.ts';
-import type { CommittedTx } from '../../api/routes/transactions.ts';
+import type { CommittedTx } from '../../api/routes/transactions/transactions.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../chain/encoding/sizes.ts';
 import { SignedHeaderSchema } from '../../chain/gen/ibc/cometbft_pb.ts';

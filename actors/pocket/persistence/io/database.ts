@@ -5,8 +5,8 @@ import { searchPath } from '../../../../runtime/io/postgres/session.ts';
 import { withoutPassword } from '../../../../runtime/logging/secrets.ts';
 import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
-import { describeFault, isConnectionError, isLostConnection, toDatabaseError } from './database-errors.ts';
 import { type ChainPool, createPool, type Sql } from './pool.ts';
+import { describeFault, isConnectionError, isLostConnection, toDatabaseError } from './server/database-errors.ts';
 
 /** Returns the transaction's connection for one statement. Throws if the connection was replaced since it began. */
 export type Transaction = () => Sql;

@@ -6,13 +6,13 @@ import type { Database, Transaction } from './database.ts';
 import { transactionWithLockRetries } from './migration-locks.ts';
 import { MIGRATIONS } from './migrations/index.ts';
 import { checksumOf, type Migration } from './migrations/migration.ts';
-import { shareAmongOwners } from './owners.ts';
 import type { Sql } from './pool.ts';
 import { withReaderSchemaRebuilt } from './reader/reader-schema.ts';
 import { applyDefinitions, type Definitions, hasDefinitions } from './schema/apply.ts';
 import { DEFINITIONS_SQL } from './schema/index.ts';
 import { lockSchema } from './schema-lock.ts';
-import { requireServerSettings, type StorageOptions } from './server-settings.ts';
+import { shareAmongOwners } from './server/owners.ts';
+import { requireServerSettings, type StorageOptions } from './server/server-settings.ts';
 
 /** Readers wait while a migration holds its locks. One with a slower statement gets its own transaction. */
 const QUICK_STATEMENT_MS = 1_000;

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { backoffMs } from '../../../../runtime/util/backoff.ts';
 import type { Database, Transaction } from './database.ts';
-import { isLockTimeout } from './database-errors.ts';
+import { isLockTimeout } from './server/database-errors.ts';
 
 /** New queries queue behind a session that waits for an exclusive lock, so this is also their longest delay. */
 const LOCK_TIMEOUT_MS = 250;

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
-import { listParams, listSessions } from '../../api/routes/governance.ts';
+import { listParams, listSessions } from '../../api/routes/governance/governance.ts';
 import { hashParams } from '../../chain/governance/params-hash.ts';
 import type { Params } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';

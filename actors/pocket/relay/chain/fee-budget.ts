@@ -1,4 +1,4 @@
-import { getBalance } from '../../api/routes/accounts.ts';
+import { getBalance } from '../../api/routes/holders/accounts.ts';
 import type { Params } from '../../chain/governance/protocol-state.ts';
 import { submissionFees } from '../../chain/transactions/fees.ts';
 import { type Caller, PINNED } from './node-api.ts';

@@ -5,7 +5,7 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { closeHttp, listenHttp } from '../../../../runtime/io/http/listen.ts';
 import { StandInNode } from '../../../../test/support/relays/relay-node.ts';
 import { getHeight } from '../../api/routes/height.ts';
-import { getSession } from '../../api/routes/relays.ts';
+import { getSession } from '../../api/routes/relays/relays.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { nodeUrlSchema } from './config.ts';
 import { NodeApi } from './node-api.ts';

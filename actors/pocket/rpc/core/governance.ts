@@ -1,4 +1,4 @@
-import type { Governance } from '../../api/routes/governance.ts';
+import type { Governance } from '../../api/routes/governance/governance.ts';
 import { PARAM_SPECS } from '../../chain/governance/parameters.ts';
 import {
   findUnsupported,

@@ -1,5 +1,5 @@
-import type { Cost } from '../../api/routes/cost.ts';
-import type { Payment } from '../../api/routes/payments.ts';
+import type { Cost } from '../../api/routes/transactions/cost.ts';
+import type { Payment } from '../../api/routes/transactions/payments.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { NATIVE_DENOM } from '../../chain/ibc/packet.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';

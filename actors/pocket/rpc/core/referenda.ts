@@ -1,5 +1,5 @@
 import { invariant } from '../../../../runtime/errors.ts';
-import type { Referendum } from '../../api/routes/referenda.ts';
+import type { Referendum } from '../../api/routes/governance/referenda.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
 import { mapOptions } from '../../chain/state/delegation/vote-option.ts';
 import { decodeReferendumRecord } from '../../chain/state/referenda/referendum.ts';

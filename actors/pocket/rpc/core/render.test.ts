@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
-import { knownMessage } from '../../api/routes/messages.ts';
-import { getTx } from '../../api/routes/transactions.ts';
+import { knownMessage } from '../../api/routes/transactions/messages.ts';
+import { getTx } from '../../api/routes/transactions/transactions.ts';
 import { MESSAGE_PROPOSE, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
 import { MsgTimeoutSchema } from '../../chain/gen/ibc/channel_pb.ts';
 import type { Message } from '../../chain/transactions/messages.ts';

@@ -1,5 +1,5 @@
 import type { Block, QuorumCert } from '../../api/routes/blocks.ts';
-import type { CommittedTx, DecodedTx } from '../../api/routes/transactions.ts';
+import type { CommittedTx, DecodedTx } from '../../api/routes/transactions/transactions.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { blockHash, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';

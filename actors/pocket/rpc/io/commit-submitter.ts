@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import type { broadcastTxCommit, SubmitResult } from '../../api/routes/broadcast.ts';
+import type { broadcastTxCommit, SubmitResult } from '../../api/routes/transactions/broadcast.ts';
 import type { ByteList } from '../../chain/encoding/byte-list.ts';
 import { isAccepted, RESULT_COMMITTED } from '../../chain/transactions/submission-codes.ts';
 import { type Reply, toJson } from '../core/json.ts';

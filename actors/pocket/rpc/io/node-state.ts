@@ -3,11 +3,11 @@ import type { ConsensusState } from '../../consensus/protocol.ts';
 import { isForeignOutput } from '../../relay/chain/output-monitor.ts';
 import type { DeliveryStatus } from '../../utility/protocol.ts';
 import { cached } from '../core/cached.ts';
-import { computeHealth } from '../core/health.ts';
+import { computeHealth } from '../core/health/health.ts';
+import { probe, toProbeResult } from '../core/health/probe.ts';
+import type { OwnValidator } from '../core/health/validator-status.ts';
+import { networkWarnings } from '../core/health/warnings.ts';
 import type { Serializable } from '../core/json.ts';
-import { probe, toProbeResult } from '../core/probe.ts';
-import type { OwnValidator } from '../core/validator-status.ts';
-import { networkWarnings } from '../core/warnings.ts';
 import type { ApiContext } from './context.ts';
 import { createValidatorReader, type ValidatorReader } from './own-validator.ts';
 

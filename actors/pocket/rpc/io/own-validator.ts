@@ -10,7 +10,7 @@ import {
   VALIDATOR_STATUSES,
   type ValidatorLimits,
   validatorStatus,
-} from '../core/validator-status.ts';
+} from '../core/health/validator-status.ts';
 import { validatorMetrics } from '../metrics.ts';
 import type { Queries } from './queries/queries.ts';
 import { onScrape } from './scrape.ts';

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { SubmitResult } from '../../api/routes/broadcast.ts';
+import type { SubmitResult } from '../../api/routes/transactions/broadcast.ts';
 import { type ByteList, countItems } from '../../chain/encoding/byte-list.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
 import { type SubmitReply, submitResults } from '../../utility/protocol.ts';

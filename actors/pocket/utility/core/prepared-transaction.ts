@@ -6,9 +6,9 @@ import { hasControlCharacter } from '../../chain/encoding/text.ts';
 import { hasRule, type ProtocolRule, RULES_SINCE } from '../../chain/governance/versions.ts';
 import type { CheckpointVote } from '../../chain/ibc/checkpoint-vote.ts';
 import { ACTOR_TYPE_NAMES, stakesItself } from '../../chain/state/actor.ts';
-import { claimKey } from '../../chain/state/claim.ts';
 import { isGroupAddress } from '../../chain/state/groups/group.ts';
-import { reportKey } from '../../chain/state/report.ts';
+import { claimKey } from '../../chain/state/relays/claim.ts';
+import { reportKey } from '../../chain/state/relays/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import { carriedBy, payeesOf, readsOf, requirementsOf, signerOf } from '../../chain/transactions/message-codecs.ts';
 import {

@@ -9,7 +9,7 @@ import { Mempool } from '../core/mempool/mempool.ts';
 import { type LedgerRules, rulesAt } from '../core/rules.ts';
 import type { UtilityContext } from '../mempool-sync.ts';
 import type { DryRunReply } from '../protocol.ts';
-import { readView } from '../read-view.ts';
+import { readView } from '../reads/read-view.ts';
 import { SpareTime } from './spare-time.ts';
 
 /** A commit can come between two reads. Only on a syncing node does that happen several times in a row. */

@@ -7,7 +7,7 @@ import { encodeCountedRelay, relayDigest } from '../../chain/relays/counted-rela
 import { encodeRelayMeta, encodeRelayResult } from '../../chain/relays/relay.ts';
 import { CLAIM_TRIE, readUnitSum, relayAt } from '../../chain/relays/relay-path.ts';
 import { proveRelaySecret } from '../../chain/relays/relay-secret.ts';
-import type { ClaimId } from '../../chain/state/claim.ts';
+import type { ClaimId } from '../../chain/state/relays/claim.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import type { TestKey } from './fixtures.ts';
 

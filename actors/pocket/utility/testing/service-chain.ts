@@ -2,7 +2,7 @@ import type { Schedule } from '../../chain/activation/activation.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { LATEST_VERSION } from '../../chain/governance/versions.ts';
 import type { Actor } from '../../chain/state/actor.ts';
-import { type Service, serviceKey } from '../../chain/state/service.ts';
+import { type Service, serviceKey } from '../../chain/state/relays/service.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import type { Session } from '../../persistence/protocol.ts';
 import { RelaySource } from '../../persistence/testing/relay-source.ts';

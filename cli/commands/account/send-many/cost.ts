@@ -1,4 +1,4 @@
-import type { DryRunResult } from '../../../../actors/pocket/api/routes/dry-run.ts';
+import type { DryRunResult } from '../../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { divideUp } from '../../../../actors/pocket/chain/encoding/bigint.ts';
 import { PROTOCOL_VERSION } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
 import { stateSpaceOf } from '../../../../actors/pocket/chain/state/state-size.ts';

@@ -1,7 +1,7 @@
-import { broadcastTxSync } from '../../../../actors/pocket/api/routes/broadcast.ts';
 import { getCheckpoint, getCheckpointValidators } from '../../../../actors/pocket/api/routes/checkpoints.ts';
 import { HEIGHT_HEADER } from '../../../../actors/pocket/api/routes/route.ts';
-import { getTx } from '../../../../actors/pocket/api/routes/transactions.ts';
+import { broadcastTxSync } from '../../../../actors/pocket/api/routes/transactions/broadcast.ts';
+import { getTx } from '../../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { type Dialect, jsonReply, type Reply } from './proxy.ts';
 

@@ -1,7 +1,7 @@
 import { check } from '../../encoding/canonical.ts';
 import { equalBytes, toHex } from '../../encoding/hex.ts';
 import { MessageBatchSchema } from '../../gen/holder_pb.ts';
-import type { BatchedMessage } from '../holder-messages.ts';
+import type { BatchedMessage } from '../messages/holder-messages.ts';
 import { STAKE_DELEGATION_ROWS } from './delegation.ts';
 import { mapMessages, NestedRows } from './nested.ts';
 import { VOTE_ROW } from './referenda.ts';

@@ -9,7 +9,11 @@ import {
   MessageValidatorProfileSchema,
 } from '../../gen/holder_pb.ts';
 import { findProfileProblem } from '../../state/delegation/profile.ts';
-import type { MessageStakeUndelegate, MessageStakeWithdraw, MessageValidatorProfile } from '../holder-messages.ts';
+import type {
+  MessageStakeUndelegate,
+  MessageStakeWithdraw,
+  MessageValidatorProfile,
+} from '../messages/holder-messages.ts';
 import {
   bySigner,
   checkAddress,

@@ -10,7 +10,7 @@ import {
 } from '../../gen/governance_pb.ts';
 import { FEATURE_NAME } from '../../governance/protocol-state.ts';
 import { MAX_PARAM_CHARACTERS } from '../../state/param-value.ts';
-import type { MessageChangeParameter, MessageDaoTreasury, MessageOwners } from '../governance-messages.ts';
+import type { MessageChangeParameter, MessageDaoTreasury, MessageOwners } from '../messages/governance-messages.ts';
 import { newOwnerGroupOf } from '../new-owner.ts';
 import {
   bySigner,

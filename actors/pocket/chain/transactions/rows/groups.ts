@@ -24,7 +24,7 @@ import type {
   MessageGroupPropose,
   MessageGroupRevoke,
   ProposedMessage,
-} from '../group-messages.ts';
+} from '../messages/group-messages.ts';
 import { BATCH_ROW } from './batch.ts';
 import { STAKE_DELEGATION_ROWS } from './delegation.ts';
 import { GOVERNANCE_ROWS } from './governance.ts';

@@ -13,7 +13,7 @@ import { checkIbcMessageForm, checkId, ensureForm } from '../../ibc/message-form
 import { type IbcMessage, packIbcMessage, unpackIbcMessage } from '../../ibc/messages.ts';
 import { NATIVE_DENOM, parseTransferData, VOUCHER_DENOM } from '../../ibc/packet.ts';
 import { isWindow } from '../../ibc/rate-limit.ts';
-import { MAX_IBC_MESSAGES } from '../ibc-messages.ts';
+import { MAX_IBC_MESSAGES } from '../messages/ibc-messages.ts';
 import { SEND_FEE_PARAM } from '../messages.ts';
 import { bySigner, checkAddress, checkAmount, readAmount, readsNothing, row } from './row.ts';
 

@@ -10,7 +10,7 @@ import {
 import { VOTE_OPTIONS } from '../../state/delegation/vote-option.ts';
 import { readOption, writeOption } from '../../state/delegation/vote-option-codec.ts';
 import { REFERENDUM_ADDRESS, referendumKey } from '../../state/referenda/referendum.ts';
-import type { GovernanceMessage } from '../governance-messages.ts';
+import type { GovernanceMessage } from '../messages/governance-messages.ts';
 import { GOVERNANCE_ROWS } from './governance.ts';
 import { RATE_LIMIT_ROW } from './ibc.ts';
 import { MAX_PROPOSED_BYTES, mapMessages, NestedRows } from './nested.ts';

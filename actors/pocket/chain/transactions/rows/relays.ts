@@ -8,7 +8,7 @@ import {
   MessageUndelegateSchema,
 } from '../../gen/message_pb.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../state/actor.ts';
-import { CLAIM_ROOT_BYTES, type ClaimId, claimIdOf } from '../../state/claim.ts';
+import { CLAIM_ROOT_BYTES, type ClaimId, claimIdOf } from '../../state/relays/claim.ts';
 import type { MessageDelegate } from '../messages.ts';
 import { bySigner, checkAddress, checkOnClaim, type Reads, row, sameFields } from './row.ts';
 

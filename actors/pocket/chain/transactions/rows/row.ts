@@ -6,8 +6,8 @@ import { check, decodeCanonical, encodeCanonical, type Format } from '../../enco
 import { MAX_TRANSACTION_BYTES } from '../../encoding/sizes.ts';
 import { SERVICE_ID } from '../../encoding/text.ts';
 import type { ProtocolRule } from '../../governance/versions.ts';
-import type { ClaimId } from '../../state/claim.ts';
-import type { ReportId } from '../../state/report.ts';
+import type { ClaimId } from '../../state/relays/claim.ts';
+import type { ReportId } from '../../state/relays/report.ts';
 import type { Message, MessageKind, MessagesByKind } from '../messages.ts';
 
 /** Heights are JSON numbers in the API. */

@@ -11,9 +11,14 @@ import { copyPrices, findPricesProblem } from '../../pricing/price.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../state/actor.ts';
 import { copyShares, findSharesProblem, sharesJson } from '../../state/actor-options.ts';
 import { measurementsJson, pricesJson, reportIdJson } from '../../state/record-json.ts';
-import { findMeasurementsProblem, reportedFields, reportIdOf } from '../../state/report.ts';
-import { isServiceName, SERVICE_NAME_FIX } from '../../state/service.ts';
-import type { MessageReport, MessageReportProof, MessageRevenueShare, MessageService } from '../service-messages.ts';
+import { findMeasurementsProblem, reportedFields, reportIdOf } from '../../state/relays/report.ts';
+import { isServiceName, SERVICE_NAME_FIX } from '../../state/relays/service.ts';
+import type {
+  MessageReport,
+  MessageReportProof,
+  MessageRevenueShare,
+  MessageService,
+} from '../messages/service-messages.ts';
 import { bySigner, checkAddress, checkOnClaim, type Fields, type Reads, row, sameFields } from './row.ts';
 
 const service = row('utility.MessageService', MessageServiceSchema, {

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { recordLog } from '../../../../../test/support/recorded-log.ts';
 import { suiteServer } from '../../testing/suite.ts';
-import { isLockTimeout } from '../database-errors.ts';
+import { isLockTimeout } from '../server/database-errors.ts';
 import { compactTable } from './compact.ts';
 import { withMaintenance } from './maintenance.ts';
 

@@ -1,7 +1,7 @@
 import type { Transaction } from '../database.ts';
-import { TableBusy } from '../database-errors.ts';
 import type { Sql } from '../pool.ts';
 import { lockSchema } from '../schema-lock.ts';
+import { TableBusy } from '../server/database-errors.ts';
 import { readTableSizes } from './disk-usage.ts';
 import { awaitOpenTransactions, type Maintenance } from './maintenance.ts';
 

@@ -3,8 +3,8 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { PERSISTENCE_ERRORS } from '../../errors.ts';
 import { Database } from '../database.ts';
-import { toDatabaseError } from '../database-errors.ts';
 import { createPool, type Sql } from '../pool.ts';
+import { toDatabaseError } from '../server/database-errors.ts';
 
 /** How long a statement waits for another session, such as a user's long query. */
 const LOCK_TIMEOUT_MS = 5_000;

@@ -1,8 +1,8 @@
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 import { scramVerifier } from '../../../../../runtime/io/postgres/scram.ts';
 import type { Transaction } from '../database.ts';
-import { isTableOwner } from '../owners.ts';
 import { lockSchema } from '../schema-lock.ts';
+import { isTableOwner } from '../server/owners.ts';
 import { createReaderSchema, grantTables, hasReaderSchema, READER_MARK, readerSchemaOf } from './reader-schema.ts';
 
 const DEFAULT_TIMEOUT_S = 30;

@@ -15,7 +15,7 @@ import {
   type SnapshotManifest,
 } from '../../../chain/sync/snapshot.ts';
 import { decodeSyncResponse, encodeSyncResponse } from '../../../chain/sync/sync.ts';
-import { snapshotTrieEntry } from '../../core/snapshot-keys.ts';
+import { snapshotTrieEntry } from '../../core/snapshots/snapshot-keys.ts';
 import { StateTries } from '../../core/tries.ts';
 import type { StoredHeader } from '../../protocol.ts';
 import type { Database } from '../database.ts';

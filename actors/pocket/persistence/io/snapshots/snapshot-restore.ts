@@ -9,7 +9,7 @@ import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { packBalances } from '../../../chain/state/balance-list.ts';
 import type { SnapshotManifest } from '../../../chain/sync/snapshot.ts';
 import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
-import { SnapshotReader } from '../../core/snapshot-rows.ts';
+import { SnapshotReader } from '../../core/snapshots/snapshot-rows.ts';
 import type { Validators } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
 import { HOLDER_TABLES } from '../delegation/holder-rows.ts';

@@ -15,7 +15,7 @@ import {
   type SnapshotChunkInfo,
   type SnapshotManifest,
 } from '../../../chain/sync/snapshot.ts';
-import type { CutChunk } from '../../core/snapshot-chunks.ts';
+import type { CutChunk } from '../../core/snapshots/snapshot-chunks.ts';
 import { chunkFile, manifestFile, writeDurable } from './snapshot-files.ts';
 
 /** The newest, and the one before it, which a peer may be halfway through. */

@@ -10,7 +10,7 @@ import { isRecordTree } from '../../../chain/state/records.ts';
 import { ACTOR_KINDS } from '../../../chain/state/state-values.ts';
 import { SNAPSHOT_TREES, type SnapshotTree } from '../../../chain/sync/snapshot.ts';
 import type { ParamRow } from '../../core/entries.ts';
-import { ChunkCutter } from '../../core/snapshot-chunks.ts';
+import { ChunkCutter } from '../../core/snapshots/snapshot-chunks.ts';
 import { validatorRules } from '../../core/validators.ts';
 import type { AccountRow } from '../../protocol.ts';
 import type { Transaction } from '../database.ts';

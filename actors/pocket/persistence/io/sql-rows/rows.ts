@@ -1,11 +1,11 @@
 import type { Transaction } from '../database.ts';
-import { isLockTimeout } from '../database-errors.ts';
 import { hasHolderTables } from '../delegation/holder-tables.ts';
 import type { Sql } from '../pool.ts';
 import { ROW_PROGRESS } from '../schema/fragments.ts';
 import { FENCE } from '../schema/layout.ts';
 import { type ViewSource, viewsOn } from '../schema/switched-views.ts';
 import { BLOCK_TRANSACTIONS } from '../schema/transaction-pages.ts';
+import { isLockTimeout } from '../server/database-errors.ts';
 import { Statement } from '../sql/statement.ts';
 import { ROW_COLUMNS, transactionRows } from './transaction-rows.ts';
 

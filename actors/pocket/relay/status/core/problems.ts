@@ -4,7 +4,7 @@ import type {
   Role,
   RoleState,
   ServicerReadiness,
-} from '../../../api/routes/relay-status.ts';
+} from '../../../api/routes/relays/relay-status.ts';
 import { getBackendAdvice } from './backend-advice.ts';
 
 /** The sections of the troubleshooting page. */

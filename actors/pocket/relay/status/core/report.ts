@@ -8,7 +8,7 @@ import {
   type ServicerStatus,
   servicerReadinessSchema,
   type Traffic,
-} from '../../../api/routes/relay-status.ts';
+} from '../../../api/routes/relays/relay-status.ts';
 import { ANSWER } from '../../../chain/relays/relay.ts';
 import { parseJson } from '../../wire/json-text.ts';
 import { readSeries, type Series, sumBy } from './counters.ts';

@@ -1,5 +1,5 @@
-import type { BalanceEntry } from '../../../api/routes/balance-changes.ts';
-import { LAST_ORDINAL, positionAt, splitPosition, toCursor } from '../../../api/routes/change-position.ts';
+import type { BalanceEntry } from '../../../api/routes/holders/balance-changes.ts';
+import { LAST_ORDINAL, positionAt, splitPosition, toCursor } from '../../../api/routes/holders/change-position.ts';
 import type { PacketNote } from '../../../chain/state/balance-changes.ts';
 import type { Serializable } from '../json.ts';
 

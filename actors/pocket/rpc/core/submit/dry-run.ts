@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import type { DryRunResult } from '../../../api/routes/dry-run.ts';
+import type { DryRunResult } from '../../../api/routes/transactions/dry-run.ts';
 import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
 import { MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
 import { isEvidence, isSubmission } from '../../../chain/transactions/message-kinds.ts';

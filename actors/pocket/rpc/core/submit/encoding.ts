@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { MAX_BATCH, NOT_HEX, type SubmitResult } from '../../../api/routes/broadcast.ts';
 import type { SearchedHeights } from '../../../api/routes/fields.ts';
+import { MAX_BATCH, NOT_HEX, type SubmitResult } from '../../../api/routes/transactions/broadcast.ts';
 import { type ByteList, LENGTH_BYTES } from '../../../chain/encoding/byte-list.ts';
 import { hexHashes } from '../../../chain/encoding/hash-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';

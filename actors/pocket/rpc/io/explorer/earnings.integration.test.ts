@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { pruneAll } from '../../../../../test/support/real-ledger.ts';
-import { REWARD_CHANGES, type ValidatorPerformance } from '../../../api/routes/explorer.ts';
+import { REWARD_CHANGES, type ValidatorPerformance } from '../../../api/routes/holders/explorer.ts';
 import { MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
 import { HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from '../../../chain/genesis/genesis.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';

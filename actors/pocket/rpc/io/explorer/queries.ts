@@ -4,7 +4,7 @@ import type {
   getValidatorStake,
   listGroupSummaries,
   listVotingPowers,
-} from '../../../api/routes/explorer.ts';
+} from '../../../api/routes/holders/explorer.ts';
 import type { ParsedRequestOf } from '../../../api/routes/route.ts';
 import type { Reply, Serializable } from '../../core/json.ts';
 import type { Database } from '../database.ts';

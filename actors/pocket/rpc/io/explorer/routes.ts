@@ -9,7 +9,7 @@ import {
   listValidatorPerformance,
   listVotingPowers,
   TOP_ACCOUNTS,
-} from '../../../api/routes/explorer.ts';
+} from '../../../api/routes/holders/explorer.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { unpackBalances } from '../../../chain/state/balance-list.ts';
 import { cached } from '../../core/cached.ts';

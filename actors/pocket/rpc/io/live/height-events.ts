@@ -1,5 +1,4 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
-import type { BalanceEntry } from '../../../api/routes/balance-changes.ts';
 import {
   type BalanceChangeEvent,
   type BlockEvent,
@@ -9,6 +8,7 @@ import {
   type TransactionEvent,
   type ValidatorsEvent,
 } from '../../../api/routes/events.ts';
+import type { BalanceEntry } from '../../../api/routes/holders/balance-changes.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { amountOf } from '../../../chain/transactions/message-codecs.ts';
 import { voucherOf } from '../../../chain/transactions/messages.ts';

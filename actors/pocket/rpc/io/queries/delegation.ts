@@ -1,4 +1,4 @@
-import type { Delegation } from '../../../api/routes/delegations.ts';
+import type { Delegation } from '../../../api/routes/holders/delegations.ts';
 import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
 import type { Database } from '../database.ts';
 

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { SharedTip } from '../../../persistence/shared-tip.ts';
-import type { LatestBlock } from '../../core/health.ts';
+import type { LatestBlock } from '../../core/health/health.ts';
 import type { PaceBlock } from '../../core/live/pace.ts';
 import type { Database } from '../database.ts';
 

@@ -1,5 +1,5 @@
-import type { BalanceChange } from '../../../api/routes/accounts.ts';
 import type { BlockSummary } from '../../../api/routes/blocks.ts';
+import type { BalanceChange } from '../../../api/routes/holders/accounts.ts';
 import { decodeHeader, type Header } from '../../../chain/blocks/block.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { checkPageSize, MAX_PAGE_IBC_BYTES } from '../../../chain/transactions/page-limit.ts';

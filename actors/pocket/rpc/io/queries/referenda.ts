@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import type { CastVote, Referendum, ValidatorVote } from '../../../api/routes/referenda.ts';
+import type { CastVote, Referendum, ValidatorVote } from '../../../api/routes/governance/referenda.ts';
 import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
 import type { ReferendumIndexJson } from '../../../chain/state/referenda/referendum-json.ts';
 import type { Position } from '../../core/cursor.ts';

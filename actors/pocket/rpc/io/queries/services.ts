@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import type { ReportCard } from '../../../api/routes/services.ts';
+import type { ReportCard } from '../../../api/routes/relays/services.ts';
 import type { ReportJson, ServiceJson } from '../../../chain/state/record-json.ts';
 import type { Database, Sql } from '../database.ts';
 import { type Listed, listRows, type PageRange } from './list-rows.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { broadcastTxCommit, broadcastTxSync, broadcastTxsSync } from '../../../api/routes/broadcast.ts';
 import { BINARY_TYPE } from '../../../api/routes/route.ts';
+import { broadcastTxCommit, broadcastTxSync, broadcastTxsSync } from '../../../api/routes/transactions/broadcast.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
 import { findListError, packHex } from '../../core/submit/encoding.ts';
 import type { CommitSubmitter } from '../commit-submitter.ts';

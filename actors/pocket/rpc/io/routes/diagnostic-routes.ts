@@ -3,7 +3,7 @@ import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { crashReportSchema, readRecord, readRecords } from '../../../../../runtime/supervision/records/files.ts';
 import { homeLayout } from '../../../../home-layout.ts';
 import { getCrash, getNodeHistory, listCrashes, listNodeActors } from '../../../api/routes/diagnostics.ts';
-import { getRelayStatus } from '../../../api/routes/relay-status.ts';
+import { getRelayStatus } from '../../../api/routes/relays/relay-status.ts';
 import { probeRelayRoles } from '../../../relay/status/probe.ts';
 import type { RpcConfig } from '../../config.ts';
 import { cached } from '../../core/cached.ts';

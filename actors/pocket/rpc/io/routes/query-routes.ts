@@ -1,9 +1,9 @@
 import type { FastifyInstance } from 'fastify';
-import { getAccount, getAddress, getBalance, getSupply } from '../../../api/routes/accounts.ts';
 import { getBlock, listTxHashes } from '../../../api/routes/blocks.ts';
 import { getHeight } from '../../../api/routes/height.ts';
+import { getAccount, getAddress, getBalance, getSupply } from '../../../api/routes/holders/accounts.ts';
 import { getRetention } from '../../../api/routes/node.ts';
-import { getTx, listBlockTxs, listUnconfirmedTxs } from '../../../api/routes/transactions.ts';
+import { getTx, listBlockTxs, listUnconfirmedTxs } from '../../../api/routes/transactions/transactions.ts';
 import { toBech32 } from '../../../chain/encoding/address-text.ts';
 import { upokt } from '../../../chain/transactions/rows/row.ts';
 import { paginate, rangeOf } from '../../core/paging.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type { StakedActor } from '../../../api/routes/actors.ts';
-import { getSession, listClaims, listFishermanSessions } from '../../../api/routes/relays.ts';
+import { getSession, listClaims, listFishermanSessions } from '../../../api/routes/relays/relays.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES, type Actor } from '../../../chain/state/actor.ts';
 import { actorOptionsJson } from '../../../chain/state/actor-options.ts';

@@ -10,15 +10,15 @@ import {
   type ProposalSummary,
 } from '../../../chain/state/groups/group.ts';
 import { type Proposal, proposalKey } from '../../../chain/state/groups/proposal.ts';
+import { encodeMessage, paidRecipientOf } from '../../../chain/transactions/message-codecs.ts';
+import { isGovernanceMessage } from '../../../chain/transactions/message-kinds.ts';
 import type {
   MemberMessage,
   MessageGroupCreate,
   MessageGroupPropose,
   MessageGroupUpdate,
   ProposedMessage,
-} from '../../../chain/transactions/group-messages.ts';
-import { encodeMessage, paidRecipientOf } from '../../../chain/transactions/message-codecs.ts';
-import { isGovernanceMessage } from '../../../chain/transactions/message-kinds.ts';
+} from '../../../chain/transactions/messages/group-messages.ts';
 import { payeeId } from '../../../chain/transactions/receipts.ts';
 import type { BlockState } from '../block-state.ts';
 import { checkAuthority } from '../governance/messages.ts';

@@ -18,8 +18,8 @@ import {
   TRANSFER_PORT,
 } from '../../../chain/ibc/paths.ts';
 import type { IbcHeight } from '../../../chain/ibc/tendermint/height.ts';
-import type { MessageRateLimit } from '../../../chain/transactions/governance-messages.ts';
-import type { IbcTransactionMessage } from '../../../chain/transactions/ibc-messages.ts';
+import type { MessageRateLimit } from '../../../chain/transactions/messages/governance-messages.ts';
+import type { IbcTransactionMessage } from '../../../chain/transactions/messages/ibc-messages.ts';
 import type { LedgerRules } from '../rules.ts';
 import { incomingMovement, type Movement, outgoingMovement } from './tokens.ts';
 

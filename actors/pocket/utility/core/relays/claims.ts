@@ -10,7 +10,7 @@ import { claimCap, priceOfUnits } from '../../../chain/relays/payment.ts';
 import { CLAIM_TRIE, readUnitSum, verifyRelayPath } from '../../../chain/relays/relay-path.ts';
 import { settlementHeight } from '../../../chain/relays/windows.ts';
 import { ACTOR_APP, ACTOR_SERVICER, termAt } from '../../../chain/state/actor.ts';
-import type { Claim } from '../../../chain/state/claim.ts';
+import type { Claim } from '../../../chain/state/relays/claim.ts';
 import type { MessageClaim, MessageProof } from '../../../chain/transactions/messages.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { requireAuthorizedActor } from '../staking.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { datedCardsKey, encodeReportCards } from '../../../chain/state/report-cards.ts';
+import { datedCardsKey, encodeReportCards } from '../../../chain/state/relays/report-cards.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { buildReportProof } from '../../../chain/transactions/report-proof.ts';
 import { changeOf, sendOf } from '../../testing/fixtures.ts';

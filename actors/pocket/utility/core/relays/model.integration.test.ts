@@ -11,7 +11,7 @@ import { decodeTarget } from '../../../chain/pricing/relay-mining.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { policyJson } from '../../../chain/state/groups/group-json.ts';
 import { ALL_POOLS } from '../../../chain/state/pools.ts';
-import { cardScore, completeCards } from '../../../chain/state/report-cards.ts';
+import { cardScore, completeCards } from '../../../chain/state/relays/report-cards.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
 import { type OptionalFields, stakeOf } from '../../testing/chain.ts';

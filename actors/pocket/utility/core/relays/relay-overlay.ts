@@ -7,9 +7,9 @@ import { applicationSessionId, sessionStartedAt } from '../../../chain/relays/se
 import { sessionParams, sessionRules } from '../../../chain/relays/session-rules.ts';
 import { type SessionWindows, sessionWindows } from '../../../chain/relays/windows.ts';
 import { type Actor, currentTerm, type Term } from '../../../chain/state/actor.ts';
-import type { Claim } from '../../../chain/state/claim.ts';
-import type { Report } from '../../../chain/state/report.ts';
-import type { ReportCards } from '../../../chain/state/report-cards.ts';
+import type { Claim } from '../../../chain/state/relays/claim.ts';
+import type { Report } from '../../../chain/state/relays/report.ts';
+import type { ReportCards } from '../../../chain/state/relays/report-cards.ts';
 import {
   defaultService,
   isSameSettings,
@@ -17,8 +17,8 @@ import {
   type ServiceSettings,
   serviceKey,
   settingsAt,
-} from '../../../chain/state/service.ts';
-import { encodeSessionStart, type SessionStart, sessionKey } from '../../../chain/state/session-start.ts';
+} from '../../../chain/state/relays/service.ts';
+import { encodeSessionStart, type SessionStart, sessionKey } from '../../../chain/state/relays/session-start.ts';
 import type { ChangeSet, ValueChange } from '../../../persistence/protocol.ts';
 import type { Quota } from '../block-space.ts';
 import { ActorOverlay } from '../overlays/actor-overlay.ts';

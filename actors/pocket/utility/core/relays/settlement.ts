@@ -14,9 +14,9 @@ import {
   NO_HEIGHT,
   termAt,
 } from '../../../chain/state/actor.ts';
-import type { Claim } from '../../../chain/state/claim.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD } from '../../../chain/state/pools.ts';
-import type { Report } from '../../../chain/state/report.ts';
+import type { Claim } from '../../../chain/state/relays/claim.ts';
+import type { Report } from '../../../chain/state/relays/report.ts';
 import { needsReportProof, reportPay } from '../../../chain/transactions/report-proof.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { payReward } from '../delegation/validators.ts';

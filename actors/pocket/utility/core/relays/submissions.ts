@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import type { Claim } from '../../../chain/state/claim.ts';
-import type { Report } from '../../../chain/state/report.ts';
+import type { Claim } from '../../../chain/state/relays/claim.ts';
+import type { Report } from '../../../chain/state/relays/report.ts';
 import type { Submission } from '../../../chain/transactions/messages.ts';
 import { quotaOf } from '../block-space.ts';
 import type { BlockState } from '../block-state.ts';

@@ -7,7 +7,7 @@ import {
   ACTOR_SERVICER,
   ACTOR_VALIDATOR,
 } from '../../../chain/state/actor.ts';
-import type { ClaimId } from '../../../chain/state/claim.ts';
+import type { ClaimId } from '../../../chain/state/relays/claim.ts';
 import { encodeMessage } from '../../../chain/transactions/message-codecs.ts';
 import {
   effectiveMessage,
@@ -16,13 +16,13 @@ import {
   isMemberMessage,
   needsIbc,
 } from '../../../chain/transactions/message-kinds.ts';
+import type { MessageService } from '../../../chain/transactions/messages/service-messages.ts';
 import type {
   EvidenceMessage,
   Message,
   MessageDoubleSign,
   MessageStake,
 } from '../../../chain/transactions/messages.ts';
-import type { MessageService } from '../../../chain/transactions/service-messages.ts';
 import type { OptionalFields } from '../chain.ts';
 import type { TestKey } from '../fixtures.ts';
 import { bytesOf, positionsWith, sum } from './holders/book.ts';

@@ -5,10 +5,10 @@ import { drawOf } from '../../../chain/relays/claim-draw.ts';
 import { readUnitSum } from '../../../chain/relays/relay-path.ts';
 import { assignSeats, rankServicers, sessionId } from '../../../chain/relays/session.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
-import { type ClaimId, claimedBytes, claimKey } from '../../../chain/state/claim.ts';
-import { reportedBytes, reportKey } from '../../../chain/state/report.ts';
+import { type ClaimId, claimedBytes, claimKey } from '../../../chain/state/relays/claim.ts';
+import { reportedBytes, reportKey } from '../../../chain/state/relays/report.ts';
+import type { MessageReport, MessageReportProof } from '../../../chain/transactions/messages/service-messages.ts';
 import type { MessageClaim, MessageProof } from '../../../chain/transactions/messages.ts';
-import type { MessageReport, MessageReportProof } from '../../../chain/transactions/service-messages.ts';
 import {
   isActive,
   numberIn,

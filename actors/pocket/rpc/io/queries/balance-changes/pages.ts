@@ -1,6 +1,12 @@
 import { CodedError, hasCode } from '../../../../../../runtime/errors.ts';
-import type { BalanceEntry, listBalanceChanges } from '../../../../api/routes/balance-changes.ts';
-import { endOfBlock, fromCursor, positionAt, splitPosition, toCursor } from '../../../../api/routes/change-position.ts';
+import type { BalanceEntry, listBalanceChanges } from '../../../../api/routes/holders/balance-changes.ts';
+import {
+  endOfBlock,
+  fromCursor,
+  positionAt,
+  splitPosition,
+  toCursor,
+} from '../../../../api/routes/holders/change-position.ts';
 import type { ParsedRequestOf } from '../../../../api/routes/route.ts';
 import { max, min } from '../../../../chain/encoding/bigint.ts';
 import { after, isEmpty, type Range, startOf } from '../../../core/balance-changes/range.ts';

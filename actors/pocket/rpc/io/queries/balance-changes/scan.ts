@@ -1,5 +1,5 @@
-import type { BalanceEntry } from '../../../../api/routes/balance-changes.ts';
-import { endOfBlock, LAST_ORDINAL, positionAt, splitPosition } from '../../../../api/routes/change-position.ts';
+import type { BalanceEntry } from '../../../../api/routes/holders/balance-changes.ts';
+import { endOfBlock, LAST_ORDINAL, positionAt, splitPosition } from '../../../../api/routes/holders/change-position.ts';
 import { max, min } from '../../../../chain/encoding/bigint.ts';
 import {
   type Change,

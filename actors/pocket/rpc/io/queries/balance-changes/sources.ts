@@ -1,4 +1,4 @@
-import { endOfBlock, positionAt, splitPosition } from '../../../../api/routes/change-position.ts';
+import { endOfBlock, positionAt, splitPosition } from '../../../../api/routes/holders/change-position.ts';
 import { PAGE_TRANSACTIONS } from '../../../../persistence/protocol.ts';
 import {
   BLOCK_INDEX,

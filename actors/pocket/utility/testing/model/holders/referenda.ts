@@ -1,10 +1,10 @@
 import type { Tally } from '../../../../chain/state/referenda/referendum.ts';
-import type { GovernanceMessage } from '../../../../chain/transactions/governance-messages.ts';
+import type { GovernanceMessage } from '../../../../chain/transactions/messages/governance-messages.ts';
 import type {
   MessageReferendumExecute,
   MessageReferendumSubmit,
   MessageReferendumVote,
-} from '../../../../chain/transactions/holder-messages.ts';
+} from '../../../../chain/transactions/messages/holder-messages.ts';
 import {
   type Holders,
   hex,

@@ -1,0 +1,93 @@
+import * as z from 'zod';
+import {
+  addressField,
+  addressHeightRequest,
+  amount,
+  coin,
+  heightRequest,
+  hex,
+  historyCursor,
+  historyRequest,
+  integer,
+  paged,
+  prunedBelow,
+} from '../fields.ts';
+import { defineRoute } from '../route.ts';
+
+export const getAccount = defineRoute({
+  operationId: 'getAccount',
+  method: 'POST',
+  path: '/v1/query/account',
+  summary: 'Get an account at a height.',
+  request: addressHeightRequest,
+  response: z
+    .object({ address: hex('20 bytes.'), coins: z.array(coin) })
+    .describe('An account. An address that never received funds has a balance of 0.'),
+});
+
+/** A JavaScript client uses `getAccount` instead, whose amount is a string. */
+export const getBalance = defineRoute({
+  operationId: 'getBalance',
+  method: 'POST',
+  path: '/v1/query/balance',
+  summary: 'Get a balance at a height.',
+  request: addressHeightRequest,
+  response: z
+    .object({
+      balance: integer('uPOKT. It exceeds 64 bits above 9.2 trillion POKT: /v1/query/account has it as a string.'),
+    })
+    .describe('Balance as an exact integer.'),
+});
+
+const balanceChange = z
+  .object({ height: integer('Height from which this balance applies.'), amount })
+  .meta({ title: 'HistoricalBalance' });
+export type BalanceChange = z.infer<typeof balanceChange>;
+
+export const listBalances = defineRoute({
+  operationId: 'listBalances',
+  method: 'POST',
+  path: '/v1/query/balances',
+  summary: 'List the balance history of an account: one entry per block that changed it. Extension of V1.',
+  request: historyRequest,
+  response: z
+    .object({
+      balances: z.array(balanceChange),
+      total_balances: z.int().describe('Capped at 10000.'),
+      next_cursor: historyCursor,
+      pruned_below: prunedBelow,
+      ...paged,
+    })
+    .describe('Balances, newest first. Extension of V1.'),
+});
+
+const pool = z.object({ address: hex('20 bytes.'), name: z.string(), ...coin.shape }).meta({ title: 'Pool' });
+
+export const getSupply = defineRoute({
+  operationId: 'getSupply',
+  method: 'POST',
+  path: '/v1/query/supply',
+  summary: 'Get pool balances and total supply at a height.',
+  request: heightRequest,
+  response: z
+    .object({
+      pools: z.array(pool),
+      total: coin.describe('Sum of the pools, as in V1.'),
+      accounts: coin.describe('Sum of all accounts. Extension of V1.'),
+    })
+    .describe('Token supply.'),
+});
+
+export const getAddress = defineRoute({
+  operationId: 'getAddress',
+  method: 'POST',
+  path: '/v1/query/address',
+  summary: 'Check an address, and get it in hex and in Bech32.',
+  request: z.strictObject({ address: addressField('Any address.') }),
+  response: z
+    .object({
+      address: z.string().describe('40 hex digits, as in all other responses.'),
+      bech32: z.string().describe('The same address in Bech32, with the prefix of this network.'),
+    })
+    .describe('Both forms of an address.'),
+});

@@ -1,0 +1,109 @@
+import * as z from 'zod';
+import { BALANCE_REASONS } from '../../../chain/state/balance-changes.ts';
+import { addressField, hex, integer, nextCursor, openEnum, pageFields, prunedBelow, sortField } from '../fields.ts';
+import { defineRoute } from '../route.ts';
+import { CURSOR_PATTERN, fromCursor } from './change-position.ts';
+
+/** The ledger's reasons, and the two that a node derives. */
+export const CHANGE_REASONS: readonly string[] = [...Object.keys(BALANCE_REASONS), 'opening_balance', 'unrecorded'];
+
+/** The end of the year 9999, after which no block can be. */
+const MAX_TIME_MS = 253_402_300_799_999;
+
+export const changeCursorField = (what: string) =>
+  z
+    .string()
+    .regex(CURSOR_PATTERN, 'must be the cursor of a balance change')
+    .transform(fromCursor)
+    .meta({ type: 'string', description: what })
+    .optional();
+
+const bound = (description: string, maximum = Number.MAX_SAFE_INTEGER) =>
+  z
+    .int()
+    .min(0)
+    .max(maximum)
+    .transform(BigInt)
+    .meta({ type: 'integer', format: 'int64', minimum: 0, description })
+    .optional();
+
+export const balanceEntry = z
+  .object({
+    cursor: z
+      .string()
+      .regex(CURSOR_PATTERN)
+      .describe('Identifies the change. Send it as `cursor` to continue after it.'),
+    height: integer('Height of its block.'),
+    timestamp_ms: integer('Time of its block, ms since the epoch.'),
+    address: hex('The account.'),
+    amount: z.string().describe('uPOKT, base 10. Negative for a debit.'),
+    reason: openEnum(CHANGE_REASONS).meta({ title: 'BalanceReason' }),
+    counterparty: hex('The other account or the actor, depending on the reason. May be empty.'),
+    foreign_address: z.string().optional().describe('For an IBC transfer: the account on the other chain.'),
+    detail: z.string().describe('The service, channel, actor type, offence or referendum. May be empty.'),
+    burned: z.string().describe('uPOKT of stake that a slash destroyed, base 10.'),
+    memo: z
+      .string()
+      .nullable()
+      .describe(
+        "The transaction's memo, or empty. For an IBC transfer, the packet's: null if the node did not record it.",
+      ),
+    hash: hex('Its transaction. Null if the block itself caused the change.').nullable(),
+    index: z.int().nullable().describe('Index of that transaction in the block.'),
+    message_type: z.string().nullable().describe("Full protobuf name of that transaction's message."),
+  })
+  .meta({ title: 'BalanceChange' });
+export type BalanceEntry = z.infer<typeof balanceEntry>;
+
+export const listBalanceChanges = defineRoute({
+  operationId: 'listBalanceChanges',
+  method: 'POST',
+  path: '/v1/query/balance_changes',
+  summary: 'List every change of a uPOKT balance with its reason, by account or by block. Extension of V1.',
+  request: z
+    .strictObject({
+      address: addressField('Only this account.').optional(),
+      height: bound('Only this block. 0 means the latest.'),
+      from_height: bound('The first block. Default: 0, the genesis.'),
+      to_height: bound('The last block. Default, and 0: the latest.'),
+      from_time_ms: bound('Only blocks at or after this time, ms since the epoch.', MAX_TIME_MS),
+      to_time_ms: bound('Only blocks before this time. The chain must have reached it.', MAX_TIME_MS),
+      reason: z
+        .enum(CHANGE_REASONS)
+        .meta({ title: 'BalanceReason' })
+        .optional()
+        .describe('Only changes with this reason.'),
+      type: z.string().max(100).optional().describe('Only changes by transactions of this type, such as MessageSend.'),
+      direction: z.enum(['in', 'out']).optional().describe('Only credits, or only debits.'),
+      sort: sortField,
+      per_page: pageFields.per_page,
+      cursor: changeCursorField('Continues after this cursor, in the order of `sort`.'),
+      allow_pruned: z.boolean().default(false).describe("Begins the range where a pruned node's history begins."),
+    })
+    .refine(({ height, from_height, to_height }) => height === undefined || (from_height ?? to_height) === undefined, {
+      error: 'set either height, or from_height and to_height',
+      path: ['height'],
+    })
+    .refine(({ from_height = 0n, to_height }) => !to_height || from_height <= to_height, {
+      error: 'must not be below from_height',
+      path: ['to_height'],
+    })
+    .refine(({ from_time_ms = 0n, to_time_ms }) => to_time_ms === undefined || from_time_ms <= to_time_ms, {
+      error: 'must not be before from_time_ms',
+      path: ['to_time_ms'],
+    }),
+  response: z
+    .object({
+      changes: z.array(balanceEntry),
+      to_height: integer('The last block of the range.'),
+      next_cursor: nextCursor,
+      resume_cursor: z
+        .string()
+        .optional()
+        .describe(
+          'With `sort` asc: how far this page has read. Store it, and send it as `cursor` to get what follows.',
+        ),
+      pruned_below: prunedBelow,
+    })
+    .describe('Balance changes. A page can be short or empty: the list ends only where `next_cursor` is absent.'),
+});

@@ -1,0 +1,132 @@
+import * as z from 'zod';
+import { defineRoute } from '../route.ts';
+
+const amount = z.string().describe('uPOKT.');
+const countsByCode = z.record(z.string(), z.number()).meta({ title: 'Counts' });
+
+const node = z
+  .object({ ready: z.boolean(), height: z.number(), block_age_ms: z.number().nullable() })
+  .describe('The node that the role queries.')
+  .meta({ title: 'RelayNode' });
+
+/** The body of a servicer's `/v1/ready`. Parsing drops all other fields. */
+export const servicerReadinessSchema = z
+  .object({
+    ready: z.boolean(),
+    node,
+    store: z.object({ ready: z.boolean(), cause: z.string() }),
+    services: z.record(
+      z.string(),
+      z.object({
+        ready: z.boolean(),
+        backend: z.object({ state: z.string(), cause: z.string(), calls: z.number(), streams: z.number() }),
+      }),
+    ),
+    servicers: z.record(z.string(), z.object({ state: z.string(), services: z.array(z.string()) })),
+    low_balance: z.array(z.string()).optional().describe('The keys that will soon be unable to pay their fees.'),
+  })
+  .meta({ title: 'ServicerReadiness' });
+export type ServicerReadiness = z.infer<typeof servicerReadinessSchema>;
+
+/** The body of a gateway's `/v1/ready`. Parsing drops all other fields. */
+export const gatewayReadinessSchema = z
+  .object({
+    ready: z.boolean(),
+    node,
+    services: z.record(
+      z.string(),
+      z.object({
+        ready: z.boolean(),
+        cause: z.string(),
+        has_fallback: z.boolean(),
+        session_height: z.number().nullable(),
+        servicers: z.record(z.string(), z.object({ state: z.string(), score: z.number(), last_failure: z.string() })),
+      }),
+    ),
+    applications: countsByCode,
+  })
+  .meta({ title: 'GatewayReadiness' });
+export type GatewayReadiness = z.infer<typeof gatewayReadinessSchema>;
+
+/** The reported part of earnings.json. A session's `reason` is left out, because it can quote error messages. */
+export const earningsSummarySchema = z
+  .object({
+    settled: z.object({ relays: z.number(), claimed: amount, paid: amount, lost: z.number().describe('Relays.') }),
+    sessions: z
+      .array(
+        z.object({
+          application: z.string(),
+          servicer: z.string(),
+          service: z.string(),
+          session_height: z.string(),
+          relays: z.number(),
+          state: z.string().describe('served, claimed, proved, paid or lost.'),
+          upokt: amount,
+        }),
+      )
+      .describe('The latest sessions, oldest first.'),
+  })
+  .meta({ title: 'Earnings' });
+
+const problem = z
+  .object({
+    reason: z.string(),
+    todo: z.string().describe('The suggested fix.'),
+    page: z.string().describe('The section of the manual that explains it.'),
+  })
+  .meta({ title: 'RelayProblem' });
+export type RelayProblem = z.infer<typeof problem>;
+
+const traffic = z
+  .object({
+    services: z.record(z.string(), z.object({ total: z.number(), failed: z.number() })),
+    errors: countsByCode.describe('Failures by cause.'),
+  })
+  .meta({ title: 'RelayTraffic' });
+export type Traffic = z.infer<typeof traffic>;
+
+const role = {
+  state: z.enum(['stopped', 'starting', 'silent', 'not_ready', 'ready']).meta({ title: 'RoleState' }),
+  pid: z.int().nullable().describe('Null unless it runs as a separate process.'),
+  traffic: traffic.nullable().describe('Counts since it started. Null if its metrics are unavailable.'),
+  problems: z.array(problem),
+};
+
+const servicer = z
+  .object({
+    ...role,
+    readiness: servicerReadinessSchema.nullable(),
+    earnings: earningsSummarySchema.nullable(),
+  })
+  .meta({ title: 'ServicerStatus' });
+export type ServicerStatus = z.infer<typeof servicer>;
+
+const gateway = z.object({ ...role, readiness: gatewayReadinessSchema.nullable() }).meta({ title: 'GatewayStatus' });
+export type GatewayStatus = z.infer<typeof gateway>;
+
+const fisherman = z
+  .object({
+    state: role.state.describe('`ready` while it runs. It has no readiness route.'),
+    pid: role.pid,
+    samples: countsByCode.describe('Samples since it started, by result.'),
+    problems: role.problems,
+  })
+  .meta({ title: 'FishermanStatus' });
+export type FishermanStatus = z.infer<typeof fisherman>;
+
+const relayStatusSchema = z
+  .object({ servicer: servicer.nullable(), gateway: gateway.nullable(), fisherman: fisherman.nullable() })
+  .describe('The relay roles of a home. A role that it does not have is null. Extension of V1.');
+export type RelayStatus = z.infer<typeof relayStatusSchema>;
+
+export type Role = keyof RelayStatus;
+export type RoleState = ServicerStatus['state'];
+
+export const getRelayStatus = defineRoute({
+  operationId: 'getRelayStatus',
+  method: 'GET',
+  path: '/v1/node/relays',
+  summary: "Get the state of this home's relay roles. Extension of V1.",
+  response: relayStatusSchema,
+  errors: [403, 503],
+});
