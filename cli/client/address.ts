@@ -8,7 +8,8 @@ import {
 import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
 import { withClient } from '../../sdk/node/node-client.ts';
-import { findNamedKey, localAddressPrefix, resolveNode, type TargetFlags, unknownKeyFix } from './resolve-node.ts';
+import { findNamedKey, unknownKeyFix } from './find-key.ts';
+import { localAddressPrefix, resolveNode, type TargetFlags } from './resolve-node.ts';
 
 /** Address arguments. Hex needs no request, and Bech32 must have the prefix of the node's network. */
 

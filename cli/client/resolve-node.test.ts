@@ -8,16 +8,8 @@ import { nameAccounts } from '../../local-network/account-names.ts';
 import { localnetLayout, type NodeStatus, readStatus, writeStatus } from '../../local-network/files.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { withoutName } from './address.ts';
-import {
-  findKey,
-  findNamedKey,
-  keysDirectory,
-  listNamedKeys,
-  resolveHome,
-  resolveNode,
-  resolveNodeUrl,
-  type TargetFlags,
-} from './resolve-node.ts';
+import { findKey, findNamedKey, keysDirectory, listNamedKeys } from './find-key.ts';
+import { resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './resolve-node.ts';
 
 describe('resolving the target node of a command', () => {
   /** A local network of two nodes, of which the second runs. */

@@ -1,21 +1,16 @@
 import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { Option } from 'commander';
 import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
 import {
   ADDRESS_PREFIX,
   ADDRESS_PREFIX_FIX,
   DEFAULT_ADDRESS_PREFIX,
-  looksLikeBech32,
-  normalizeAddress,
 } from '../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { type KeyInfo, type KeyListing, type LoadedKey, listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
-import { ACCOUNT_NAMES, listAccounts } from '../../local-network/account-names.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
-import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import { shellWord } from '../../runtime/formats/shell.ts';
 import { httpUrl } from '../../runtime/io/http/listen.ts';
 import { HIDDEN } from '../../runtime/logging/secrets.ts';
@@ -23,14 +18,13 @@ import { splitUrls } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { readPublishedUrl } from '../process/run-files.ts';
 import { parseHex32 } from '../terminal/arguments.ts';
-import { type Unlocked, unlockWithPassword } from '../terminal/password.ts';
 import { noteOnce, usageError } from '../terminal/terminal.ts';
 import { runningStatus, servesAll } from './local-target.ts';
 
 /** The default RPC URL. */
 const DEFAULT_NODE = 'http://127.0.0.1:50832';
-const DEFAULT_LOCALNET = 'localnet';
-const USING_LOCALNET = `using the local network in ./${DEFAULT_LOCALNET}`;
+export const DEFAULT_LOCALNET = 'localnet';
+export const USING_LOCALNET = `using the local network in ./${DEFAULT_LOCALNET}`;
 
 /**
  * The options that select a node. They mean the same in every command:
@@ -164,7 +158,7 @@ function impliesLocalnet({ home, node, dir }: TargetFlags): boolean {
 }
 
 /** The local network that the command acts on. Null if it may be any other network. */
-function targetLocalnet(flags: TargetFlags): LocalnetLayout | null {
+export function targetLocalnet(flags: TargetFlags): LocalnetLayout | null {
   const { home, node, dir, networkId } = flags;
   const layout = localnetLayout(dir ?? DEFAULT_LOCALNET);
   if (networkId !== undefined && networkId !== runningStatus(layout)?.network_id) return null;
@@ -194,7 +188,7 @@ function publishedUrl({ rpcAddress }: HomeLayout): string | null {
   return readPublishedUrl(rpcAddress) || null;
 }
 
-function isNumber(node: string | undefined): node is string {
+export function isNumber(node: string | undefined): node is string {
   return node !== undefined && /^[1-9]\d{0,3}$/.test(node);
 }
 
@@ -257,111 +251,6 @@ export function withHeight(command: Command): Command {
 export function parseHeightArgument(text = '0'): number {
   if (!/^\d{1,15}$/.test(text)) throw usageError('the height must be a whole number; 0 means the latest');
   return Number(text);
-}
-
-/** Adds the options that locate keys, for a command that needs no node. */
-export function withKeys(command: Command): Command {
-  return withKeysDirectory(withHome(command)).addOption(addressPrefixOption());
-}
-
-export function withKeysDirectory(command: Command): Command {
-  return command.option('--keys-dir <directory>', 'key directory (default: keys in the home)');
-}
-
-export function keysDirectory({ keysDir, home, node, dir }: TargetFlags): string {
-  if (keysDir !== undefined) return keysDir;
-  if (dir !== undefined || isNumber(node)) return localnetLayout(dir ?? DEFAULT_LOCALNET).accounts;
-  return homeLayout(home ?? defaultHome()).keys;
-}
-
-/** The keys of `keysDirectory`. A local network's accounts have their names only on that network. */
-export function listSelectedKeys(flags: TargetFlags): Promise<KeyListing> {
-  const [directory, local] = [keysDirectory(flags), targetLocalnet(flags)];
-  return directory === local?.accounts ? listAccounts(local) : listKeys(directory);
-}
-
-/** Finds a key by address or name. @throws KEY_UNKNOWN, ADDRESS_INVALID, or the error of the key file with that name */
-export async function findKey(wanted: string, flags: TargetFlags): Promise<KeyInfo> {
-  const key = await searchKeys(wanted, flags);
-  if (key !== undefined) return key;
-  const directory = keysDirectory(flags);
-  throw new CodedError('KEY_UNKNOWN', `${directory} has no key ${wanted}. ${unknownKeyFix(wanted)}`, {
-    directory,
-    wanted,
-  });
-}
-
-export function unknownKeyFix(wanted: string): string {
-  const local = `. A local network's ${wanted} exists only on that network: start it, and select it with --dir alone`;
-  return `Run \`potoroo keys list\`, or pass another --keys-dir${ACCOUNT_NAMES.includes(wanted) ? local : ''}`;
-}
-
-/**
- * The key whose name stands for an address. It is never a local network's on another network, where funds would go to a
- * throwaway key.
- */
-export function findNamedKey(name: string, flags: TargetFlags): Promise<KeyInfo | undefined> {
-  if (targetLocalnet(flags) !== null) return searchKeys(name, flags);
-  return searchKeys(name, { keysDir: keysDirectory({ keysDir: flags.keysDir, home: flags.home }) });
-}
-
-/** The keys that `findNamedKey` knows. Of two with one name, the later one applies. */
-export async function listNamedKeys(flags: TargetFlags): Promise<KeyInfo[]> {
-  const own = keysDirectory({ keysDir: flags.keysDir, home: flags.home });
-  const local = flags.keysDir === undefined ? targetLocalnet(flags) : null;
-  const [{ keys }, accounts] = [await listKeys(own), local === null ? [] : (await listAccounts(local)).keys];
-  return keysDirectory(flags) === own ? [...accounts, ...keys] : [...keys, ...accounts];
-}
-
-/** On a local network, both its accounts and the user's own keys are known. Those of `keysDirectory` come first. */
-async function searchKeys(wanted: string, flags: TargetFlags): Promise<KeyInfo | undefined> {
-  const hex = normalizeHex(await keyWithoutBech32(wanted, flags));
-  const pick = ({ keys, broken }: KeyListing): KeyInfo | undefined => {
-    const key = keys.find(({ address, name }) => address === hex || name === wanted);
-    const damaged = broken.find(({ path }) => basename(path, '.json') === wanted);
-    if (key === undefined && damaged !== undefined) throw fromErrorRecord(damaged.error);
-    return key;
-  };
-  const selected = pick(await listSelectedKeys(flags));
-  const local = flags.keysDir === undefined ? targetLocalnet(flags) : null;
-  if (local === null) return selected;
-  const own = keysDirectory({ home: flags.home });
-  if (keysDirectory(flags) !== own) return selected ?? pick(await listKeys(own));
-  const account = pick(await listAccounts(local));
-  if (selected === undefined && account !== undefined && flags.node === undefined) noteOnce(USING_LOCALNET);
-  if (selected !== undefined && account !== undefined && selected.address !== account.address)
-    noteOnce(`${wanted} is your key in ${own}. For the local network's ${wanted}, pass --dir ${DEFAULT_LOCALNET}`);
-  return selected ?? account;
-}
-
-/**
- * Converts a key's Bech32 address to hex. A name, a path or hex is returned unchanged.
- * @throws ADDRESS_INVALID
- */
-export async function keyWithoutBech32(
-  wanted: string,
-  flags: TargetFlags,
-  findPrefix: (flags: TargetFlags) => Promise<string> = localAddressPrefix,
-): Promise<string> {
-  // A name such as node1backup has the same shape, but is much shorter than an address or has a file.
-  const isName = wanted.length < 32 || existsSync(join(keysDirectory(flags), `${wanted}.json`));
-  return isName || !looksLikeBech32(wanted) ? wanted : normalizeAddress(wanted, await findPrefix(flags));
-}
-
-/** @param wanted a name, an address, or the path of a key file. @throws as findKey */
-export async function findKeyPath(wanted: string, flags: TargetFlags): Promise<string> {
-  return wanted.includes('/') && existsSync(wanted) ? wanted : (await findKey(wanted, flags)).path;
-}
-
-/** Opens a key for signing. Prompts for the password if the key is encrypted and no password file was given. */
-export async function openKey(wanted: string, flags: TargetFlags): Promise<LoadedKey> {
-  return (await unlockKey(wanted, flags)).value;
-}
-
-/** Like openKey, but also returns the password that was typed. */
-export async function unlockKey(wanted: string, flags: TargetFlags): Promise<Unlocked<LoadedKey>> {
-  const path = await findKeyPath(wanted, flags);
-  return unlockWithPassword(flags, path, (...passwords) => loadKey(path, ...passwords));
 }
 
 /** Normalises a transaction hash argument to lower case without 0x. @throws USAGE */

@@ -4,7 +4,8 @@ import { orNull } from '../../runtime/errors.ts';
 import { addressOfKey, type Signer } from '../../sdk/client/signer.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 import { usageError } from '../terminal/terminal.ts';
-import { findKeyPath, keyWithoutBech32, type TargetFlags } from './resolve-node.ts';
+import { findKeyPath, keyWithoutBech32 } from './find-key.ts';
+import type { TargetFlags } from './resolve-node.ts';
 
 /** The account that signs a transaction, here or on another machine. Both fields are hex. */
 export interface Sender {

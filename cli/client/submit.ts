@@ -28,20 +28,14 @@ import { NodeClient } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
+import { keyWithoutBech32, openKey, withKeysDirectory } from './find-key.ts';
 import { readForecast, showCost, warnOfFailure, wouldFail } from './forecast.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
 import { forecastParams } from './params/read-changes.ts';
 import { warnOfPowerChanges } from './power-warnings.ts';
 import { activationHeightOf, groupMemoError, groupSender, toProposal } from './propose.ts';
 import { printDryRun, printEffect, printReceipt, type Subject } from './receipt.ts';
-import {
-  type CommonFlags,
-  keyWithoutBech32,
-  openKey,
-  resolveNode,
-  withKeysDirectory,
-  withNode,
-} from './resolve-node.ts';
+import { type CommonFlags, resolveNode, withNode } from './resolve-node.ts';
 import { findSender, type Sender, signerOf } from './sender.ts';
 import { refuseFailure } from './sending/failure.ts';
 import { slashWarning } from './slash-warning.ts';

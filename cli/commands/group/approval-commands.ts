@@ -14,9 +14,10 @@ import { randomNonce } from '../../../sdk/client/transactions/prepare.ts';
 import { signTransaction } from '../../../sdk/client/transactions/sign.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { addressText, resolveAddress } from '../../client/address.ts';
+import { openKey } from '../../client/find-key.ts';
 import { memoAndFeeOf } from '../../client/memo-and-fee.ts';
 import { requireHeight } from '../../client/require-height.ts';
-import { addressPrefixOption, localAddressPrefix, openKey } from '../../client/resolve-node.ts';
+import { addressPrefixOption, localAddressPrefix } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
 import {
   type Made,

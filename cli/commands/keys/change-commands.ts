@@ -1,6 +1,7 @@
 import { deleteKey, protectKey, renameKey } from '../../../actors/pocket/keys/keystore.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { type CommonFlags, findKey, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import { findKey, unlockKey, withKeys } from '../../client/find-key.ts';
+import type { CommonFlags } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags } from '../../terminal/password.ts';
 import { confirm, print, printJson, usageError } from '../../terminal/terminal.ts';

@@ -1,5 +1,6 @@
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
-import { type CommonFlags, findKey, keysDirectory, listSelectedKeys, withKeys } from '../../client/resolve-node.ts';
+import { findKey, keysDirectory, listSelectedKeys, withKeys } from '../../client/find-key.ts';
+import type { CommonFlags } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { checkNewKeyFlags, chooseProtection } from '../../terminal/password.ts';

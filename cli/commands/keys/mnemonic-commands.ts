@@ -9,7 +9,8 @@ import {
 } from '../../../actors/pocket/keys/keystore.ts';
 import { createMnemonic, seedOfMnemonic } from '../../../actors/pocket/keys/mnemonic.ts';
 import { readText } from '../../../runtime/io/files/file.ts';
-import { type CommonFlags, withKeys } from '../../client/resolve-node.ts';
+import { withKeys } from '../../client/find-key.ts';
+import type { CommonFlags } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { checkNewKeyFlags, type PasswordFlags, promptPassword } from '../../terminal/password.ts';
 import { note, usageError } from '../../terminal/terminal.ts';

@@ -1,4 +1,5 @@
-import { keysDirectory, type TargetFlags } from '../../client/resolve-node.ts';
+import { keysDirectory } from '../../client/find-key.ts';
+import type { TargetFlags } from '../../client/resolve-node.ts';
 
 /**
  * `keys` never looks in a local network that merely runs here. It asks no node, so it cannot tell on which network its

@@ -8,7 +8,8 @@ import {
   readPortableKey,
 } from '../../../actors/pocket/keys/portable-key.ts';
 import { readText } from '../../../runtime/io/files/file.ts';
-import { type CommonFlags, keysDirectory, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import { keysDirectory, unlockKey, withKeys } from '../../client/find-key.ts';
+import type { CommonFlags } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';

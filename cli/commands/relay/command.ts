@@ -1,13 +1,7 @@
 import { Option } from 'commander';
 import { nodeAddressPrefix, resolveOptionalAddress } from '../../client/address.ts';
-import {
-  type CommonFlags,
-  keyWithoutBech32,
-  openKey,
-  resolveNodeUrl,
-  withKeysDirectory,
-  withNode,
-} from '../../client/resolve-node.ts';
+import { keyWithoutBech32, openKey, withKeysDirectory } from '../../client/find-key.ts';
+import { type CommonFlags, resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';

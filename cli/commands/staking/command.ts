@@ -18,7 +18,7 @@ import {
 } from '../../../sdk/client/transactions/messages.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { AMOUNT_FORMS } from '../../client/amount.ts';
-import { findNamedKey } from '../../client/resolve-node.ts';
+import { findNamedKey } from '../../client/find-key.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { earningsCommand } from '../../relays/earnings-command.ts';

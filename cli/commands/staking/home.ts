@@ -1,7 +1,8 @@
 import { type KeyInfo, type LoadedKey, readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { openKey, resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
+import { openKey } from '../../client/find-key.ts';
+import { resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
 import { hostAndPort, isLocalAddress } from '../init/peers.ts';
 
 /** The validator key of this home, or of the default one. @throws HOME_MISSING, SIGNER_ELSEWHERE, KEY_FILE_* */

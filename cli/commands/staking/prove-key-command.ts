@@ -3,13 +3,12 @@ import { fetchNetworkId } from '../../../sdk/client/transactions/prepare.ts';
 import { proveKey } from '../../../sdk/client/transactions/prove-key.ts';
 import { withClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, addressText, resolveAddress } from '../../client/address.ts';
+import { openKey, withKeysDirectory } from '../../client/find-key.ts';
 import {
   addressPrefixOption,
   type CommonFlags,
   localAddressPrefix,
-  openKey,
   resolveNodeUrl,
-  withKeysDirectory,
   withNode,
 } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';

@@ -1,7 +1,8 @@
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client/transactions/sign.ts';
 import { isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
-import { type CommonFlags, localAddressPrefix, openKey, withKeys } from '../../client/resolve-node.ts';
+import { openKey, withKeys } from '../../client/find-key.ts';
+import { type CommonFlags, localAddressPrefix } from '../../client/resolve-node.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
 import {
   type BroadcastFlags,
