@@ -6,6 +6,8 @@ const NOT_OURS = [
   /^([0-9][0-9A-Z]{4}|PT[0-9]{3}|CONNECTION_(CLOSED|DESTROYED|ENDED)|SASL_SIGNATURE_MISMATCH)$/,
   // Environment variables, and a file.
   /^((POTOROO|POD)_\w+|PG\w+|\w+_PROXY|GENESIS_FILE|HALT_HEIGHT|OUTPUT_ADDRESSES|RELAYS_FROM_HEIGHT|SKIP_UPGRADES)$/,
+  // A placeholder in the commands that the page shows.
+  /^NODE_URL$/,
   // Protobuf enums, and the exports of the trie kernel.
   /^(ORDER_(UN)?ORDERED|HOTSTUFF_STEP_\*)$/,
   /^(BATCH_MAX|DELETE_FLAGS|(FOLDED|SIDES)_BYTES|(KEY|VALUE)_OFFSETS|NO_ROOM|SIDE_COUNTS)$/,
