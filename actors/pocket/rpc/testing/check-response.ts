@@ -6,7 +6,9 @@ import type { Route } from '../../api/routes/route.ts';
 
 const DIRECTORY = new URL('../../api/routes/', import.meta.url);
 
-const files = readdirSync(DIRECTORY, { recursive: true, encoding: 'utf8' }).filter((name) => /^[\w-]+\.js$/.test(name));
+const files = readdirSync(DIRECTORY, { recursive: true, encoding: 'utf8' }).filter((name) =>
+  /^[\w/-]+\.js$/.test(name),
+);
 const modules: object[] = await Promise.all(files.map((name) => import(new URL(name, DIRECTORY).href)));
 
 /** The whole table. Product code has no such list, so that a client bundles only the routes that it calls. */
