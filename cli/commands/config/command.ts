@@ -5,7 +5,7 @@ import { relayRulesOf } from '../../../actors/pocket/chain/relays/relay-rules.ts
 import { checkGenesisState } from '../../../actors/pocket/persistence/io/genesis/check-genesis.ts';
 import { environmentWarnings } from '../../../config/environment.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
-import { type TracedConfig, traceConfig } from '../../../config/load.ts';
+import { type TracedConfig, traceConfig, valueAt } from '../../../config/load.ts';
 import { checkProxySettings } from '../../../runtime/io/http/proxy/settings.ts';
 import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/io/postgres/url.ts';
 import { resolveHome, withHome } from '../../client/resolve-node.ts';
@@ -15,6 +15,9 @@ import { note, print, printJson } from '../../terminal/terminal.ts';
 import { checkFiles, requireFile } from './files.ts';
 import { warnOfGenesisParams } from './genesis-warnings.ts';
 import { listSettings, redactedConfig } from './settings.ts';
+
+const ROLE_SECTIONS = ['servicer', 'gateway', 'fisherman'];
+const NODE_SECTIONS = ['genesis_file', 'database', 'signer', 'p2p', 'consensus', 'utility', 'rpc'];
 
 interface Flags {
   home?: string;
@@ -48,18 +51,27 @@ Examples:
 `,
     )
     .action(async ({ home, genesis, json }: Flags & { genesis: boolean }) => {
-      const { config, overrides } = load(home);
-      if (genesis && !existsSync(config.genesis_file))
+      const traced = load(home);
+      const { config, overrides } = traced;
+      const isNode = genesis && !hasOnlyRelayRoles(traced);
+      if (isNode && !existsSync(config.genesis_file))
         note('This home has no genesis file. If it runs only a servicer, gateway or fisherman, pass --no-genesis.');
       checkProxySettings();
-      checkFiles(config, genesis);
+      checkFiles(config, isNode);
       if (config.database.url !== '') parseDatabaseUrl(config.database.url);
       if (config.database.read_url !== '') parseReadUrl(config.database.read_url);
-      const warnings = [...environmentWarnings(process.env), ...(genesis ? await checkGenesis(config) : [])];
+      const warnings = [...environmentWarnings(process.env), ...(isNode ? await checkGenesis(config) : [])];
       const variables = overrides.map(({ variable }) => variable);
       if (json) printJson({ valid: true, variables, warnings });
       else print(['The configuration is valid.', ...variables.map((variable) => `applied: ${variable}`)]);
     });
+}
+
+/** Any setting or file of a node counts against it, so that a node with a missing file still fails the check. */
+function hasOnlyRelayRoles({ config, given }: TracedConfig): boolean {
+  const isGiven = (section: string): boolean => valueAt(given, [section]) !== undefined;
+  const hasNodeFile = [config.genesis_file, config.signer.key_file].some(existsSync);
+  return ROLE_SECTIONS.some(isGiven) && !NODE_SECTIONS.some(isGiven) && !hasNodeFile;
 }
 
 /** Makes the checks of a node's first start. @returns the warnings that it has printed */

@@ -89,3 +89,17 @@ test('config check refuses configured heights that do not fit the genesis file',
   writeFileSync(join(home, 'config.json'), JSON.stringify({ upgrade_v2: { height: 60, owner: other.hex } }));
   assert.equal(codeOf(await check()), 'UPGRADE_CONFIG_INVALID');
 });
+
+test('config check needs no genesis file or validator key in a home with only a relay role', async () => {
+  const alone = temporaryDirectory();
+  const codeFor = async (config: object): Promise<string> => {
+    writeFileSync(join(alone, 'config.json'), JSON.stringify(config));
+    return codeOf(await runCommand('config', 'check', '--home', alone));
+  };
+  const gateway = { node_url: 'http://127.0.0.1:50832' };
+  for (const role of ['gateway', 'servicer', 'fisherman']) assert.equal(await codeFor({ [role]: gateway }), 'ok', role);
+  for (const config of [{}, { gateway, p2p: {} }, { gateway: { ...gateway, password_file: 'absent' } }])
+    assert.equal(await codeFor(config), 'CONFIG_INVALID');
+  writeFileSync(join(alone, 'genesis.json'), textWith({}));
+  assert.equal(await codeFor({ gateway }), 'CONFIG_INVALID');
+});
