@@ -64,6 +64,12 @@ test('a bad row is refused with its line', () => {
     [`to,amount,POKT\n${A},1,2`, /^line 1: both "amount" and "POKT"/],
     [Buffer.from(PLAIN, 'latin1'), /^line 3: .*--encoding/],
     [`to,amount ($)\n${A},1`, /no header/],
+    [
+      `Liste, Mai\nAdresse;"Betrag (POKT)";Name\n${A};1;x`,
+      /^found the titles "Adresse", "Betrag \(POKT\)", "Name", .*"address" and "amount"/,
+    ],
+    [`${A},1`, /^the file has no header\./],
+    [`{"seed":"${'ab'.repeat(32)}","version":1}`, /^the file has no header\./],
     [`to,amount,memo\n${A},1,5pokt`, /^line 2: 1,5pokt may be one amount/],
     [`to,amount,unit\n${A},1pokt,upokt`, /^line 2: .* the amount is in pokt/],
     [`to,amount\n${A},1mpokt\ncarol,1`, /^line 2: the amount .*; line 3: .* no key's name/],

@@ -4,13 +4,15 @@ import { isValidMemo, MAX_MEMO_BYTES } from '../../../../actors/pocket/chain/enc
 import { checkPayee } from '../../../../actors/pocket/chain/transactions/payees.ts';
 import { containsMnemonic } from '../../../../actors/pocket/keys/mnemonic.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { quoted } from '../../../terminal/columns.ts';
 import { type DecimalMark, parseCellAmount, SCIENTIFIC, type Unit, unitOfCell } from './amount.ts';
-import { findTable, invalidPayments, type Row, type Table } from './table.ts';
+import { findTable, guessTitles, invalidPayments, type Row, type Table } from './table.ts';
 
 /** The journal, which is rewritten for each round, then stays within a few megabytes. */
 export const MAX_PAYMENTS = 10_000;
 /** A mistake in a whole column would otherwise fill the screen. */
 const MAX_PROBLEMS = 10;
+const MAX_TITLES_LENGTH = 200;
 
 /** The titles of the columns, after `normalizeTitle`. */
 const COLUMNS = {
@@ -70,12 +72,21 @@ export function parsePayments(text: string, notation: Notation): { payments: Pay
 /** @throws PAYMENTS_INVALID */
 export function findPaymentTable(text: string): Table {
   const table = findTable(text, isHeader);
-  if (table === null || !isHeader(table.header.cells))
-    throw invalidPayments('the file has no header. Name the columns "address" and "amount", or "amount (POKT)"');
+  if (table === null || !isHeader(table.header.cells)) throw missingHeader(text);
   const { title, separator } = table;
   const stray = title.findIndex((line) => CONTAINS_ADDRESS.test(line) && line.split(separator).filter(Boolean)[1]);
   if (stray >= 0) throw invalidPayments(`line ${stray + 1}: an address is above the header. Move or remove the row`);
   return table;
+}
+
+function missingHeader(text: string): CodedError {
+  // A file that was passed by mistake may hold a key, which must not be quoted.
+  const titles = guessTitles(text, (line) => RESEMBLES_ADDRESS.test(line) || containsMnemonic(line));
+  const list = titles.map(quoted).join(', ');
+  const shown = list.length > MAX_TITLES_LENGTH ? `${list.slice(0, MAX_TITLES_LENGTH)}…` : list;
+  const problem =
+    list === '' ? 'the file has no header' : `found the titles ${shown}, but no header with both required columns`;
+  return invalidPayments(`${problem}. Name the columns "address" and "amount", or "amount (POKT)"`);
 }
 
 export function ignoredColumnsOf({ header }: Table): string[] {

@@ -5,6 +5,7 @@ import { decodeText } from '../../../../runtime/formats/text.ts';
 /** Splits a CSV file into rows, whatever its encoding, separator and line ending. */
 
 const SEPARATORS = [',', ';', '\t', '|'];
+const LINE_END = /\r*\n|\r/;
 /** The header is searched in this many lines. */
 const MAX_TITLE_LINES = 50;
 
@@ -41,7 +42,7 @@ export function decodeTable(bytes: Buffer, encoding?: string): string {
 
 /** The header decides the separator. Null if there is none. @throws PAYMENTS_INVALID */
 export function findTable(text: string, isHeader: (cells: readonly string[]) => boolean): Table | null {
-  const lines = text.split(/\r*\n|\r/);
+  const lines = text.split(LINE_END);
   for (const [index, line] of lines.slice(0, MAX_TITLE_LINES).entries()) {
     const separator = SEPARATORS.find((one) => isHeader(line.split(one)));
     if (separator === undefined) continue;
@@ -49,6 +50,19 @@ export function findTable(text: string, isHeader: (cells: readonly string[]) => 
     return { separator, title: lines.slice(0, index), header: header!, rows };
   }
   return null;
+}
+
+/** What was probably meant as the header: the first of the widest lines above the data. Empty if none has two cells. */
+export function guessTitles(text: string, isData: (line: string) => boolean): string[] {
+  let titles: string[] = [];
+  for (const line of text.split(LINE_END, MAX_TITLE_LINES)) {
+    if (isData(line)) break;
+    for (const separator of SEPARATORS) {
+      const cells = line.split(separator).flatMap((cell) => cell.replaceAll('"', '').trim() || []);
+      if (cells.length > Math.max(1, titles.length)) titles = cells;
+    }
+  }
+  return titles;
 }
 
 function splitRows(text: string, delimiter: string, linesAbove: number): Row[] {
