@@ -75,12 +75,13 @@ async function readStakeSums(client: NodeClient): Promise<StakeSums> {
   return { active: BigInt(sums.active), all: BigInt(sums.total) };
 }
 
-export function describeTakeover(cost: TakeoverCost | null): string[] {
+/** @param format writes whole POKT. By default it adds no separators, for scripts that read released commands. */
+export function describeTakeover(cost: TakeoverCost | null, format: (pokt: string) => string = String): string[] {
   if (cost === null) return [];
   const { third_of_votes_pokt: third, unopposed_referendum_pokt: unopposed, opposed_referendum_pokt: opposed } = cost;
-  const against = opposed === null ? '' : `, and ${opposed} POKT even if all others vote no`;
+  const against = opposed === null ? '' : `, and ${format(opposed)} POKT even if all others vote no`;
   return [
-    ...(third === null ? [] : [`${third} POKT of new stake buy a third of the votes`]),
-    ...(unopposed === null ? [] : [`${unopposed} POKT of new stake pass a referendum alone${against}`]),
+    ...(third === null ? [] : [`${format(third)} POKT of new stake buy a third of the votes`]),
+    ...(unopposed === null ? [] : [`${format(unopposed)} POKT of new stake pass a referendum alone${against}`]),
   ];
 }

@@ -46,7 +46,7 @@ function build(file: string, { out, dryRun, json }: Flags): void {
     ...(owner !== DEFAULT_OWNER && { owner }),
     genesis_sha256: hashGenesisText(files.text),
   };
-  const control = describeControl(genesis);
+  const control = describeControl(genesis, (pokt) => BigInt(pokt).toLocaleString('en-US'));
   const warnings = [...control.filter((line) => line.startsWith('warning: ')), ...networkWarnings(network, Date.now())];
   const costs = control.filter((line) => !warnings.includes(line)).map((line) => `${line}.`);
   if (json)

@@ -15,7 +15,10 @@ const LIST_DOES_NOT_BIND =
   'referenda own parameters of this network, and an allow list does not limit who votes in them: excluded validators and any delegator can';
 
 /** Says what control of a new network costs, and warns if its referenda are unsafe or cannot pass. */
-export function describeControl({ params, validators, delegatedTokens }: Genesis): string[] {
+export function describeControl(
+  { params, validators, delegatedTokens }: Genesis,
+  format?: (pokt: string) => string,
+): string[] {
   const delegated = new Map(delegatedTokens.map(({ address, weight }) => [toHex(address), weight]));
   const holdings = validators.map(
     (one): StakeHolding => ({
@@ -24,7 +27,7 @@ export function describeControl({ params, validators, delegatedTokens }: Genesis
     }),
   );
   const cost = takeoverCost(params, sumStakes(holdings));
-  const lines = describeTakeover(cost);
+  const lines = describeTakeover(cost, format);
   if (cost === null || !isAnyOwnedByReferenda(params)) return lines;
   if (allowListInForce(params) !== '') lines.push(`warning: ${LIST_DOES_NOT_BIND}.`);
   const { active, all } = sumStakes(holdings);

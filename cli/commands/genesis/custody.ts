@@ -7,7 +7,7 @@ import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '../../../actors/pocket/
 /** Which keys control a new network, and whether they are safe and able to act. */
 
 /** A transaction also pays for its bytes and for the state that it adds, so one base fee is not enough. */
-const FEES_NEEDED = 10n;
+export const FEES_NEEDED = 10n;
 const OUTPUT_FEES = ['send', 'unstake_validator', 'unpause_validator', 'edit_stake_validator'];
 const OWNER_FEES = ['change_parameter', 'group_propose', 'group_approve'];
 const MAX_NAMED = 5;

@@ -9,6 +9,7 @@ import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '../../../actors/pocket/
 import { POOL_DAO, POOL_VALIDATOR_STAKE } from '../../../actors/pocket/chain/state/pools.ts';
 import { REFERENDUM_ADDRESS } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
 import { type NewNetwork, supplyOf } from '../../../config/new-network.ts';
+import { isAnyOwnedByReferenda } from '../../client/takeover.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { formatCommission } from '../staking/commission.ts';
 
@@ -22,6 +23,7 @@ export function formatSummary(network: NewNetwork): string[] {
     describeHalt(network),
     describeLeaving(network),
     ...describeOwners(network),
+    ...describeReferenda(network),
   ];
   return [...formatNodes(network), '', ...formatFounders(network), '', ...formatHolders(network), '', ...rules];
 }
@@ -145,4 +147,13 @@ function describeOwners(network: NewNetwork): string[] {
     `The network is governed by any ${policy.threshold} of ${members}, with a delay of ${formatBlocks(network, policy.delayBlocks)}.`,
     ...exceptions,
   ];
+}
+
+function describeReferenda(network: NewNetwork): string[] {
+  const { params } = network.genesis;
+  if (!isAnyOwnedByReferenda(params)) return [];
+  const voting = formatBlocks(network, integerParam(params, 'referendum_blocks'));
+  const delay = formatBlocks(network, integerParam(params, 'referendum_delay_blocks'));
+  const deposit = formatTokens(integerParam(params, 'referendum_deposit'));
+  return [`A referendum needs a deposit of ${deposit}. Voting takes ${voting}, followed by a delay of ${delay}.`];
 }

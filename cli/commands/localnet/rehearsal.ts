@@ -13,6 +13,7 @@ export function rehearsalOptions(file: string, maxValidators: number): NetworkOp
     throw usageError(
       `one machine runs at most ${maxValidators} validators, but ${file} has ${validators}. Rehearse a copy with fewer`,
     );
-  note(networkWarnings(network, Date.now()));
+  // A rehearsal replaces the genesis time by that of its start, so it is never early.
+  note(networkWarnings(network, Number(network.genesis.genesisTime_ms)));
   return { validators, relays: false, rehearsal: { ...network, hash: hashGenesisText(encodeNetwork(network).text) } };
 }

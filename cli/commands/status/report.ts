@@ -36,6 +36,8 @@ export interface StatusReport extends RelayStatus {
   readonly exit: number;
   readonly height: number | null;
   readonly block_age_s: number | null;
+  /** Present only before the genesis time. */
+  readonly launch?: { readonly time: string; readonly in_s: number };
   /** The first stored block; 0 if the node has all. */
   readonly blocks_from: number | null;
   readonly pruned: boolean | null;
@@ -82,6 +84,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     height: known(health?.height),
     // The clock of a proposer may be ahead of ours.
     block_age_s: sinceBlockMs === null ? null : Math.max(0, Math.round(sinceBlockMs / 1_000)),
+    ...launchOf(view, nowMs),
     blocks_from: view.retention?.blocks_from ?? null,
     pruned: view.retention?.pruned ?? null,
     from_snapshot: view.retention ? view.retention.from_snapshot === true : null,
@@ -101,6 +104,13 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     problems,
     ...(health?.warnings && { warnings: health.warnings }),
   };
+}
+
+/** Block 0 has the genesis time. */
+function launchOf({ health }: NodeProbe, nowMs: number): Pick<StatusReport, 'launch'> {
+  if (health?.height !== 0 || !health.block_time) return {};
+  const leftMs = Date.parse(health.block_time) - nowMs;
+  return leftMs > 0 ? { launch: { time: health.block_time, in_s: Math.ceil(leftMs / 1_000) } } : {};
 }
 
 function stateOf({ pid, startedMs, health }: NodeProbe): NodeState {
@@ -141,9 +151,8 @@ const STATE_TEXTS: Readonly<Record<NodeState, string>> = {
 
 /** The text output: four lines for a node, those of its relay roles, and two for each further problem. */
 export function formatStatusReport(report: StatusReport): string[] {
-  const { state, height, problems } = report;
-  const at = height === null ? '' : ` at height ${height}${targetText(report)}`;
-  const lines = [`state    ${STATE_TEXTS[state]}${at}${agoText(report.block_age_s)}`];
+  const { state, problems } = report;
+  const lines = [`state    ${stateText(report)}`];
   if (state !== 'stopped' && state !== 'no_node') {
     lines.push(`peers    ${report.peers ?? 'unknown'}`, `process  ${processText(report)}`);
   }
@@ -159,6 +168,14 @@ export function formatStatusReport(report: StatusReport): string[] {
   if (problems.length === 0) lines.push('problem  none');
   for (const { reason, todo, page } of problems) lines.push(`problem  ${reason}`, `to do    ${todo} (${page})`);
   return lines;
+}
+
+function stateText(report: StatusReport): string {
+  const { state, height, launch } = report;
+  if (launch)
+    return `waiting for the launch at ${launch.time.replace('.000', '')}, in ${formatDuration(launch.in_s * 1_000)}`;
+  const at = height === null ? '' : ` at height ${height}${targetText(report)}`;
+  return `${STATE_TEXTS[state]}${at}${agoText(report.block_age_s)}`;
 }
 
 function stateSizeLine({ bytes, max_bytes, byte_price }: StateSize): string {

@@ -46,6 +46,16 @@ test('a healthy validator is shown in four lines', () => {
   ]);
 });
 
+test('before the genesis time, a node waits for the launch', () => {
+  const health = { ...HEALTH, height: 0, block_time: '2026-12-18T03:00:38.000Z' };
+  const waiting = 'state    waiting for the launch at 2026-12-18T03:00:38Z, in 28.0 s';
+  assert.equal(lines({ health })[0], waiting);
+  assert.deepEqual(verdict({ health }), ['voting', 0, 0]);
+  assert.equal(lines({ health: { ...health, reasons: ['consensus: NO_BLOCK_FOR 90 s'] } })[0], waiting);
+  assert.match(lines({ health: { ...health, height: 1 } })[0]!, /voting at height 1/);
+  assert.match(lines({ health: { ...HEALTH, height: 0 } })[0]!, /voting at height 0/);
+});
+
 test('a warning is shown, and is no problem', () => {
   const warned = { health: { ...HEALTH, warnings: ['each validator has one vote'] } };
   assert.deepEqual(lines(warned).slice(3), ['warning  each validator has one vote', 'problem  none']);

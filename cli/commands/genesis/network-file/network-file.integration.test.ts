@@ -207,6 +207,7 @@ test('what is valid but dangerous gets a warning', () => {
     [/signing key is the output address.*: birch\..*signing key governs/, replace(OUTPUTS[1], addressOfKey(KEYS[3]!))],
     [/output address has too little.*cedar.*member of its group has too little/, replace('10pokt', '1upokt')],
     [/acme has at least a third/, replace(entry(0), entry(0).replace('100000', '150000'))],
+    [/acme has at least a third.*birch has at least a third/, replace(/ {2}cedar.*\n.*\n/, '')],
     [/one output address.*cedar\/dune/, replace(OUTPUTS[3], OUTPUTS[2])],
     [/have the name/, replace('Café 1', 'Café 0')],
     [/in the future/, replace('2026-01', '2126-01')],
@@ -216,6 +217,27 @@ test('what is valid but dangerous gets a warning', () => {
   ];
   for (const [message, edit] of risks)
     assert.match(networkWarnings(readNetwork(save(edit)), Date.UTC(2027)).join(), message);
+});
+
+test('a network that referenda own shows their terms, and warns if no founder can submit one', async () => {
+  const build = (funds: string) =>
+    runBeside(
+      save(replace(/owner:\n.*\n.*/, 'owner: referendum'), replace(/10pokt\n.*/, funds)),
+      'genesis build network.yaml',
+    );
+  const { stdout, stderr } = await build('1000pokt');
+  assert.match(
+    stdout,
+    /deposit of 1,000 POKT\. Voting takes 7 days to 14 days, followed by a delay of \d.*\n200,000 POKT of new stake/,
+  );
+  assert.match(stderr, /no founder has 1,000\.1 POKT for the deposit/);
+  assert.equal((await build('1000.1pokt')).stderr, '');
+});
+
+test('a rehearsal does not warn of the genesis time, which it replaces', (t) => {
+  const write = t.mock.method(process.stderr, 'write', () => true);
+  rehearsalOptions(save(replace('2026-01', '2126-01'), replace('Café 1', 'Café 0')), 4);
+  assert.match(write.mock.calls.map((call) => call.arguments[0]).join(''), /^warning: .*have the name.*\n$/);
 });
 
 test("`init` finds the address of a founder's entry and its peers", async () => {
