@@ -1,7 +1,16 @@
-import { Command as BaseCommand } from 'commander';
+import { Command as BaseCommand, type ErrorOptions } from 'commander';
+
+const SPLIT_AMOUNT = /(?:^| )(?:(\d+(?:\.\d+)?) )?(u?pokt)(?: |$)/i;
 
 /** A command with the options and help sections that most commands share. */
 export class Command extends BaseCommand {
+  /** A space before a unit makes it an argument of its own. The number is not among them if an option took it. */
+  override error(message: string, options?: ErrorOptions): never {
+    const split = options?.code === 'commander.excessArguments' && SPLIT_AMOUNT.exec(this.args.join(' '));
+    const fix = split ? ` Write an amount without a space, as in ${split[1] ?? 5}${split[2]!.toLowerCase()}` : '';
+    return super.error(message + fix, options);
+  }
+
   /** Adds `--json`. `program.ts` then adds `--field`. */
   jsonOption(description = 'print JSON'): this {
     return this.option('--json', description, false);

@@ -1,3 +1,4 @@
+import { CodedError } from '../runtime/errors.ts';
 import { refuseDebugSignal } from '../runtime/io/process/debugger.ts';
 import { program } from './program.ts';
 import { reportError } from './terminal/terminal.ts';
@@ -13,7 +14,7 @@ export async function runCommandLine(): Promise<never> {
     const potoroo = await program(process.argv[2]);
     await potoroo.parseAsync(process.argv);
   } catch (error) {
-    process.exitCode = reportError(error);
+    process.exitCode = reportError(await withSuggestion(error));
   }
   // A full pipe takes the rest of the output only as its reader gets to it. The reader may also have left.
   for (const stream of [process.stdout, process.stderr]) {
@@ -21,4 +22,10 @@ export async function runCommandLine(): Promise<never> {
   }
   // Exit even if an abandoned request or timer is still open.
   process.exit();
+}
+
+/** Commands that ask no node do not load the code that selects one. */
+async function withSuggestion(error: unknown): Promise<unknown> {
+  if (!(error instanceof CodedError) || error.code !== 'NODE_UNREACHABLE') return error;
+  return (await import('./client/resolve-node.ts')).suggestLocalnet(error);
 }

@@ -6,7 +6,7 @@ import type { CommittedTransaction, TransactionCost } from '../../sdk/client/que
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { note, print, printJson } from '../terminal/terminal.ts';
 import { describeProposal, proposalOutcome, readProgress } from './propose.ts';
-import { withDates } from './text/dates.ts';
+import { readDeadlines, withDates } from './text/dates.ts';
 import { readAddressFormat, withBech32 } from './text/display.ts';
 import { unlessUnavailable } from './text/optional.ts';
 
@@ -63,7 +63,8 @@ function costLine({ fee, expected_cost }: Sent, cost: Cost | undefined): string 
 async function printReferendum(client: NodeClient, id: number): Promise<void> {
   print(`result  referendum ${id}`);
   const referendum = await unlessUnavailable(client.referendum(id));
-  if (referendum?.status === 'voting') print(await withDates(client, `voting  up to height ${referendum.endHeight}`));
+  if (referendum?.status === 'voting')
+    print(`voting  up to height ${(await readDeadlines(client))(referendum.endHeight)}`);
 }
 
 /** The transaction may have been sent, so a failed query must not fail the command. */

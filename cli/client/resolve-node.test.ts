@@ -6,10 +6,11 @@ import { homeLayout } from '../../actors/home-layout.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { nameAccounts } from '../../local-network/account-names.ts';
 import { localnetLayout, type NodeStatus, readStatus, writeStatus } from '../../local-network/files.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { withoutName } from './address.ts';
 import { findKey, findNamedKey, keysDirectory, listNamedKeys } from './find-key.ts';
-import { resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './resolve-node.ts';
+import { resolveHome, resolveNode, resolveNodeUrl, suggestLocalnet, type TargetFlags } from './resolve-node.ts';
 
 describe('resolving the target node of a command', () => {
   /** A local network of two nodes, of which the second runs. */
@@ -113,6 +114,17 @@ describe('resolving the target node of a command', () => {
     assert.deepEqual([await alice({ node: local }), await alice({ dir })], [mine.address, address]);
     await createKey(join(own, 'keys'), { name: address, unencrypted: true });
     assert.equal(await withoutName(address, {}), address, 'a name cannot hide an address');
+  });
+
+  it('suggests a running rehearsal in place of the default node only', () => {
+    const advice = (url: string) =>
+      suggestLocalnet(new CodedError('NODE_UNREACHABLE', `cannot connect to ${url}`)).message;
+    const network = localnetLayout(dir);
+    symlinkSync(dir, 'rehearsal');
+    assert.doesNotMatch(advice(resolveNodeUrl({})), /--dir/);
+    writeStatus(network, { ...readStatus(network), pid: process.pid });
+    assert.match(advice(resolveNodeUrl({})), /--dir rehearsal$/);
+    assert.doesNotMatch(advice('https://rpc.example.org'), /--dir/);
   });
 
   it('finds keys in the home, or with the accounts of the local network', async () => {

@@ -24,6 +24,7 @@ import { runningStatus, servesAll } from './local-target.ts';
 /** The default RPC URL. */
 const DEFAULT_NODE = 'http://127.0.0.1:50832';
 export const DEFAULT_LOCALNET = 'localnet';
+export const DEFAULT_REHEARSAL = 'rehearsal';
 export const USING_LOCALNET = `using the local network in ./${DEFAULT_LOCALNET}`;
 
 /**
@@ -155,6 +156,16 @@ export function resolveNode({ home, node, dir }: TargetFlags): { url: string; ho
 function impliesLocalnet({ home, node, dir }: TargetFlags): boolean {
   const isSelected = (home ?? node ?? dir) !== undefined;
   return !isSelected && runningStatus(localnetLayout(DEFAULT_LOCALNET)) !== null && !hasDefaultHome();
+}
+
+/** If the default node is absent while a local network runs here, adds the option that selects that network. */
+export function suggestLocalnet(error: CodedError): CodedError {
+  const { code, message, data } = error;
+  const isDefault = code === 'NODE_UNREACHABLE' && message.includes(DEFAULT_NODE);
+  const dir = isDefault && [DEFAULT_LOCALNET, DEFAULT_REHEARSAL].find((one) => runningStatus(localnetLayout(one)));
+  return dir
+    ? new CodedError(code, `${message}. For the network that runs in ./${dir}, pass --dir ${dir}`, data)
+    : error;
 }
 
 /** The local network that the command acts on. Null if it may be any other network. */

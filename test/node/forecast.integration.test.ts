@@ -18,12 +18,12 @@ const profile = { name: 'Test', commission: 0 };
 const addresses = (length: number, fill: string) => Array.from({ length }, (_, n) => String(n).padStart(40, fill));
 /** The state is a little more than half full, and 64 new accounts double the price of growth. */
 const GENESIS = holderGenesis(
-  { acl_owner: REFERENDUM.hex, max_state_bytes: '500000', referendum_blocks: '100', validator_unstaking_blocks: '500' },
+  { acl_owner: REFERENDUM.hex, max_state_bytes: '500000', referendum_blocks: '200', validator_unstaking_blocks: '500' },
   {
     tx_window_blocks: 1_000,
     validators: [
       { ...stakedEntry(A, 30_000n * POKT), chains: [], profile },
-      { ...stakedEntry(B, 60_000n * POKT), chains: [], profile, paused_height: 0 },
+      { ...stakedEntry(B, 60_000n * POKT), output: BOB.hex, chains: [], profile, paused_height: 0 },
     ],
     accounts: [A.hex, ALICE.hex, BOB.hex, ...addresses(1_000, 'e')].map((address) => ({
       address,
@@ -91,8 +91,19 @@ test('a referendum is tried before the vote, with its messages in order', async 
   assert.match(await run(`${feature.replace('1001', '1010')} --wait`), /referendum 1 also sets the feature burn_fees/);
   assert.match(await run('referendum show 1'), /^today +it would not execute .*session start/m);
   assert.match(await run('referendum show 2'), /^today +it would execute$/m);
+  assert.match(
+    await run('referendum vote validator 2 yes', 1),
+    /`potoroo referendum vote validator 2 yes --validator poto1/,
+  );
   await run(`stake delegate validator ${B.hex} ${POKT} --wait`);
   assert.match(await run('referendum vote validator 2 yes --validator --wait'), /vote again without --validator/);
+});
+
+test('an output key votes for its validator, and a deadline has its earliest time', async () => {
+  for (const option of ['--dry-run', '--validator --dry-run', '--validator bob --wait'])
+    assert.match(await run(`referendum vote bob 1 no ${option} --field validator`), new RegExp(`^${B.hex}$`, 'm'));
+  assert.match(await run('referendum vote alice 1 no', 1), /DELEGATION_UNKNOWN/);
+  assert.match(await run('referendum show 2'), /^voting .*; at the earliest .*\n +for validators .*earliest/m);
 });
 
 test('a delegator is told what would keep it from leaving, and pays for no amount that fails', async () => {
@@ -154,6 +165,15 @@ test('receipts, tables and errors say what stays behind, and when it is released
   assert.match(await run(`${move} --wait`), new RegExp(`^result +1 POKT \\(5%\\) stay behind.* ${DATED}$`, 'm'));
   assert.match(await run('stake list alice'), new RegExp(`^poto1\\w+ +1\\.5 POKT +0 POKT +${DATED}$`, 'm'));
   assert.match(await run('stake withdraw alice validator', 1), new RegExp(`before height ${DATED}`));
+});
+
+test('a mistaken amount gets its cause in POKT, and its fix', async () => {
+  assert.match(await run('account send alice bob 7 POKT', 2), /too many arguments.* 7pokt/);
+  assert.match(
+    await run('stake delegate alice validator 1000 --wait', 1),
+    /0\.001 POKT, but minimum_delegation is 1 POKT.*bare number.*--allow-failure/,
+  );
+  assert.match(await run('stake undelegate alice validator 900pokt', 1), /worth only [\d.]+ POKT.*`all`/);
 });
 
 test('a statement of one date has that day, and fits a terminal', async () => {

@@ -17,6 +17,7 @@ const dateAndMinute = new Intl.DateTimeFormat(undefined, {
   minute: '2-digit',
   timeZoneName: 'short',
 });
+const dateOnly = new Intl.DateTimeFormat(undefined, { year: 'numeric', month: 'short', day: 'numeric' });
 const timeOfDay = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
 
 /** Placeholder for an unknown value. */
@@ -99,6 +100,10 @@ export function formatAge(atMs: number, nowMs: number): string {
 /** Names the time zone, because people compare these times with logs and with each other. */
 export function formatDateTime(atMs: number): string {
   return dateAndTime.format(atMs);
+}
+
+export function formatDay(atMs: number): string {
+  return dateOnly.format(atMs);
 }
 
 export function formatMinute(atMs: number): string {

@@ -1,3 +1,4 @@
+import { getGovernance } from '../../actors/pocket/api/routes/governance/governance.ts';
 import {
   type Referendum as Found,
   getReferendum,
@@ -77,9 +78,10 @@ function Terms({ id, title, submitter, deposit, status, messages, tally, ...heig
     reason: 'deposit',
   });
   const memo = deposits.value?.changes.find(({ detail }) => detail === String(id))?.memo;
-  const block = (height: number) => (
+  const blockIntervalMs = useQuery(getGovernance, {}).value?.block_interval_ms;
+  const block = (height: number, fastestMs?: number) => (
     <>
-      block <Deadline height={height} />
+      block <Deadline height={height} fastestMs={fastestMs} />
     </>
   );
   const canBeExecuted = messages.length > 0 && (status === 'voting' || tally.passes);
@@ -92,8 +94,8 @@ function Terms({ id, title, submitter, deposit, status, messages, tally, ...heig
         ['Submitter', <Address key="submitter" value={submitter} isWhole />],
         [depositName, <Amount key="deposit" value={deposit} />],
         ['Submitted in block', <Height key="height" value={heights.submit_height} />],
-        ['Validators vote until', block(heights.validator_end_height)],
-        ['Delegators vote until', block(heights.end_height)],
+        ['Validators vote until', block(heights.validator_end_height, blockIntervalMs)],
+        ['Delegators vote until', block(heights.end_height, blockIntervalMs)],
         canBeExecuted && ['Executable from', block(heights.executable_height)],
         canBeExecuted && ['Executable until', block(heights.last_height)],
         status === 'executed' && ['Executed in block', <Height key="executed" value={heights.closed_height!} />],

@@ -4,8 +4,8 @@ import { listUnconfirmedTxs } from '../../../actors/pocket/api/routes/transactio
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { tryDryRun, wouldFail } from '../forecast.ts';
-import { requireSuccess } from '../receipt.ts';
 import { unlessUnavailable } from '../text/optional.ts';
+import { notSentError } from './not-sent.ts';
 
 /** About one block. It is also the time that a transaction sent to another node gets to reach this one. */
 const POLL_MS = 1_000;
@@ -34,7 +34,7 @@ export async function refuseFailure(
   if (!wouldFail(forecast) || allowFailure || json || !(wait || process.stdout.isTTY)) return forecast;
   if (!(await unlessUnavailable(waitForPending(client)))) return forecast;
   const latest = await tryDryRun(client, transaction);
-  if (latest?.accepted) requireSuccess(latest, 'nothing was sent without --allow-failure, because the transaction');
+  if (latest !== null && wouldFail(latest)) throw notSentError(latest, '--allow-failure');
   return latest ?? forecast;
 }
 

@@ -1,8 +1,11 @@
 import { listBlocks } from '../../../actors/pocket/api/routes/blocks.ts';
+import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import {
   type ChainPace,
+  earliestTimeMs,
   estimateTimeMs,
   formatEstimate,
+  formatUtcMinute,
   measurePace,
   paceHeights,
 } from '../../../actors/pocket/api/text/height-dates.ts';
@@ -19,10 +22,26 @@ const HEIGHT_IN_TEXT = /(?<=\b(?:height|block) )\d+\b(?!-| \(about)/g;
 export type FormatHeight = (height: bigint | number) => string;
 
 export async function readDates(client: Pick<NodeClient, 'call'>): Promise<FormatHeight> {
-  const pace = await unlessUnavailable(readPace(client));
+  return datesAt(await unlessUnavailable(readPace(client)));
+}
+
+/** As `readDates`, for a height that must not be missed. It adds the earliest time, if the node tells its fastest pace. */
+export async function readDeadlines(client: Pick<NodeClient, 'call'>): Promise<FormatHeight> {
+  const [pace, governance] = await Promise.all([
+    unlessUnavailable(readPace(client)),
+    unlessUnavailable(client.call(getGovernance, {}, LIMITS)),
+  ]);
+  return datesAt(pace, governance?.block_interval_ms);
+}
+
+function datesAt(pace: ChainPace | null, fastestMs?: number): FormatHeight {
+  if (pace === null) return String;
   return (height) => {
-    const timeMs = pace && estimateTimeMs(height, pace, Date.now());
-    return timeMs === null ? String(height) : `${height} (${formatEstimate(timeMs)})`;
+    const timeMs = estimateTimeMs(height, pace, Date.now());
+    if (timeMs === null) return String(height);
+    const firstMs = fastestMs === undefined ? null : earliestTimeMs(height, pace, fastestMs);
+    const earliest = firstMs === null ? '' : `; at the earliest ${formatUtcMinute(Math.min(firstMs, timeMs))}`;
+    return `${height} (${formatEstimate(timeMs)}${earliest})`;
   };
 }
 

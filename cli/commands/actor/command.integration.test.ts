@@ -160,7 +160,7 @@ describe('potoroo actor, on a running node', () => {
       (await actor('kill', 'nobody', '--home', home)).stderr,
       /^error ACTOR_UNKNOWN: .*persistence, utility, rpc/,
     );
-    assert.match((await actor('restart', 'nobody', '--home', home)).stderr, /^error ACTOR_UNKNOWN: /);
+    assert.match((await actor('restart', 'nobody', '--home', home)).stderr, /^error ACTOR_UNKNOWN: .*restart the node/);
     assert.deepEqual(node.requests, ['restart nobody']);
   });
 });

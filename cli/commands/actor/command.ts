@@ -1,5 +1,6 @@
 import { Option } from 'commander';
 import { AdminClient, findActor } from '../../../actors/nodes/admin.ts';
+import { CodedError } from '../../../runtime/errors.ts';
 import { formatDuration } from '../../../runtime/logging/duration.ts';
 import { FAULTS, type Fault } from '../../../runtime/supervision/child-spec.ts';
 import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
@@ -108,11 +109,17 @@ function restartCommand(): Command {
     .examples('potoroo actor restart rpc --home ./node')
     .action(async (name: string, flags: CommonFlags) => {
       const admin = client(flags);
-      await admin.restart(name);
+      await admin.restart(name).catch(explainUnknown);
       const { incarnation } = findActor(await admin.status(), name);
       if (flags.json) printJson({ actor: name, incarnation });
       else print(`${name} is running again, incarnation ${incarnation}`);
     });
+}
+
+function explainUnknown(error: unknown): never {
+  if (!(error instanceof CodedError) || error.code !== 'ACTOR_UNKNOWN') throw error;
+  const fix = 'To start an extension or a role that is new in config.json, restart the node';
+  throw new CodedError(error.code, `${error.message}. ${fix}`, error.data);
 }
 
 function client(flags: CommonFlags): AdminClient {

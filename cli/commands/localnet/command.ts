@@ -5,6 +5,7 @@ import { CHAOS_MODES, type ChaosMode } from '../../../local-network/chaos/plan.t
 import { type NodeCommand, sendNodeCommand } from '../../../local-network/control.ts';
 import { isIbcLocalnet, localnetLayout } from '../../../local-network/files.ts';
 import { parseDatabaseUrl } from '../../../runtime/io/postgres/url.ts';
+import { DEFAULT_REHEARSAL } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { SCRIPT } from '../../script.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
@@ -94,7 +95,7 @@ export function localnetCommand(): Command {
         'run the network file of a real network with throwaway keys, by default in ./rehearsal',
       )
         .conflicts(['validators', 'genesis', 'protocolVersion', 'service', 'sample', 'load', 'ibc'])
-        .implies({ dir: 'rehearsal' }),
+        .implies({ dir: DEFAULT_REHEARSAL }),
     )
     .addOption(protocolVersionOption())
     .option(

@@ -1,9 +1,10 @@
 import { Argument } from 'commander';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { VOTE_OPTIONS, type VoteOption } from '../../../actors/pocket/chain/state/delegation/vote-option.ts';
 import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { shellWord } from '../../../runtime/formats/shell.ts';
 import type { Referendum } from '../../../sdk/client/queries/types.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
@@ -14,13 +15,12 @@ import { runsAtOnce, type SubmitFlags, submitMessage, withSubmit } from '../../c
 import { Command } from '../../command.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { confirmSigning, note } from '../../terminal/terminal.ts';
-import { VALIDATOR } from '../staking/actor-types.ts';
-import { defaultActor } from '../staking/select-actor.ts';
 import { describeMessage } from '../tx/describe.ts';
 import { invalidFile, readParts } from '../tx/read-file.ts';
 import { readRivals, warnOfRivals } from './execution.ts';
 import { idArgument, listCommand, showCommand } from './show-commands.ts';
 import { forceOption, maxDepositOption, toSubmission } from './submission.ts';
+import { resolveVoter } from './voter.ts';
 
 export function referendumCommand(): Command {
   return new Command('referendum')
@@ -86,9 +86,10 @@ function voteCommand(): Command {
     .addArgument(new Argument('<option>', 'the vote').choices(VOTE_OPTIONS))
     .option(
       '--validator [address]',
-      'vote for a validator, as its output address (default: <key> if it is a validator, else that of the home)',
+      'vote for a validator, as its output address (default: the only validator of <key>, else that of the home)',
     )
-    .notes('A validator also votes for its delegators who do not. It must vote in the first 3/4 of the period.')
+    .notes(`A validator also votes for its delegators who do not. It must vote in the first 3/4 of the period.
+The separate output key of one validator needs no --validator, unless it also has delegations.`)
     .examples(
       'potoroo referendum vote alice 1 yes --wait',
       'potoroo referendum vote operator 1 no --validator VALIDATOR --wait',
@@ -106,18 +107,19 @@ async function vote(
   await submitMessage(wanted, flags, async (key, client) => {
     const { title, endHeight, validatorEndHeight, messages: changes } = await readReferendum(client, id);
     note([`referendum ${id} is ${quoted(title)}`, ...(await forecastParams(client, changes))]);
-    const last = named === undefined ? endHeight : validatorEndHeight;
-    if ((await client.height()) >= last) throw new CodedError('VOTING_CLOSED', `this vote was due by height ${last}`);
-    if (named === undefined && runsAtOnce(flags) && (await client.delegations({ delegator: key.address }).next()).done)
-      throw new CodedError(
-        'DELEGATION_UNKNOWN',
-        `${key.address} has no delegation. A validator votes with --validator`,
-      );
-    const validator = named === true ? toHex(await defaultActor(VALIDATOR, flags, key, client)) : named;
+    const height = await client.height();
+    requireOpen(height, named === undefined ? endHeight : validatorEndHeight);
+    const command = `potoroo referendum vote ${shellWord(wanted)} ${id} ${option}`;
+    const validator = await resolveVoter({ client, key, flags, command }, named);
+    if (validator !== undefined) requireOpen(height, validatorEndHeight);
     if (validator !== undefined) await warnOfOwnDelegations(client, key.address, validator, BigInt(id));
     const fields = { signer: key.address, option, validator };
     return { message: messages.voteOnReferendum({ id: BigInt(id), ...fields }), shown: { referendum: id, ...fields } };
   });
+}
+
+function requireOpen(height: bigint, last: bigint): void {
+  if (height >= last) throw new CodedError('VOTING_CLOSED', `this vote was due by height ${last}`);
 }
 
 async function warnOfOwnDelegations(client: NodeClient, delegator: string, voter: string, id: bigint): Promise<void> {

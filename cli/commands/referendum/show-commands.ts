@@ -16,6 +16,7 @@ import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { describeNewValues, paramChangesIn } from '../../client/params/describe-changes.ts';
 import { forecastParams } from '../../client/params/read-changes.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { type FormatHeight, readDeadlines } from '../../client/text/dates.ts';
 import { type Display, displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
@@ -45,11 +46,11 @@ export function listCommand(): Command {
         }),
       );
       if (flags.json) return printJson(referenda);
-      const display = await displayOf(flags);
+      const deadline = await queryNode(flags, readDeadlines);
       const rows = referenda.map(({ id, status, end_height, tally: { yes, no, total }, title }) => [
         id,
         status,
-        display.height(end_height),
+        deadline(end_height),
         percentOf(yes, total),
         percentOf(no, total),
         quoted(title),
@@ -68,9 +69,9 @@ export function showCommand(): Command {
         const found = await client.call(getReferendum, { id, height });
         return height === 0 ? withExecution(client, found) : found;
       });
-      if (flags.json) printJson(referendum);
-      else
-        print([...formatReferendum(referendum, await displayOf(flags)), ...(await describeParams(referendum, flags))]);
+      if (flags.json) return printJson(referendum);
+      const [display, deadline] = await Promise.all([displayOf(flags), queryNode(flags, readDeadlines)]);
+      print([...formatReferendum(referendum, display, deadline), ...(await describeParams(referendum, flags))]);
     });
 }
 
@@ -94,7 +95,7 @@ function messagesOf({ messages }: Shown): Message[] {
   return messages.map(({ message_type, message_bytes }) => decodeMessage(message_type, fromHex(message_bytes)));
 }
 
-function formatReferendum(one: Shown, display: Display): string[] {
+function formatReferendum(one: Shown, display: Display, deadline: FormatHeight): string[] {
   const { tally, messages, status, execution } = one;
   const rows = [
     ['referendum', one.id],
@@ -102,10 +103,8 @@ function formatReferendum(one: Shown, display: Display): string[] {
     ['status', status === 'voting' ? `voting; it would ${tally.passes ? 'pass' : 'fail'} now` : status],
     ['submitter', display.address(one.submitter)],
     ['deposit', formatTokens(one.deposit)],
-    [
-      'voting',
-      `up to height ${display.height(one.end_height)}, for validators up to ${display.height(one.validator_end_height)}`,
-    ],
+    ['voting', `up to height ${deadline(one.end_height)}`],
+    ['', `for validators up to ${deadline(one.validator_end_height)}`],
     [
       'execution',
       messages.length === 0

@@ -4,8 +4,8 @@ import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { MAX_ENTRIES } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { readPosition } from '../../client/position.ts';
-import { requireSuccess } from '../../client/receipt.ts';
 import { requireRule } from '../../client/require-rule.ts';
+import { notSentError } from '../../client/sending/not-sent.ts';
 import { runsAtOnce, type SubmitFlags } from '../../client/submit.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
 import { note } from '../../terminal/terminal.ts';
@@ -55,5 +55,5 @@ export async function reviewAmount(
 export function refuseFailingExit(forecast: DryRunResult | null, flags: LeavingFlags): void {
   if (forecast === null || flags.allowFailure || !runsAtOnce(flags)) return;
   if (/^(?:DELEGATION_EXCEEDED|DELEGATION_TOO_SMALL|UNBONDINGS_TOO_MANY):/.test(forecast.error))
-    requireSuccess(forecast, 'nothing was sent without --force, because the transaction');
+    throw notSentError(forecast, '--force');
 }

@@ -19,6 +19,7 @@ const SPANS = 5;
 const MEASURED_BLOCKS = 100_000;
 /** The default `empty_block_interval_ms`, for a chain that is too young to measure. */
 const ASSUMED_INTERVAL_MS = 1_000;
+const HOUR_MS = 3_600_000;
 const LAST_DATE_MS = Date.UTC(9999, 0);
 
 /** The heights whose times `measurePace` should get: at most six. @param oldest the node's first block */
@@ -46,7 +47,23 @@ export function estimateTimeMs(height: bigint | number, pace: ChainPace, nowMs: 
   return blocks > 0 && timeMs < LAST_DATE_MS ? timeMs : null;
 }
 
-/** `about 2027-01-22 14:05 UTC` */
-export function formatEstimate(timeMs: number): string {
-  return `about ${new Date(timeMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+/** The time of a height if every block from now on comes as fast as it can. @param intervalMs `block_interval_ms` */
+export function earliestTimeMs(height: bigint | number, latest: BlockTime, intervalMs: number): number | null {
+  return estimateTimeMs(height, { ...latest, intervalMs }, latest.timeMs);
+}
+
+/** An estimate's error grows with its distance. So it has minutes for two hours, hours for a day, and then no time. */
+export function roundEstimate(timeMs: number, nowMs: number): { atMs: number; hasTime: boolean } {
+  const hours = (timeMs - nowMs) / HOUR_MS;
+  return { atMs: hours < 2 ? timeMs : Math.round(timeMs / HOUR_MS) * HOUR_MS, hasTime: hours < 24 };
+}
+
+/** `about 2027-01-22 14:05 UTC`, `about 2027-01-22 14:00 UTC` or `about 2027-01-22` */
+export function formatEstimate(timeMs: number, nowMs = Date.now()): string {
+  const { atMs, hasTime } = roundEstimate(timeMs, nowMs);
+  return `about ${hasTime ? formatUtcMinute(atMs) : new Date(atMs).toISOString().slice(0, 10)}`;
+}
+
+export function formatUtcMinute(timeMs: number): string {
+  return `${new Date(timeMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
