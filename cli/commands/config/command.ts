@@ -54,8 +54,6 @@ Examples:
       const traced = load(home);
       const { config, overrides } = traced;
       const isNode = genesis && !hasOnlyRelayRoles(traced);
-      if (isNode && !existsSync(config.genesis_file))
-        note('This home has no genesis file. If it runs only a servicer, gateway or fisherman, pass --no-genesis.');
       checkProxySettings();
       checkFiles(config, isNode);
       if (config.database.url !== '') parseDatabaseUrl(config.database.url);
