@@ -54,7 +54,7 @@ export async function testNavigation(suite: TestContext, { network, url, open }:
       await page.keyboard.press('Enter');
     };
     await search(addressToBech32(account).toUpperCase());
-    await page.getByText(addressToBech32(account)).waitFor();
+    await page.getByRole('link', { name: addressToBech32(account), exact: true }).waitFor();
     assert.equal(new URL(page.url()).hash, `#/account/${account}`);
     await search(addressToBech32(account, 'cosmos'));
     await page.getByText('its prefix is cosmos, not poto').waitFor();

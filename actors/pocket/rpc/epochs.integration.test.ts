@@ -5,6 +5,7 @@ import { Client } from '../../../sdk/client.ts';
 import { until } from '../../../test/support/command.ts';
 import { pruneAll } from '../../../test/support/real-ledger.ts';
 import { documentedQueries } from '../../../test/support/sql-page.ts';
+import { toBech32 } from '../chain/encoding/address-text.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { epochJson } from '../chain/state/record-json.ts';
 import { connect } from '../persistence/testing/harness.ts';
@@ -100,9 +101,15 @@ test('the client and the commands show them, and verify their proofs', async () 
   assert.deepEqual([await slashedUntil(6n), await slashedUntil(7n)], [undefined, 100_007n]);
 
   const query = (...words: string[]) => run([...words, '--node', node.url, '--height', '7']);
-  assert.match(await query('query', 'epoch'), new RegExp(`^${NEWCOMER.hex} +0 +0.0 % +${STAKE} +40.0 %$`, 'm'));
+  assert.match(
+    await query('query', 'epoch'),
+    new RegExp(`^${toBech32(NEWCOMER.hex, 'test')} +0 +0.0 % +${STAKE} +40.0 %$`, 'm'),
+  );
   assert.match(await query('validator', 'status', NEWCOMER.hex), /^leads +from height 10$/m);
-  assert.match(await query('validator', 'status', OFFENDER.hex), /no voting power\nslashed .* before height 100008$/m);
+  assert.match(
+    await query('validator', 'status', OFFENDER.hex),
+    /no voting power\nslashed .* before height 100008 \(about .+\)$/m,
+  );
 
   const verify = async (tree: string, body: object): Promise<string> => {
     const proof = await post(`proof/${tree}`, body);

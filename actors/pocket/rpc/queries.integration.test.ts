@@ -297,7 +297,9 @@ test('cursors walk the whole history of an account, across and within blocks', a
   const cursor = /--cursor (\S+),/.exec(first.stderr)![1]!;
   const rest = await potoroo('query', 'txs', address, '--node', node.url, '--limit', '9', '--cursor', cursor, '--all');
   assert.deepEqual((first.stdout + rest.stdout).match(/\b[0-9a-f]{64}\b/g), hashes.flat().reverse());
-  assert.match(rest.stdout, /^4 .* 2023-11-14T22:13:22\.000Z$/m);
+  assert.match(rest.stdout, /^4 .*\n +2023-11-14T22:13:22Z /m);
+  const wide = await potoroo('query', 'txs', address, '--node', node.url, '--all', '--wide');
+  assert.match(wide.stdout, /^4 .* 2023-11-14T22:13:22\.000Z$/m);
 });
 
 test('validators are listed as of a given height, with pagination', async () => {

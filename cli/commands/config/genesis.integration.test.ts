@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { before, test } from 'node:test';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
 import { testDatabase } from '../../../actors/pocket/utility/testing/database.ts';
@@ -22,7 +22,7 @@ const init = (into: string, file: string) => runCommand('init', '--home', into, 
 const check = () => runCommand('config', 'check', '--home', home, '--json');
 
 writeFileSync(join(directory, 'valid.json'), textWith({}));
-await init(home, join(directory, 'valid.json'));
+before(() => init(home, join(directory, 'valid.json')));
 let homes = 0;
 
 /** What both commands say of a genesis file. */

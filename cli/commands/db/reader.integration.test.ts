@@ -205,7 +205,7 @@ test('every panel of the chain dashboard gives the right answer to the reader', 
 });
 
 test('the reader has the views and functions of the reference, can call each, and reaches nothing else', async () => {
-  const reference = readFileSync(join(ROOT, 'docs/reference/sql.md'), 'utf8');
+  const reference = readFileSync(join(ROOT, 'docs/reference/sql.md'), 'utf8').split('\n## Views\n')[1]!;
   const documented = new Set(
     [...reference.matchAll(/^### (v_\w+)|^\| `(\w+)\(/gm)].map(([, view, name]) => view ?? name),
   );
