@@ -7,8 +7,11 @@ export function run(bin: string, ...parameters: string[]): Promise<string> {
   return outputOf([process.execPath, bin, ...parameters], { timeout: COMMAND_LIMIT_MS });
 }
 
-export function pay(network: TestNetwork, to: string, amount: number) {
-  return network.json('account', 'send', network.accounts[0]!, to, String(amount), '--wait');
+/** Resolves once every running node has the transfer, because a node that lags refuses to spend it. */
+export async function pay(network: TestNetwork, to: string, amount: number) {
+  const result = await network.json('account', 'send', network.accounts[0]!, to, String(amount), '--wait');
+  await network.reaches(result.height, network.running);
+  return result;
 }
 
 /** @param owner an address or a key file */

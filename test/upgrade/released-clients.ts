@@ -51,7 +51,6 @@ export async function transferThroughEach(network: TestNetwork): Promise<void> {
   const clients = [...urls, urls, urls.toReversed()].map((some) => new Sdk.Client(some));
   const [signer, { hex: to }] = [Sdk.signerFromKey(testKey(50).seed), testKey(51)];
   await pay(network, signer.address, 1_000_000_000);
-  await network.reaches(await network.advance());
   const message = Sdk.messages.send({ from: signer.address, to, amount: 1n });
   await Promise.all(clients.map((client) => client.send(signer, message)));
   await Promise.all(clients.map(async (client) => client.submit(await client.sign(signer, message))));

@@ -42,7 +42,8 @@ async function switchTo(network: TestNetwork, owner: string, version: number): P
   await pay(network, sender.hex, 1_000_000);
   const before = await commit(`before ${version}`);
   const upgrade = await govern(network, owner, 'upgrade', String(version), 'next');
-  await network.reaches(upgrade.activation_height, [1]);
+  // Node 2 gets the messages that need the new version.
+  await network.reaches(upgrade.activation_height, [1, 2]);
   const after = await commit(`after ${version}`);
   assert.deepEqual([await submit(before), await submit(after)], [TX_COMMITTED, TX_COMMITTED]);
   console.log(`the network switched to version ${version} at height ${upgrade.activation_height}, and refuses replays`);
