@@ -6,6 +6,7 @@ import { checkArchive } from './archive.ts';
 import { checkBrowserPages } from './browser-pages.ts';
 import { buildRelease } from './build.ts';
 import { checkClientPackage } from './client-package.ts';
+import { checkGit } from './git.ts';
 import { checkDockerfile, checkImages } from './images.ts';
 import { checkLaunch } from './launch/launch.ts';
 import { type Network, startNetwork, stopNetwork } from './network.ts';
@@ -15,7 +16,10 @@ import { installProject, type Project } from './project.ts';
 
 type Parts<Subject> = Readonly<Record<string, (subject: Subject, context: ScenarioContext) => Promise<void>>>;
 
-const { positionals, values } = parseArgs({ allowPositionals: true, options: { images: { type: 'boolean' } } });
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { images: { type: 'boolean' }, git: { type: 'boolean' } },
+});
 const hasImages = values.images === true;
 
 const PROJECT_PARTS: Parts<Project> = {
@@ -24,10 +28,17 @@ const PROJECT_PARTS: Parts<Project> = {
   launch: ({ shellEnv }, context) => checkLaunch(shellEnv, context),
 };
 const NETWORK_PARTS: Parts<Network> = { programs: checkPrograms, browser: checkBrowserPages };
+const STANDALONE_PARTS: Parts<ScenarioContext> = {
+  archive: checkArchive,
+  images: checkImages,
+  dockerfile: checkDockerfile,
+  git: checkGit,
+};
 const ALL = [
   ...Object.keys({ ...PROJECT_PARTS, ...NETWORK_PARTS }),
   'archive',
   ...(hasImages ? ['images', 'dockerfile'] : []),
+  ...(values.git ? ['git'] : []),
 ];
 const names = chooseParts(ALL, positionals);
 
@@ -52,5 +63,5 @@ await runScenario('release', async (context) => {
       await step('Ctrl-C stops it, without a restart', () => stopNetwork(network));
     }
   }
-  await runChosen({ archive: checkArchive, images: checkImages, dockerfile: checkDockerfile }, context, context);
+  await runChosen(STANDALONE_PARTS, context, context);
 });
