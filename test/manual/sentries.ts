@@ -21,7 +21,8 @@ function blocksOf(language: string): string[] {
 /** A new validator joins behind a new sentry, and is unstaked again. */
 export async function joinBehindSentry(network: LocalNetwork): Promise<void> {
   const directory = dirname(network.directory);
-  // The new validator has over a third of the stake, so a transfer is committed only with its votes.
+  // The new validator has over a third of the stake, so a transfer is committed only with its votes. It must run
+  // until the others have its unstaking, which the last transfer shows.
   const script = `trap 'kill $(jobs -p); wait' EXIT
 ACCOUNT=$(potoroo keys list --dir localnet --field 0.path)
 SENTRY=$(potoroo init --home sentry --join 1 --unencrypted --field listen)
@@ -34,7 +35,8 @@ potoroo account send "$ACCOUNT" "$VALIDATOR" 1 --dir localnet --wait
 until potoroo status --home hidden > /dev/null; do sleep 0.5; done
 potoroo status --home hidden
 potoroo peer list --node 1
-potoroo validator unstake "$ACCOUNT" --home hidden --wait`;
+potoroo validator unstake "$ACCOUNT" --home hidden --wait
+potoroo account send "$ACCOUNT" "$VALIDATOR" 1 --dir localnet --wait`;
   const output = await pasteIntoShell(directory, script);
   assert.match(output, /^state +voting.*\npeers +1$/m);
   assert.match(output, /is a sentry of/);

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { retryUntil } from '../support/command.ts';
+import { STALL_MS } from '../support/networks/heights.ts';
 import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { RunningCommand } from '../support/running-command.ts';
 import { Reader } from './reader.ts';
@@ -14,14 +16,18 @@ export async function addValidator(network: LocalNetwork): Promise<void> {
   // Without a public address, the node listens on the loopback interface.
   await reader.paste(reader.code('Join a network').replace('--announce node.example.org', ''));
   const node = new RunningCommand('start', '--home', reader.home);
+  const ownHeight = async () => Number(await reader.paste('potoroo query height --field height'));
+  const reaches = (goal: number) =>
+    retryUntil(`height ${goal} on the new node`, async () => (await ownHeight()) >= goal, STALL_MS);
   try {
     await reader.paste(`potoroo keys create --name acme --unencrypted
 potoroo account send alice acme 20001pokt --dir localnet --wait`);
+    await reaches(await network.height(1));
     assert.match(await reader.follow('Stake'), /active/);
     await reader.follow('Accept delegations');
     await reader.follow('Pause for maintenance');
     assert.match(await reader.paste('potoroo validator list'), /paused.* 10% +"Acme"$/m);
-    await network.advances(MINIMUM_PAUSE_BLOCKS);
+    await reaches((await ownHeight()) + MINIMUM_PAUSE_BLOCKS);
     await reader.follow('Return');
     assert.match(await reader.follow('Leave'), /committed at height/);
   } finally {

@@ -7,10 +7,10 @@ export function run(bin: string, ...parameters: string[]): Promise<string> {
   return outputOf([process.execPath, bin, ...parameters], { timeout: COMMAND_LIMIT_MS });
 }
 
-/** Resolves once every running node has the transfer, because a node that lags refuses to spend it. */
+/** Resolves once every running node is past the transfer's block, because a node that lags refuses to spend it. */
 export async function pay(network: TestNetwork, to: string, amount: number) {
   const result = await network.json('account', 'send', network.accounts[0]!, to, String(amount), '--wait');
-  await network.reaches(result.height, network.running);
+  await network.reaches(await network.advanceTo(result.height + 1), network.running);
   return result;
 }
 

@@ -29,6 +29,7 @@ interface Network {
   readonly status?: {
     readonly observedGeneration: number;
     readonly conditions: readonly { type: string; status: string; reason: string; message: string }[];
+    readonly journal: { readonly height: number };
     readonly treasury: string;
     readonly validators: readonly { name: string; address: string; state: string; image: string }[];
   };
@@ -179,9 +180,9 @@ async function rollOut(cluster: Cluster): Promise<void> {
   const stopWatching = cluster.kubelet.onStart(NAMESPACE, (started) => {
     if (started.image !== image || pausedAtStart.has(started.name)) return;
     budgetsAtStart.push(readBudget().catch(String));
-    const paused = client(cluster, started.name)
-      .actors('validator')
-      .then((all) => all.filter(({ pausedHeight }) => pausedHeight !== null).map(({ address }) => address));
+    const paused = readValidators(cluster, started.name).then((all) =>
+      all.filter(({ pausedHeight }) => pausedHeight !== null).map(({ address }) => address),
+    );
     pausedAtStart.set(
       started.name,
       paused.catch((error) => [String(error)]),
@@ -324,6 +325,14 @@ function client(cluster: Cluster, except?: string): Client {
   return new Client(cluster.kubelet.url(NAMESPACE, name, RPC_PORT), { timeoutMs: HALT_MS });
 }
 
+/** The operator reads the highest node, so another one may not have the state yet on which it has acted. */
+async function readValidators(cluster: Cluster, except?: string) {
+  const node = client(cluster, except);
+  const { height } = (await readNetwork(cluster)).status!.journal;
+  await until(`block ${height}`, async () => (await node.height()) >= height, WAIT_MS);
+  return node.actors('validator');
+}
+
 function kubectl(cluster: Cluster, ...args: string[]): Promise<string> {
   return cluster.kubectl(['-n', NAMESPACE, ...args]);
 }
@@ -363,7 +372,7 @@ async function awaitReason(cluster: Cluster, reason: string, pattern = /./): Pro
 /** Waits until the operator is done, and checks on the chain that exactly these validators are active. */
 async function awaitReady(cluster: Cluster, ids: readonly number[]): Promise<void> {
   await awaitReason(cluster, 'UpToDate');
-  const active = (await client(cluster).actors('validator')).filter(
+  const active = (await readValidators(cluster)).filter(
     ({ pausedHeight, unstakingHeight }) => pausedHeight === null && unstakingHeight === null,
   );
   assert.deepEqual(
