@@ -13,6 +13,7 @@ export const ETHEREUM_SERVICE = '0021';
 /** A new node syncs from a snapshot once the chain is longer. */
 export const SNAPSHOT_THRESHOLD_BLOCKS = 200;
 
+const PRELOAD = new URL('./collect-garbage.js', import.meta.url);
 /** History and replay window are full after 500 blocks, and so have turned over many times by the second half. */
 const DATABASE = { retention: 500, snapshot_interval_blocks: 150 };
 const TX_WINDOW_BLOCKS = 500;
@@ -52,6 +53,8 @@ export function withNetwork(
   writeFileSync(genesis, JSON.stringify({ ...intervals, tx_window_blocks: TX_WINDOW_BLOCKS, params: PARAMS }));
   const options = { validators, fullNodes: 1, genesis, services: { [ETHEREUM_SERVICE]: backendUrl } };
   const note = (text: string): void => (text.includes(' exited ') ? onExit(text) : undefined);
+  // The nodes inherit this process's environment.
+  process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import ${PRELOAD}`;
   return withLocalnet(layout, options, { script: BIN, note }, async (network) => {
     for (const { home } of network.status.nodes) configure(home);
     await network.start();

@@ -112,7 +112,7 @@ let exposedGc: Gc | undefined;
 let session: Session | undefined;
 
 /** A new context has `gc` while `--expose-gc` is set, as it is in a node between starts (v8-flags.ts). */
-function findExposedGc(): Gc | undefined {
+export function findExposedGc(): Gc | undefined {
   exposedGc ??= runInNewContext('globalThis.gc');
   return exposedGc;
 }
