@@ -6,6 +6,8 @@ export interface Allowance {
   readonly name: string;
   /** It may grow by this many bytes for each new account, block or relay. */
   readonly rate?: { readonly bytes: number; readonly per: 'accounts' | 'blocks' | 'relays' };
+  /** Besides its rate, it may grow once by this much, in the unit of its kind. */
+  readonly step?: number;
   /** It may grow at any rate, but never exceed this, in the unit of its kind. */
   readonly limit?: number;
   readonly reason: string;
@@ -44,7 +46,8 @@ export const ALLOWANCES: readonly Allowance[] = [
     kind: 'external',
     name: 'persistence',
     rate: { bytes: 256, per: 'accounts' },
-    reason: `${ACCOUNTS}, which counts this much for each`,
+    step: 4.2,
+    reason: `${ACCOUNTS}. The tries reserve memory by doubling it, from 4 to 8 MiB at about 10,000 accounts`,
   },
   {
     kind: 'external',

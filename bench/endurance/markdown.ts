@@ -33,9 +33,9 @@ slope is a least-squares fit ± one standard error.
 ${sections.join('\n')}`;
 }
 
-function allowanceRow({ kind, name, rate, limit, reason }: Allowance): string[] {
+function allowanceRow({ kind, name, rate, step, limit, reason }: Allowance): string[] {
   const growth = rate ? `${rate.bytes} bytes per ${rate.per.slice(0, -1)}` : `to ${format(limit!, kind)}`;
-  return [KINDS[kind][0], name, growth, reason];
+  return [KINDS[kind][0], name, step ? `${growth}, and one step of ${format(step, kind)}` : growth, reason];
 }
 
 function formatKind(kind: Kind, trends: readonly Trend[]): string {

@@ -95,6 +95,15 @@ test('explained growth is checked against its rate or its limit', () => {
   );
 });
 
+test('an explained step passes at any time, but not twice, and does not excuse a leak of its size', () => {
+  const faultsWith = (extra: (seconds: number) => number) =>
+    faultsOf('external', 'persistence', (s) => (256 * ACCOUNTS_PER_SECOND * s) / 1e6 + 10 * sawtooth(60, s) + extra(s));
+  const stepAt = (atSeconds: number) => (s: number) => (s < atSeconds ? 0 : 6);
+  for (let at = 1_700; at < 3_600; at += 70) assert.deepEqual(faultsWith(stepAt(at)), [], `at ${at} s`);
+  assert.equal(faultsWith((s) => stepAt(2_200)(s) + stepAt(2_800)(s)).length, 1);
+  assert.equal(faultsWith((s) => perHour(18, s)).length, 1);
+});
+
 test('a value that was not measured is a fault, unless it only came late', () => {
   assert.deepEqual(
     faultsOf('heap', 'signer', () => null),

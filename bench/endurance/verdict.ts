@@ -5,6 +5,8 @@ import { KINDS, type Kind, type Problem, type Sample, WORK, type Work } from './
 
 /** The floor of a stretch of samples. Unlike the minimum, it ignores a single dip. */
 const FLOOR_PERCENT = 10;
+/** Two garbage collections by default. */
+const STEP_SAMPLES = 12;
 const HOUR_SECONDS = 3_600;
 /** If other programs take this many more cores at the end, blocks are slower for that reason alone. */
 const DISTURBING_CORES = 0.2;
@@ -126,9 +128,10 @@ function trendOf(half: readonly Sample[], kind: Kind, name: string, node: number
   const [from, to] = [floorOf(early), floorOf(late)];
   const points = pointsOf(half);
   const max = Math.max(0, ...points.map(({ y }) => y));
-  const { rate, limit } = allowanceOf(kind, name) ?? {};
+  const { rate, step = 0, limit } = allowanceOf(kind, name) ?? {};
   const explained = rate ? (rate.bytes * workBetween(first[0]!, last[0]!, rate.per)) / 1e6 : 0;
-  const allowed = explained + NOISE[kind].amount + (NOISE[kind].share ?? 0) * from;
+  const stepped = Math.min(step, largestStep(points));
+  const allowed = explained + stepped + NOISE[kind].amount + (NOISE[kind].share ?? 0) * from;
   const findFault = (): string | null => {
     if (early.length === 0 || late.length === 0) return 'not measured';
     if (limit !== undefined) return max > limit ? `reached ${format(max, kind)}, above ${format(limit, kind)}` : null;
@@ -136,6 +139,13 @@ function trendOf(half: readonly Sample[], kind: Kind, name: string, node: number
   };
   const slope = fitSlope(points);
   return { kind, name, node, from, to, max, slope, allowed: limit ? null : allowed, fault: findFault() };
+}
+
+/** The largest rise of the floor from one stretch to the next. For a steady leak it is a small part of the whole rise. */
+function largestStep(points: readonly Point[]): number {
+  const floorFrom = (start: number): number => floorOf(points.slice(start, start + STEP_SAMPLES));
+  const rises = points.slice(2 * STEP_SAMPLES).map((_, index) => floorFrom(index + STEP_SAMPLES) - floorFrom(index));
+  return Math.max(0, ...rises);
 }
 
 function floorOf(points: readonly Point[]): number {
