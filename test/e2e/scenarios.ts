@@ -243,7 +243,7 @@ export const SCENARIOS: readonly Scenario[] = [
     command: ['dist/test/kubernetes/main.js'],
     cpuSeconds: 410,
     full: ['--long', '--released', RELEASE_0_5],
-    fullIfChanged: { paths: ['operator', 'deploy'], since: '68524e48' },
+    fullIfChanged: { paths: ['operator', 'deploy'], since: '1886d4be' },
     isAlone: true,
     needs: [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')],
   },
