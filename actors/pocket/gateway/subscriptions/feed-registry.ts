@@ -7,7 +7,7 @@ import type { Upstream } from './upstream.ts';
 
 export interface Membership {
   readonly upstream: Upstream;
-  /** The backend's answer to the feed's first `eth_subscribe`. It rejects with the errors of `dial`. */
+  /** The backend's answer to the feed's first `eth_subscribe`. It rejects with the errors of `dial` and `Feed.join`. */
   readonly answer: Promise<RpcAnswer>;
   /** Each membership needs this, also if the answer is an error. */
   leave(): void;
@@ -30,6 +30,7 @@ export class FeedRegistry {
     const key = scope === undefined || sharingKey === undefined ? Symbol() : scope + sharingKey;
     const entry = this.#entries.get(key) ?? this.#create(subscription, upstream);
     const { feed } = entry;
+    const answer = feed.listeners.size === 0 ? entry.answer : share(entry);
     this.#entries.set(key, entry);
     feed.listeners.add(listener);
     const leave = (): void => {
@@ -37,7 +38,7 @@ export class FeedRegistry {
       this.#entries.delete(key);
       entry.upstream.remove(feed);
     };
-    return { upstream: entry.upstream, answer: entry.answer, leave };
+    return { upstream: entry.upstream, answer, leave };
   }
 
   /** Call this about once a second. */
@@ -49,4 +50,9 @@ export class FeedRegistry {
     const feed = new Feed(this.#options, upstream.dialer, subscription, () => keptBytesFor(this.#entries.size));
     return { feed, upstream, answer: upstream.add(feed) };
   }
+}
+
+async function share({ feed, upstream, answer }: Entry): Promise<RpcAnswer> {
+  if ('result' in (await answer)) await upstream.share(feed);
+  return answer;
 }

@@ -8,6 +8,7 @@ import type { EventHistory } from '../events/core/event-history.ts';
 import type { Seat } from '../route-picker.ts';
 import type { Connect } from '../rpc-client.ts';
 import { NEVER } from '../tracker/core/backend-view.ts';
+import { exceeds } from '../tracker/core/height.ts';
 import type { BackendDialer } from './backend-dialer.ts';
 import { type LiveEvent, LiveSource, parseLiveEvent } from './core/live-source.ts';
 import { RecentTransactions } from './core/recent-transactions.ts';
@@ -55,6 +56,8 @@ export class Feed {
   #inboxBytes = 0;
   /** Catch-ups and live events change the history, so they take turns. */
   readonly #turns = new SerialQueue();
+  /** The turn that waits for clients that join. */
+  #joining: Promise<void> | undefined;
   #isChecking = false;
   #reorganizations = 0;
 
@@ -118,6 +121,21 @@ export class Feed {
       this.#chain?.watch.noteMove(nowMs);
       this.#transactions?.noteMove(nowMs);
     });
+  }
+
+  /**
+   * A client that joins may have loaded the logs up to the announced height, and only known logs can be withdrawn. So a
+   * feed that may be behind catches up first.
+   * @throws GATEWAY_EVENTS_LOST, and the errors of `RpcClient.call`
+   */
+  async join({ seat }: RpcSocket): Promise<void> {
+    if (typeof this.#chain?.topic !== 'object') return;
+    const { history } = this.#chain;
+    this.#joining ??= this.#turns.run(async () => {
+      this.#joining = undefined;
+      if (exceeds(seat.tracker.tags.latest.announced, history.highest)) await this.#catchUp(this.#dialer.connect(seat));
+    });
+    await this.#joining;
   }
 
   stop(socket: RpcSocket): void {

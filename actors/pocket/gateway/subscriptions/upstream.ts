@@ -53,6 +53,11 @@ export class Upstream {
     });
   }
 
+  /** Prepares a feed that has started for another client. @throws as `Feed.join` does */
+  async share(feed: Feed): Promise<void> {
+    if (this.#socket !== undefined) await feed.join(this.#socket);
+  }
+
   remove(feed: Feed): void {
     this.#feeds.delete(feed);
     if (this.#feeds.size > 0) void this.#changes.run(async () => this.#socket && feed.stop(this.#socket));
