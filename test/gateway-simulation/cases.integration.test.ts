@@ -54,6 +54,13 @@ const SOFTWARE_CASES = {
   'denials count from the tries of a call': `--seed 105 ${SHORTER}`,
   'the search for an archive does not ask all servicers at once': '--seed 250 --profile polling',
   'a misspelt method causes no trials': '--seed 890 --profile polling',
+  'a future block beside a write is null at a balanced backend': '--seed 672811',
+  'the only backend that has kept a replaced block is asked for it': '--seed 672915',
+  "an archive is asked after its owner's null without evidence": '--seed 673127',
+  'an archive that was skipped for lagging is asked for an old receipt': '--seed 673952',
+  'a client that joins a busy feed is told of replaced logs': '--seed 672668',
+  'a client that joins a silent feed is told of replaced logs':
+    '--seed 124 --profile chaos --chain ethereum --block-ms 2000 --faults reorg,silent,lag,down --clients subscriber',
 };
 
 for (const [name, options] of Object.entries(CASES)) test(name, () => assertPasses(`${DEFAULTS} ${options}`));

@@ -97,7 +97,10 @@ export class Delivery {
   }
 
   #hasLackedData(backend: Backend): boolean {
-    const attempt = this.open[0]?.attempts.findLast((one) => one.backend === backend);
+    const [call] = this.open;
+    const attempt = call?.attempts.findLast((one) => one.backend === backend);
+    // A null without evidence is not checked for pruning.
+    if (attempt?.rule === 'B5' && call?.seeksHistory) return true;
     const outcome = attempt?.reply.summary.outcome ?? this.opaqueErrors.find((one) => one.backend === backend)?.kind;
     return outcome === 'pruned' || outcome === 'unsupported' || attempt?.rule === 'Z3' || attempt?.rule === 'Z4';
   }

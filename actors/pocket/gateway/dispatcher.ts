@@ -134,6 +134,7 @@ export class Dispatcher {
       await sleep(clock, Math.min(SESSION_RETRY_MS, leftMs));
       return true;
     }
+    if (leftMs >= 1) await this.#tryLastResort(delivery);
     // An absence that has its evidence stands without the fallback URL, and without a wait.
     const open = delivery.open.filter(({ best }) => best?.reply.summary.outcome !== 'absent');
     const wantsFallback = !delivery.isAnswered || open.some(({ best }) => best?.verdict !== 'confirm');
@@ -144,6 +145,11 @@ export class Dispatcher {
     await sleep(clock, waitMs);
     delivery.beginPass(open);
     return true;
+  }
+
+  async #tryLastResort(delivery: Delivery): Promise<void> {
+    const calls = delivery.open.filter(({ lastResort }) => lastResort !== undefined);
+    if (calls.length > 0) await this.#try(delivery, calls[0]!.lastResort!, delivery.call.signal, calls);
   }
 
   /** The wait before another pass, if one may help these calls. With some answer, or for a future block, they wait once. */
@@ -261,7 +267,10 @@ export class Dispatcher {
     const answered: TrackedCall[] = [];
     for (const [i, one] of asked.entries()) {
       if (replies[i] === undefined || one.isSettled) continue;
+      const { seeksHistory } = one;
       one.add(backend, replies[i], result, nowMs);
+      // A backend that was skipped for lagging may have the old data.
+      if (one.seeksHistory && !seeksHistory) delivery.skipped = [];
       answered.push(one);
       if (!call.isProbe) this.#reportDecision(one);
     }

@@ -17,6 +17,8 @@ import type { Reply } from './replies.ts';
 
 /** A backend that takes only tags gets a number again after this time. */
 const TAG_ONLY_MS = 10 * 60_000;
+/** After an empty result for an unknown block hash, this many other backends are asked for the block. */
+const MAX_HASH_DENIALS = 3;
 
 /** One backend's answer to a call, and what was decided about it. */
 export interface Attempt {
@@ -59,6 +61,11 @@ export class TrackedCall {
     );
   }
 
+  /** The backend whose empty result is for a block that the others deny. It alone may have kept a replaced block. */
+  get lastResort(): Backend | undefined {
+    return this.#denials === MAX_HASH_DENIALS ? this.attempts.find(({ rule }) => rule === 'Z2')?.backend : undefined;
+  }
+
   /** The view that suits the next try. A first try whose answer is its own evidence needs none, which spreads the load. */
   preferredView(): { readonly tag: Tag; readonly height: Height } {
     const { tag = 'latest', announced, recentFrom } = this.requirement;
@@ -87,7 +94,7 @@ export class TrackedCall {
     this.isLacking = true;
     this.#denials++;
     if (future === 'far' && this.attempts.length > 0) this.isSettled = true;
-    if (hasUnknownHash && this.emptyBlock !== undefined && this.#denials > 2) this.isSettled = true;
+    if (hasUnknownHash && this.emptyBlock !== undefined && this.#denials > MAX_HASH_DENIALS) this.isSettled = true;
   }
 
   add(backend: Backend, reply: Reply, result: RelayResult, nowMs: number): void {
@@ -138,8 +145,8 @@ export class TrackedCall {
 
   #needsProof(pinned: Height): boolean {
     const { subject, future, poll, height } = this.requirement;
-    // The likely answer is the backend's refusal, which needs none.
-    if (future !== undefined) return this.isLacking;
+    // The likely answer is the backend's refusal, which needs none. B1 rejects any answer, so it does not change that.
+    if (future !== undefined) return this.attempts.some(({ rule, verdict }) => verdict === 'reject' && rule !== 'B1');
     // The likely answer is another null, and there are new blocks for it to cover.
     if (subject.kind === 'transaction' && poll !== undefined && !reaches(poll.absentUpTo, height)) return true;
     return this.#isInDoubt() || needsView(this.requirement, pinned);
