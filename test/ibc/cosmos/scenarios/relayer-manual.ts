@@ -23,7 +23,7 @@ export async function testRelayerManual(network: Network, program: string): Prom
     await peer.transfer({ channel: 'channel-0', receiver: 'nobody', denom: 'uatom', amount: 1n });
     const output = await paste(relay);
     assert.match(output, /^1 received, 1 acknowledged, 0 timed out$/m);
-    assert.match(output, /^hub +channel-0 +pocket +07-tendermint-0 +active +2\.0 d +0$/m);
+    assert.match(output, /^hub +channel-0 +pocket +07-tendermint-0 +active +48\.0 h +0$/m);
   } finally {
     await peer.stop();
   }
