@@ -58,6 +58,13 @@ const SOFTWARE_CASES = {
   'the only backend that has kept a replaced block is asked for it': '--seed 672915',
   "an archive is asked after its owner's null without evidence": '--seed 673127',
   'an archive that was skipped for lagging is asked for an old receipt': '--seed 673952',
+  'a replaced block is found although a stuck backend has delayed the search': '--seed 682065',
+  'an answer is not cached if a later log arrives during the refresh':
+    '--seed 1284 --profile chaos --chain ethereum --block-ms 2000 --faults reorg,silent,lag,down --clients subscriber',
+  'a node that has missed a fork does not answer at safe before its balancer is known': '--seed 678975',
+  'state by the tag finalized has a witness': '--seed 677855',
+  'a block that few nodes of a backend have is announced': '--seed 675256',
+  'a shorter chain cuts no range short at a backend without batches': '--seed 677676',
   'a client that joins a busy feed is told of replaced logs': '--seed 672668',
   'a client that joins a silent feed is told of replaced logs':
     '--seed 124 --profile chaos --chain ethereum --block-ms 2000 --faults reorg,silent,lag,down --clients subscriber',

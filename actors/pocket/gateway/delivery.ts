@@ -31,9 +31,9 @@ export class Delivery {
   /** Requests of one kind are expected to take about equally long. */
   readonly kind: string;
   seats: readonly Seat[] = [];
-  /** The calls that expect a response, and the tracker's epoch when their requirements were fixed. */
+  /** The calls that expect a response, and the tracker's epoch if their requirements cover all of it. */
   calls: TrackedCall[] = [];
-  epoch = 0;
+  epoch: number | undefined;
   /** The backends that have been tried, and those that lacked the view to be. */
   tried: Backend[] = [];
   skipped: Backend[] = [];

@@ -95,6 +95,7 @@ export class Dispatcher {
       const seat = this.#hasTriesLeft(delivery) ? router.pick() : undefined;
       if (seat !== undefined) await this.#trySeat(router, seat);
       else if (!(await this.#recover(delivery, fallback))) return;
+      if (!delivery.isOver) await this.#tryLastResort(delivery);
       if (delivery.isOver || (await isErrorConfirmed(delivery))) return;
       if (delivery.seats.length > 0) await this.#findSeats(delivery);
     }
@@ -134,7 +135,6 @@ export class Dispatcher {
       await sleep(clock, Math.min(SESSION_RETRY_MS, leftMs));
       return true;
     }
-    if (leftMs >= 1) await this.#tryLastResort(delivery);
     // An absence that has its evidence stands without the fallback URL, and without a wait.
     const open = delivery.open.filter(({ best }) => best?.reply.summary.outcome !== 'absent');
     const wantsFallback = !delivery.isAnswered || open.some(({ best }) => best?.verdict !== 'confirm');
@@ -149,7 +149,8 @@ export class Dispatcher {
 
   async #tryLastResort(delivery: Delivery): Promise<void> {
     const calls = delivery.open.filter(({ lastResort }) => lastResort !== undefined);
-    if (calls.length > 0) await this.#try(delivery, calls[0]!.lastResort!, delivery.call.signal, calls);
+    if (calls.length === 0 || delivery.servicersUntilMs - this.#options.clock.monotonicMs() < 1) return;
+    await this.#try(delivery, calls[0]!.lastResort!, delivery.call.signal, calls);
   }
 
   /** The wait before another pass, if one may help these calls. With some answer, or for a future block, they wait once. */

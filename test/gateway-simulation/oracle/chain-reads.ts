@@ -8,6 +8,8 @@ import type { Moment } from './shown.ts';
 const MAX_REUSE_MS = { coalesced: 30_000, hit: 10_000 };
 /** After recovery, an answer may be this much older than a block and a round trip. */
 const MAX_AGE_MS = 2_000;
+/** The model's longest `cache_tip_ms`, for which a cached head stands if no other call shows the next. */
+const MAX_TIP_AGE_MS = 5_000;
 /** Every healthy backend has a block after this time. */
 const SPREAD_MS = 100;
 /** At first, a branch that is no longer than the old one looks like lag. */
@@ -57,7 +59,8 @@ export function checkChainRead(facts: Facts, read: Read): void {
       facts.report('reuse', `no backend still answers ${answer()}`);
   }
   if (began.atMs >= facts.recoveredMs) {
-    const oldest = headAt(facts.tree, began.atMs - facts.blockMs - facts.roundTripMs - MAX_AGE_MS);
+    const maxAgeMs = cache === 'hit' ? MAX_TIP_AGE_MS : MAX_AGE_MS;
+    const oldest = headAt(facts.tree, began.atMs - facts.blockMs - facts.roundTripMs - maxAgeMs);
     if (newest.id < oldest.id)
       facts.report(
         'progress',

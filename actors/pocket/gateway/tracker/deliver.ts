@@ -10,8 +10,8 @@ import type { Heads } from './heads.ts';
 import type { Reply } from './replies.ts';
 import type { Attempt, TrackedCall } from './tracked-call.ts';
 
-/** Returns a call's best answer, and notes what it shows to the client. @param epoch the tracker's before the first try */
-export function deliver({ call, requirement, best }: TrackedCall, heads: Heads, epoch: number): Answer {
+/** Returns a call's best answer, and notes what it shows to the client. @param epoch see `Delivery` */
+export function deliver({ call, requirement, best }: TrackedCall, heads: Heads, epoch: number | undefined): Answer {
   invariant(best !== undefined && best.verdict !== 'reject', 'no client gets a rejected answer');
   const { backend, reply, verdict } = best;
   const { subject } = requirement;

@@ -17,6 +17,8 @@ export type Form = 'as-written' | 'first' | 'later';
 /** What the gateway knew before it sent a request. What it learns later is no evidence. */
 interface Snapshot {
   readonly atMs: number;
+  /** True if the backend refuses the batch with a witness. */
+  readonly isOneNode: boolean;
   readonly announced: Height;
   readonly head: Height;
   /** The lowest head that any of the backend's nodes may have. */
@@ -99,6 +101,7 @@ export function needsWitness(
   if (isNearHead && (!trustsReport || view.isBalanced)) return true;
   if (isFinalityTag(tag) && subject.kind !== 'head') {
     // A node that lags has an older block at `safe` or `finalized`, and may have another one at a recent height.
+    if (pinned === undefined && requirement.height !== undefined) return true;
     const mayDiffer = view.isBalanced || tracker.reorganizations > 0;
     // A node that has missed a reorganization is barely behind, but differs all the way back to the fork.
     const depth = view.isBalanced && tracker.reorganizations > 0 ? REORG_DEPTH : 0n;
@@ -114,7 +117,7 @@ function takeSnapshot({ view, tracker }: Backend, plans: readonly Plan[], isOneN
   const head = view.heightAt('latest', atMs);
   const lowestHead = isOneNode || head === undefined ? head : (before(head, tracker.rules.allowance) ?? 0n);
   const tagged = plans.map(({ requirement }) => view.heightAt(requirement.tag ?? 'latest', atMs));
-  return { atMs, announced: tracker.tags.latest.announced, head, lowestHead, tagged };
+  return { atMs, isOneNode, announced: tracker.tags.latest.announced, head, lowestHead, tagged };
 }
 
 function findBranch({ view }: Backend, plans: readonly Plan[]): WitnessBlock | undefined {

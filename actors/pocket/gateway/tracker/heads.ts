@@ -16,7 +16,7 @@ const MAX_SHOWN_HASHES = 1_024;
 /** A poll finds a new block by itself, so it renews the heights only after this time without a report. */
 const POLLING_IDLE_MS = 60_000;
 /** The probes for a block that a backend has served by its number. Each may reach another of its nodes. */
-const NUMBERED_HINT_PROBES = 5;
+const NUMBERED_HINT_PROBES = { usual: 5, balanced: 10 };
 
 /** A client has seen a block that may be above the announced height. */
 interface Hint {
@@ -81,6 +81,11 @@ export class Heads {
       isByNumber: isByNumber || last?.isByNumber === true,
       atMs,
     });
+  }
+
+  /** True if a client may have seen a block above the announced height. */
+  hasHints(tracker: ChainTracker): boolean {
+    return this.#scheduleOf(tracker).hints.size > 0;
   }
 
   hasShown(tracker: ChainTracker, hash: string): boolean {
@@ -188,11 +193,11 @@ export class Heads {
 
   /** Returns true if the hint's backend has reported its head. */
   async #askAbout({ backend, height, isByNumber, atMs }: Hint): Promise<boolean> {
-    for (let probes = isByNumber ? NUMBERED_HINT_PROBES : 1; probes > 0; probes--) {
+    for (let probes = 0; probes < NUMBERED_HINT_PROBES[backend.view.isBalanced ? 'balanced' : 'usual']; probes++) {
       if (!(await this.#probes.askHead(backend, 'latest', atMs))) return false;
       // The nodes of one backend are no further apart than the allowance.
       const mayBeOtherNode = reaches(backend.view.height, before(height, backend.tracker.rules.allowance));
-      if (reaches(backend.view.height, height) || !mayBeOtherNode) break;
+      if (!isByNumber || reaches(backend.view.height, height) || !mayBeOtherNode) break;
     }
     return true;
   }

@@ -21,7 +21,7 @@ export interface Reply extends CallResponse {
 
 /** What is known about the one node of a backend that has run a request. */
 interface NodeEvidence extends Pick<Evidence, 'view' | 'head'> {
-  /** True if it is behind other nodes of the backend, whose reports then do not hold for it. */
+  /** True if it may be behind other nodes of the backend, whose reports then do not hold for it. */
   readonly isLagging: boolean;
 }
 
@@ -67,7 +67,10 @@ function readWitness(
   view.noteLag((announced ?? witness) - witness, nowMs);
   // A node may run the witness after the call, so the witness can only lower the view.
   const known = lower(head, witness);
-  return { view: known, head: known, isLagging: view.isBalanced && !reaches(witness, lower(view.peak, announced)) };
+  const isBehindOthers = view.isBalanced && !reaches(witness, lower(view.peak, announced));
+  // A node that has missed a reorganization may be the first sign of a load balancer.
+  const mayBeOnOldBranch = tracker.reorganizations > 0 && !reaches(witness, announced);
+  return { view: known, head: known, isLagging: isBehindOthers || mayBeOnOldBranch };
 }
 
 function reportToTracker(

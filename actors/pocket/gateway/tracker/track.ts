@@ -32,7 +32,8 @@ export async function trackCalls(
   const isPolling = subjects.every(({ isPending }, i) => isPending || tracker.polls.find(keys[i], nowMs));
   if (!isProbe) await heads.refresh(backends, subjects, isPolling);
   const isTracked = isProbe || tracker.hasHeights;
-  delivery.epoch = tracker.epoch;
+  // A hint that has come during the refresh is part of the epoch, but not of the requirements.
+  delivery.epoch = heads.hasHints(tracker) ? undefined : tracker.epoch;
   delivery.calls = subjects.map((one, i) => {
     const subject = isTracked || !(isOnChain(one) || one.isPending) ? one : OPAQUE;
     const isShown = typeof one.block === 'object' && heads.hasShown(tracker, one.block.hash);

@@ -1,9 +1,10 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { Delivery } from '../../delivery.ts';
 import type { Backend } from '../../route-picker.ts';
-import { exceeds } from '../core/height.ts';
+import { before, exceeds, lower, reaches } from '../core/height.ts';
 import { findHistoryNeed } from '../core/history.ts';
 import type { Plan } from '../core/plan.ts';
+import { isExecuted } from '../core/summary.ts';
 import { verify } from '../core/verify.ts';
 import type { Exchange } from '../exchange.ts';
 import type { Probes } from '../probes.ts';
@@ -14,7 +15,7 @@ import { findMissingPart, readSample } from './samples.ts';
 
 /**
  * An answer without data counts only within the blocks that its backend is known to have. This adds the evidence for
- * both ends to such replies. It describes the backend's software, so it may be collected after the call.
+ * both ends to such replies. It describes the backend's software or lowers its view, so it may follow the call.
  */
 export class BoundsCheck {
   readonly #clock: Clock;
@@ -30,7 +31,7 @@ export class BoundsCheck {
   /** Returns undefined if there is no probe to wait for, which is usual. */
   addEvidence(
     delivery: Delivery,
-    { backend, plans }: Exchange,
+    { backend, plans, snapshot }: Exchange,
     replies: readonly (Reply | undefined)[],
   ): Promise<unknown> | undefined {
     if (delivery.call.isProbe) return undefined;
@@ -40,10 +41,29 @@ export class BoundsCheck {
       // Most answers are results at a tag.
       if (reply.summary.outcome === 'result' && isAtTag(plans[i]!)) continue;
       const checkLowerEnd = () => this.#checkLowerEnd(delivery, backend, plans[i]!, reply);
-      const wait = this.#checkUpperEnd(delivery, backend, plans[i]!, reply)?.then(checkLowerEnd) ?? checkLowerEnd();
+      const lacksWitness = snapshot.isOneNode && plans[i]!.requirement.subject.first !== undefined;
+      const upperEnd = lacksWitness
+        ? this.#checkHead(delivery, backend, plans[i]!, reply)
+        : this.#checkUpperEnd(delivery, backend, plans[i]!, reply);
+      const wait = upperEnd?.then(checkLowerEnd) ?? checkLowerEnd();
       if (wait !== undefined) waits.push(wait);
     }
     return waits.length > 0 ? Promise.all(waits) : undefined;
+  }
+
+  /** The head may have gone back since its report, and have cut the range short. A probe stands in for the witness. */
+  #checkHead(
+    delivery: Delivery,
+    backend: Backend,
+    { proof }: Plan,
+    { summary, evidence }: Reply,
+  ): Promise<void> | undefined {
+    const isNearHead = reaches(proof, before(evidence.view, backend.tracker.rules.allowance));
+    if (!isExecuted(summary.outcome) || !isNearHead || reaches(summary.number, proof)) return undefined;
+    const probe = this.#probes.askHead(backend, 'latest', this.#clock.monotonicMs(), delivery.call.account);
+    return this.#after(probe, delivery, () => {
+      evidence.view = lower(evidence.view, backend.view.height);
+    });
   }
 
   #checkUpperEnd(
@@ -83,7 +103,7 @@ export class BoundsCheck {
 
   /** Concludes when the probes end, or earlier to leave time for another try. */
   #after(
-    probes: Promise<void> | undefined,
+    probes: Promise<unknown> | undefined,
     { servicersUntilMs }: Delivery,
     conclude: () => void,
   ): Promise<void> | undefined {
@@ -93,7 +113,7 @@ export class BoundsCheck {
         Math.max(0, Math.ceil((servicersUntilMs - this.#clock.monotonicMs()) / 3)),
         resolve,
       );
-      probes.finally(cancel).then(resolve, reject);
+      probes.finally(cancel).then(() => resolve(), reject);
     }).then(conclude);
   }
 }

@@ -10,8 +10,8 @@ export interface Evidence {
   readonly pinned: Height;
   /** True if the backend has had a result for this method with such a number. */
   readonly acceptsNumber: boolean;
-  /** The highest block that the node is known to have had when it ran the call. */
-  readonly view: Height;
+  /** The highest block that the node is known to have had when it ran the call. `BoundsCheck` may lower it. */
+  view: Height;
   /** The head, and the block at the call's tag, that the backend reported before the call was sent. */
   readonly head: Height;
   readonly tagged: Height;
