@@ -22,7 +22,7 @@ import { transactionTrace } from '../chain/transactions/trace.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import type { PersistenceProtocol, RelayRequest } from '../persistence/protocol.ts';
 import { asBlockInvalid, asBlockValidation, BlockChecker } from './block-checker.ts';
-import { AdaptiveBlockSize } from './core/adaptive-block-size.ts';
+import { AdaptiveBlockSize, limitForRound } from './core/adaptive-block-size.ts';
 import { BatchLedger, type BatchView, type BlockOutcome } from './core/batch/batch-ledger.ts';
 import { BlockBalances } from './core/batch/block-balances.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
@@ -345,7 +345,7 @@ export class BlockExecutor {
     return {
       bytes: Math.min(bytes, terms.maxBytes ?? bytes),
       overheadBytes: TRANSACTION_OVERHEAD_BYTES,
-      transactions: this.#maxTransactions,
+      transactions: limitForRound(this.#maxTransactions, terms.round ?? 0),
       claims: Math.max(0, ...sessions.map(({ claimsPerBlock }) => claimsPerBlock)),
       proofs: Math.max(0, ...sessions.map(({ proofsPerBlock }) => proofsPerBlock)),
       reports: Math.max(0, ...sessions.map(({ reportsPerBlock }) => reportsPerBlock)),

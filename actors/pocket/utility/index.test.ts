@@ -201,6 +201,16 @@ test('accepted transactions that are currently unfunded also survive an actor cr
   assert.deepEqual(await w.pendingHashes(), [hashOf(tx)]);
 });
 
+test('blocks shrink from the third round of a height on', async () => {
+  const w = await world({ max_proposed_transactions: 440 });
+  for (const from of [alice, bob])
+    await w.submit(...Array.from({ length: 60 }, (_, n) => send(from, carol.address, 1n, `${n}`)));
+  const sizes = [];
+  for (const round of [0, 1, 2, 3, 1_000])
+    sizes.push(decodeBlock((await w.propose(leader.address, { round })).block).transactions.length);
+  assert.deepEqual(sizes, [120, 120, 110, 100, 100]);
+});
+
 test('transfers that an account can no longer fund do not keep other senders out of blocks', async () => {
   const w = await world({ max_proposed_transactions: 10 });
   const stuck = Array.from({ length: 20 }, (_, n) => send(alice, carol.address, 39_000n, `${n}`));

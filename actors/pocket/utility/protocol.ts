@@ -108,6 +108,8 @@ export const utilityProtocol = defineProtocol('utility', {
         maxBytes?: number | undefined;
         /** The current timeout of round 0, of which the block may take a share. */
         timeoutMs?: number | undefined;
+        /** A late round gets a smaller block. */
+        round?: number | undefined;
       },
       { block: Uint8Array; blockHash: Uint8Array }
     >(
@@ -123,6 +125,7 @@ export const utilityProtocol = defineProtocol('utility', {
         'lateVotes',
         'maxBytes',
         'timeoutMs',
+        'round',
       ],
       ['block', 'blockHash'],
     ),

@@ -1,5 +1,5 @@
 import { decodeBlock } from '../../../actors/pocket/chain/blocks/block.ts';
-import { AdaptiveBlockSize } from '../../../actors/pocket/utility/core/adaptive-block-size.ts';
+import { AdaptiveBlockSize, limitForRound } from '../../../actors/pocket/utility/core/adaptive-block-size.ts';
 import { memoize } from '../memoize.ts';
 
 /** The first byte of a transaction that stands for many transfers. The next two bytes are their number. */
@@ -42,10 +42,11 @@ export class Processor {
   }
 
   /** The transactions that fill a proposal. */
-  fill(timeoutMs: number | undefined): Uint8Array[] {
+  fill(timeoutMs: number | undefined, round: number): Uint8Array[] {
     if (timeoutMs !== undefined) this.#blockSize.setTimeout(timeoutMs);
     if (this.batchSize === 0) return [];
-    const count = this.limit - (this.limit % this.batchSize);
+    const limit = limitForRound(this.limit, round);
+    const count = limit - (limit % this.batchSize);
     return [Uint8Array.of(TRANSFERS, count >> 8, count & 255)];
   }
 

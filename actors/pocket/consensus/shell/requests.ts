@@ -129,6 +129,7 @@ async function propose(
     lateVotes,
     maxBytes,
     timeoutMs,
+    round,
     ...terms
   }: Extract<CoreRequest, { kind: 'propose' }>,
   trace: string,
@@ -137,7 +138,7 @@ async function propose(
     ...(await signer.ask('beacon', { height: terms.height, previous }, { trace })),
     previous,
   };
-  const { block } = await utility.ask(kind, { ...terms, beacon, lateVotes, maxBytes, timeoutMs }, { trace });
+  const { block } = await utility.ask(kind, { ...terms, beacon, lateVotes, maxBytes, timeoutMs, round }, { trace });
   return block;
 }
 

@@ -76,3 +76,11 @@ export class AdaptiveBlockSize {
     return knownMs === 0 ? eachMs : (knownMs + eachMs) / 2;
   }
 }
+
+/**
+ * A leader measures only its own machine, so its blocks may be too slow for the replicas in every round. One failed
+ * round usually means an offline leader. Each further one divides the limit by four.
+ */
+export function limitForRound(limit: number, round: number): number {
+  return Math.min(limit, Math.max(MIN_MESSAGES, Math.floor(limit / 4 ** (round - 1))));
+}

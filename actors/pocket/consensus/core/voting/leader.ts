@@ -106,6 +106,7 @@ function proposeWhenDue(s: State, lead: PlannedLead) {
     timestamp_ms: presentMs > nextMs ? presentMs : nextMs,
     proposer: settings.self,
     timeoutMs: roundTimeMs(s, 0),
+    round: s.view.round,
     ...buildHeaderCertificates(s),
     ...(maxBytes !== null && { maxBytes }),
     ...(hasBeacon ? { previousBeacon: tip.beacon ?? tip.blockHash } : {}),
