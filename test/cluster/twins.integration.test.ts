@@ -16,8 +16,8 @@ import { loadKeysOf } from '../support/checks/load.ts';
 import { potoroo, until } from '../support/command.ts';
 import { createNode, type TestNode } from '../support/networks/test-node.ts';
 
-/** The round timeout, after which three validators continue without the fourth. */
-const TIMEOUT_MS = 5_000;
+/** The round timeout. Rounds fail until the twins lead one. */
+const TIMEOUT_MS = 2_000;
 const LIMIT_MS = 120_000;
 
 let stage: SweepNetwork;
@@ -25,9 +25,9 @@ let stage: SweepNetwork;
 let twin: TestNode;
 let clients: readonly NodeClient[];
 
-// No block is decided before both are up. A later twin would be refused, because its record would lack votes of the chain.
+// No block is decided before both have proposed. A twin that missed one would stop, because its record would lack a vote.
 before(async () => {
-  stage = await SweepNetwork.open({ timeoutMs: TIMEOUT_MS });
+  stage = await SweepNetwork.open({ timeoutMs: TIMEOUT_MS, awaitsDoubleSign: true });
   const { network, victim } = stage;
   const home = twinHome('twin');
   const status = { ...victim, home, log: join(home, 'node.log') };

@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts
 import { editGenesis } from '../support/edit-config.ts';
 import { TestNetwork } from '../support/networks/test-network.ts';
 import type { HostNotice, HostRequest } from '../support/one-thread/host.ts';
-import { STATEMENTS_FILE, VICTIM_RECORD, WITHHELD_PROPOSER } from './record-line.ts';
+import { AWAITS_DOUBLE_SIGN, STATEMENTS_FILE, VICTIM_RECORD, WITHHELD_PROPOSER } from './record-line.ts';
 
 const OBSERVER = new URL('./observer.js', import.meta.url);
 const RESEND_MS = 200;
@@ -24,6 +24,8 @@ export interface SweepNetworkOptions {
   readonly genesis?: object;
   /** The victim's proposed blocks are recorded, but the other validators behave as if they were lost. */
   readonly withholdsProposals?: boolean;
+  /** The other validators get no proposed block until the victim has proposed two in one view. */
+  readonly awaitsDoubleSign?: boolean;
 }
 
 /**
@@ -40,19 +42,20 @@ export class SweepNetwork {
   readonly #ended: Promise<unknown>;
   #failure: string | undefined;
 
-  private constructor(network: TestNetwork, database: EmbeddedDatabase, { withholdsProposals }: SweepNetworkOptions) {
+  private constructor(network: TestNetwork, database: EmbeddedDatabase, options: SweepNetworkOptions) {
     this.network = network;
     this.victim = network.node(1);
     this.statements = join(network.directory, 'statements.jsonl');
     this.genesis = readFileSync(network.home(1).genesis, 'utf8');
     this.#database = database;
     writeFileSync(this.statements, '');
-    const withheld = withholdsProposals ? this.victim.address : '';
+    const withheld = options.withholdsProposals ? this.victim.address : '';
     const env = {
       ...process.env,
       [STATEMENTS_FILE]: this.statements,
       [VICTIM_RECORD]: join(network.home(1).signer, 'record'),
       [WITHHELD_PROPOSER]: withheld,
+      [AWAITS_DOUBLE_SIGN]: options.awaitsDoubleSign ? 'yes' : '',
     };
     this.#observer = fork(OBSERVER, ['host'], { execArgv: [], detached: true, stdio: ['ignore', 2, 2, 'ipc'], env });
     this.#observer.on('message', ({ failure }: HostNotice) => (this.#failure ??= failure));

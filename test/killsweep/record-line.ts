@@ -2,6 +2,8 @@
 export const STATEMENTS_FILE = 'POTOROO_STATEMENTS';
 /** Environment variable with the address of a validator whose blocks are recorded, but not passed to consensus. */
 export const WITHHELD_PROPOSER = 'POTOROO_WITHHELD_PROPOSER';
+/** Environment variable that is not empty if proposals wait at a `ProposalGate`. */
+export const AWAITS_DOUBLE_SIGN = 'POTOROO_AWAITS_DOUBLE_SIGN';
 /** Environment variable with the path of the victim's safety record. */
 export const VICTIM_RECORD = 'POTOROO_VICTIM_RECORD';
 

@@ -6,9 +6,20 @@ import type { P2pStart } from '../../actors/pocket/p2p/config.ts';
 import p2p from '../../actors/pocket/p2p/index.ts';
 import type { P2pProtocol } from '../../actors/pocket/p2p/protocol.ts';
 import { defineActor } from '../../runtime/actor/actor.ts';
-import { type EndLine, type RecordLine, STATEMENTS_FILE, VICTIM_RECORD, WITHHELD_PROPOSER } from './record-line.ts';
+import { ProposalGate } from './proposal-gate.ts';
+import {
+  AWAITS_DOUBLE_SIGN,
+  type EndLine,
+  type RecordLine,
+  STATEMENTS_FILE,
+  VICTIM_RECORD,
+  WITHHELD_PROPOSER,
+} from './record-line.ts';
 import { PREPARE, PROPOSAL, readMessage } from './statement.ts';
 import { isMissingFrom } from './unrecorded.ts';
+
+/** The observer's validators share it. */
+const gate = process.env[AWAITS_DOUBLE_SIGN] ? new ProposalGate() : undefined;
 
 export default defineActor<P2pProtocol, P2pStart>({
   ...p2p,
@@ -24,6 +35,7 @@ export default defineActor<P2pProtocol, P2pStart>({
           const line = lineOf(from, message);
           writeSync(fd, `${JSON.stringify(line)}\n`);
           if (line.sender === process.env[WITHHELD_PROPOSER] && line.type === PROPOSAL && line.step === PREPARE) return;
+          if (gate) return gate.pass(readMessage(message).statement, () => context.emit(type, body, trace));
         }
         context.emit(type, body, trace);
       },
