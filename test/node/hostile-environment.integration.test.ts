@@ -169,6 +169,10 @@ test('a validator keeps voting in a hostile environment', async (t) => {
     assert.ok((await commitBatch(urls(), key.seed)) >= BATCH_TRANSFERS);
   });
 
+  // The route may still have its list from before the last restart.
+  await until('the restart is listed', async () =>
+    (await actors()).some(({ name, restarts }) => name === 'utility' && restarts > 0),
+  );
   const { telemetry: _, ...restarts } = Object.fromEntries(
     (await actors()).map(({ name, restarts }) => [name, restarts]),
   );

@@ -73,10 +73,15 @@ async function measure(schema: string, size: StateSize): Promise<Map<string, num
     await network.advance(3);
     const backlog = `select from ${schema}.index_tail union all select from ${schema}.address_queue`;
     await network.until('the end of indexing', async () => (await sql.unsafe(backlog)).length === 0);
-    const samples = await routeSamples(network.node(1).rpc_url);
     for (const [condition, plans] of Object.entries(PLANS)) {
       await sql.unsafe(`alter system set plan_cache_mode = ${plans}`);
       await sql`select pg_reload_conf()`;
+      // Some routes keep their answer for a while, and would read nothing in a quick second pass.
+      if (costs.size > 0) {
+        await network.control('stop', 1);
+        await network.control('start', 1);
+      }
+      const samples = await routeSamples(network.node(1).rpc_url);
       for (const { name, send } of samples) costs.set(`${name}, ${condition}`, await pagesTouchedBy(send));
       await sql`analyze`;
     }
