@@ -42,6 +42,8 @@ export class StandInNode {
   height = 25;
   /** The age of the latest block. */
   ageMs = 0;
+  /** Replaces the latest block in the health report, which a node caches. */
+  cachedTip: { height: number; block_time: string } | undefined;
   stake = '1500000000000';
   /** Governance parameters. */
   params = PARAMS;
@@ -114,7 +116,7 @@ export class StandInNode {
     if (path === '/v1/health') {
       const tip = { height: this.height, block_time: new Date(Date.now() - this.ageMs).toISOString() };
       const state = { live: true, ready: true, degraded: false, syncing: false, sync_state: 'synced' };
-      return { ...tip, ...state, reasons: [], peers: 0, network_id: 'test' };
+      return { ...tip, ...this.cachedTip, ...state, reasons: [], peers: 0, network_id: 'test' };
     }
     if (path === '/v1/query/all_chain_params') {
       return [...this.params].map(([name, value]) => ({ parameter_name: name, parameter_value: value }));
@@ -136,6 +138,11 @@ export class StandInNode {
     if (path === '/v1/query/claims') return { claims: [], total_claims: 0, ...PAGE };
     if (path === '/v1/query/report_cards') return { report_cards: [], total_report_cards: 0, ...PAGE };
     if (path === '/v1/query/servicer') return this.#actor(this.delegate, '', 'servicer');
+    if (path === '/v1/query/blocks') {
+      const tip = { height: this.height, hash: HASH, timestamp_ms: Date.now() - this.ageMs };
+      const blocks = [{ ...tip, proposer: '', transactions: 0, size_bytes: 0, round: 0, signers: [] }];
+      return { blocks, total_blocks: this.height + 1, ...PAGE };
+    }
     if (path === '/v1/query/tx_hashes') return this.#blocks(Number(request.from), Number(request.to));
     if (path === '/v1/query/tx')
       return this.committed.has(request.hash) ? receiptOf(request.hash) : failure('TX_NOT_FOUND');

@@ -40,3 +40,16 @@ test('a transaction has expired once every block of its window is known to lack 
   await assert.rejects(chain.submit(UPDATE, expire), mayBeTooLarge);
   assert.equal(synced.queries.get('/v1/query/tx_hashes'), 1);
 });
+
+test('the head after a transaction is not the older block of a cached health report', async (t) => {
+  const { synced, chain } = await behindBalancer(t);
+  synced.cachedTip = { height: synced.height, block_time: new Date(0).toISOString() };
+  const sentNs = chain.nowNs();
+  await chain.submit(UPDATE, (hash) => {
+    synced.committed.add(hash);
+    synced.height = 40;
+  });
+  const { height, timeNs } = await chain.head();
+  assert.equal(height, 40n);
+  assert.ok(timeNs >= sentNs);
+});

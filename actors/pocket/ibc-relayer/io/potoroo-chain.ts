@@ -5,7 +5,7 @@ import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import type { CallOptions } from '../../api/client/connection.ts';
 import { printable } from '../../api/client/node-error.ts';
 import { followCursor } from '../../api/client/paging.ts';
-import { type Block, getBlock } from '../../api/routes/blocks.ts';
+import { type Block, getBlock, listBlocks } from '../../api/routes/blocks.ts';
 import { getCheckpoint, getCheckpointValidators, submitEvidence } from '../../api/routes/checkpoints.ts';
 import { getParam } from '../../api/routes/governance/governance.ts';
 import { listIbcEntries, proveIbcKeys } from '../../api/routes/ibc.ts';
@@ -131,10 +131,14 @@ export class PotorooChain implements Chain {
 
   async head(): Promise<Head> {
     const chainId = await this.#submitter.networkId();
+    const seen = this.#seen.state.height;
     const head = await this.#endpoints.head(async (api) => {
       const { height, block_time, network_id = chainId } = await api.call(getHealth);
       const timeNs = convertAnswer('health', () => BigInt(Date.parse(block_time)) * NS_PER_MS);
-      return { chainId: printable(network_id), height: BigInt(height), timeNs };
+      // A node caches its health briefly. On an idle chain, the block before the latest can be hours old.
+      const tip = height < seen ? await readTip(api) : { height: BigInt(height), timeNs };
+      requireHeight(tip.height, seen);
+      return { chainId: printable(network_id), ...tip };
     });
     this.#seen.state.record(head.height);
     return head;
@@ -434,4 +438,10 @@ export class PotorooChain implements Chain {
     const { height } = this.#seen.state;
     return { isBehind: (result) => (result as StatePage).height < height };
   }
+}
+
+async function readTip(api: NodeApi): Promise<Pick<Head, 'height' | 'timeNs'>> {
+  const [block] = (await api.call(listBlocks, { per_page: 1, sort: 'desc' })).blocks;
+  if (block === undefined) throw invalidResponse('the chain has no block');
+  return { height: BigInt(block.height), timeNs: BigInt(block.timestamp_ms) * NS_PER_MS };
 }

@@ -1,4 +1,5 @@
 import { getCheckpoint, getCheckpointValidators } from '../../../../actors/pocket/api/routes/checkpoints.ts';
+import { getHealth } from '../../../../actors/pocket/api/routes/node.ts';
 import { HEIGHT_HEADER } from '../../../../actors/pocket/api/routes/route.ts';
 import { broadcastTxSync } from '../../../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { getTx } from '../../../../actors/pocket/api/routes/transactions/transactions.ts';
@@ -7,6 +8,8 @@ import { type Dialect, jsonReply, type Reply } from './proxy.ts';
 
 const KEPT_REQUESTS = 1_000;
 const KEPT_HEIGHTS = 8;
+/** A node's cached health report can miss the latest block. The proxy makes that certain, and makes it last this long. */
+const STALE_HEALTH_MS = 3_000;
 /** The error of a node that lacks the block. */
 const MISSING: Readonly<Record<string, string>> = {
   [getTx.path]: 'TX_NOT_FOUND',
@@ -19,12 +22,19 @@ const heightOf = ({ headers }: Reply): number => Number(headers?.[HEIGHT_HEADER]
 /** A node serves only its latest IBC state, so a backend that is behind repeats an earlier response to the request. */
 export function potorooDialect(): Dialect {
   const history = new BoundedMap<string, Reply[]>(KEPT_REQUESTS);
+  let health: { reply: Reply; untilMs?: number } | undefined;
+  const withCachedBody = (reply: Reply): Reply => {
+    const nowMs = performance.now();
+    if (health && heightOf(reply) > heightOf(health.reply)) health.untilMs ??= nowMs + STALE_HEALTH_MS;
+    if (!health?.untilMs || nowMs >= health.untilMs) health = { reply };
+    return { ...reply, body: health.reply.body };
+  };
   return {
     transactionIn: ({ path, body }) => (path === broadcastTxSync.path ? JSON.parse(body).raw_hex_bytes : undefined),
     accepted: jsonReply({ code: 0, message: '' }),
     failure: jsonReply({ code: 'INTERNAL_ERROR', message: 'The database is restarting.' }, 500),
     async answer({ path, body, lagBlocks, forward }) {
-      const latest = await forward();
+      const latest = path === getHealth.path ? withCachedBody(await forward()) : await forward();
       const earlier = (history.get(path + body) ?? []).filter((reply) => heightOf(reply) < heightOf(latest));
       history.setNewest(path + body, [...earlier, latest].slice(-KEPT_HEIGHTS));
       if (lagBlocks === 0) return latest;
