@@ -101,6 +101,19 @@ test('the blocks of an earlier overload do not hide a fixed delay', () => {
   assert.ok(mean > 5_000, `${mean}`);
 });
 
+test('a fixed delay just below the time allowed is found, whatever size the blocks had before', () => {
+  for (let delayMs = 380; delayMs <= 520; delayMs++) {
+    for (const before of [200, 500, 1_000, 2_000, 4_000]) {
+      const room = new AdaptiveBlockSize();
+      room.setTimeout(2_000);
+      fill(room, 8, healthyMs);
+      for (let block = 0; block < 40; block++) room.note('transfers', before, 501);
+      const mean = meanOf(fill(room, 24, (size) => delayMs + size / 20).slice(16));
+      assert.ok(mean > 2_000, `${mean} with ${delayMs} ms after blocks of ${before}`);
+    }
+  }
+});
+
 test('noise is not taken for a fixed delay', () => {
   const random = seededRandom(1n);
   const sizes = fill(new AdaptiveBlockSize(), 1_000, (size) => healthyMs(size) * (0.5 + random.fraction()));

@@ -10,6 +10,8 @@ const MAX_AIM_MS = 1_000;
 const MIN_MESSAGES = 100;
 /** Cold code is many times slower. A block may have this many messages, plus twice as many as all blocks before it. */
 const FIRST_MESSAGES = 1_000;
+/** A block that tests for a fixed delay is this much larger. It still fits in its round. */
+const PROBE_RATIO = 4 / 3;
 
 /** What a block or a mempool holds: only plain transfers, or also other messages, which cost several times as much. */
 export type Content = 'transfers' | 'mixed';
@@ -23,6 +25,7 @@ export class AdaptiveBlockSize {
   /** Null until a proposal has had a round to fit in. */
   #timeoutMs: number | null = null;
   #processed = 0;
+  #largestInTime = 0;
   readonly #delay = new FixedDelay(MIN_MESSAGES);
   /** The time for one message in all blocks, and in those of transfers alone. 0 until such a block was late. */
   readonly #eachMs: Record<Content, number> = { mixed: 0, transfers: 0 };
@@ -35,6 +38,7 @@ export class AdaptiveBlockSize {
   /** Records the time that a block took to build or execute. */
   note(content: Content, messages: number, tookMs: number): void {
     this.#processed += messages;
+    if (tookMs <= this.#aimMs) this.#largestInTime = Math.max(this.#largestInTime, messages);
     this.#delay.note({ size: messages, tookMs });
     const workMs = this.#withoutDelayMs(tookMs);
     const costs = this.#eachMs;
@@ -47,7 +51,9 @@ export class AdaptiveBlockSize {
     const eachMs = this.#eachMs[content];
     const measured = eachMs === 0 ? most : Math.max(MIN_MESSAGES, Math.floor(this.#aimMs / eachMs));
     const warmed = this.#timeoutMs === null ? most : FIRST_MESSAGES + 2 * this.#processed;
-    return Math.min(most, measured, warmed);
+    // A fixed delay may be why the limit has settled far below what this machine has managed.
+    const isProbe = measured > MIN_MESSAGES && measured < this.#largestInTime / 2 && !this.#delay.isMeasurable;
+    return Math.min(most, isProbe ? Math.floor(PROBE_RATIO * measured) : measured, warmed);
   }
 
   get #aimMs(): number {

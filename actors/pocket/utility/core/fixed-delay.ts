@@ -4,8 +4,10 @@ const REMEMBERED_BLOCKS = 32;
 const SIZE_RATIO = 2;
 /** If the smaller block took this many times as long, the two ran under different conditions. */
 const STALL_RATIO = 1.5;
-/** If so many blocks in a row differ in size but take nearly the same time, noise is an unlikely cause. */
+/** If at least so many blocks in a row differ in size but take nearly the same time, noise is an unlikely cause. */
 const FLAT = { blocks: 4, sizeRatio: 1.25, timeRatio: 1.1 };
+/** After so many blocks of nearly one size, the limit has settled. */
+const UNIFORM_BLOCKS = 8;
 
 interface Timing {
   readonly size: number;
@@ -28,6 +30,12 @@ export class FixedDelay {
     return medianOf(this.#estimatesMs);
   }
 
+  /** False if the latest blocks are too close in size to show a delay. */
+  get isMeasurable(): boolean {
+    const latest = this.#timings.slice(-UNIFORM_BLOCKS);
+    return latest.length < UNIFORM_BLOCKS || spreadOf(latest, 'size') >= FLAT.sizeRatio;
+  }
+
   note(timing: Timing): void {
     this.#estimatesMs = [...this.#estimatesMs.slice(1), this.#estimateMs(timing)];
     this.#timings = [...this.#timings.slice(1 - REMEMBERED_BLOCKS), timing];
@@ -38,19 +46,23 @@ export class FixedDelay {
     const { size, tookMs } = timing;
     if (size <= this.#smallSize) return tookMs;
     // Older blocks may have run under other conditions, so the latest ones decide if they can.
-    const latest = [...this.#timings.slice(1 - FLAT.blocks), timing].sort((a, b) => a.size - b.size);
-    if (isFlat(latest)) return interceptMs(latest[0]!, latest.at(-1)!);
+    for (let blocks = FLAT.blocks; blocks <= UNIFORM_BLOCKS; blocks++) {
+      const latest = [...this.#timings.slice(1 - blocks), timing].sort((a, b) => a.size - b.size);
+      if (isFlat(latest)) return interceptMs(latest[0]!, latest.at(-1)!);
+    }
     const others = this.#timings.filter((one) => one.size >= SIZE_RATIO * size || size >= SIZE_RATIO * one.size);
     return medianOf(others.slice(-3).map((other) => interceptMs(timing, other)));
   }
 }
 
 function isFlat(timings: readonly Timing[]): boolean {
-  const ratioOf = (key: keyof Timing): number => {
-    const values = timings.map((one) => one[key]);
-    return Math.max(...values) / Math.min(...values);
-  };
-  return timings.length === FLAT.blocks && ratioOf('size') >= FLAT.sizeRatio && ratioOf('tookMs') <= FLAT.timeRatio;
+  if (timings.length < FLAT.blocks) return false;
+  return spreadOf(timings, 'size') >= FLAT.sizeRatio && spreadOf(timings, 'tookMs') <= FLAT.timeRatio;
+}
+
+function spreadOf(timings: readonly Timing[], key: keyof Timing): number {
+  const values = timings.map((one) => one[key]);
+  return Math.max(...values) / Math.min(...values);
 }
 
 /** Extends the line through two blocks to a size of zero. */
