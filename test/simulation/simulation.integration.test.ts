@@ -86,3 +86,7 @@ test('validators whose core forgets its locks are stopped by their signers alone
   assertCaught(scenario, careless);
   simulate(scenario, { ...careless, signer: safeSigner });
 });
+
+test('repeated messages do not fill the slow links of partly connected validators', () => {
+  for (const seed of [754_878, 755_647]) assert.ifError(failure({ seed, nodes: [4, 10] }));
+});

@@ -15,7 +15,7 @@ export interface ForwardingState {
   wanted: ReadonlySet<string>;
   /** When each message was processed, by signature, oldest first. */
   readonly taken: BoundedMap<string, number>;
-  /** How often each message from another forwarder was forwarded, and when last, by signature. */
+  /** How often each message was forwarded, and when last, by signature. */
   readonly repeats: BoundedMap<string, { readonly count: number; readonly atMs: number }>;
   /** Forwarded messages by author. Reset at each tick and each view, because a busy validator has no ticks. */
   readonly passed: Map<string, number>;

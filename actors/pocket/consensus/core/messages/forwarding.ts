@@ -98,7 +98,7 @@ function mustProve({ settings }: State, { type, step }: ConsensusMessage): boole
 function emitForward(s: State, message: ReceivedMessage) {
   const { passed, wanted } = s.forwarding;
   const author = toHex(message.address);
-  if (!wanted.has(author) || (message.via && !takeRepeat(s, message))) return;
+  if (!wanted.has(author) || !takeRepeat(s, message)) return;
   const count = (passed.get(author) ?? 0) + 1;
   passed.set(author, count);
   if (count > MAX_FORWARDED) return drop(s, 'relay_flood');
@@ -106,9 +106,8 @@ function emitForward(s: State, message: ReceivedMessage) {
 }
 
 /**
- * Rule F4. Counts a forward, or returns false if it is too soon. A copy that has circled between distant forwarders
- * looks like a repeat by its author, and would circle for as long as the height lasts. The pause therefore doubles each
- * time.
+ * Rule F4. Counts a forward, or returns false if it is too soon. The pause doubles each time, because the repeats of
+ * many authors would fill a slow link, and a copy could circle between distant forwarders until the height ends.
  */
 function takeRepeat({ forwarding: { repeats }, nowMs, settings }: State, { signature }: ConsensusMessage): boolean {
   const key = toHex(signature);

@@ -96,15 +96,18 @@ const QUICK_REPEATS = 8;
 /** Half of the time after which peers report a validator without a direct connection as unreachable. */
 const SLOW_REPEAT_MS = 5_000;
 
-/** Rule P7. Runs at every tick. Resends at each of the first ones, and then every five seconds. */
+/**
+ * Rule P7. Runs at every tick. Resends at each of the first ones, and then every five seconds. Rounds may fail because
+ * links are full, so round n uses only every nth of the first ticks.
+ */
 export function resendWithBackoff(s: State) {
   if (isQuietExpected(s)) return;
   s.idleTicks++;
-  const period = Math.max(1, Math.floor(SLOW_REPEAT_MS / s.settings.resendMs));
-  if (s.idleTicks <= QUICK_REPEATS || (s.idleTicks - QUICK_REPEATS) % period === 0) resendMessages(s);
+  const period = s.idleTicks <= QUICK_REPEATS ? s.view.round : Math.floor(SLOW_REPEAT_MS / s.settings.resendMs);
+  if ((s.idleTicks - QUICK_REPEATS) % Math.max(1, period) === 0) resendMessages(s);
 }
 
-/** Rule P7. The routes have changed, so a validator may have returned. The next two ticks resend. */
+/** Rule P7. The routes have changed, so a validator may have returned. The last two quick ticks run again. */
 export function resendSoon(s: State) {
   s.idleTicks = Math.min(s.idleTicks, QUICK_REPEATS - 2);
 }
