@@ -4,7 +4,7 @@ import { MESSAGE_VOTE, STEP_COMMIT } from '../../../actors/pocket/chain/consensu
 import { HALT_CAUSES } from '../../../actors/pocket/rpc/core/health/halt-causes.ts';
 import { parseSimulationArgs, scenarioOf } from '../args.ts';
 import { INCIDENTS } from '../faults/faults.ts';
-import { simulate } from '../scenario.ts';
+import { failure, simulate } from '../scenario.ts';
 import { advance } from '../testing.ts';
 import type { Range } from '../world/wide-area.ts';
 import { checkTraffic } from './bounds.ts';
@@ -149,4 +149,8 @@ test('the simulator produces every cause of a halt, and status names it', () => 
 test('a seed with a topology gives the same run twice', () => {
   const scenario = scenarioOf(parseSimulationArgs(['--topology'])!, 16);
   assert.deepEqual(simulate(scenario), simulate(scenario));
+});
+
+test('a validator votes although each decision reaches it before the proposal', () => {
+  assert.ifError(failure(scenarioOf(parseSimulationArgs(['--topology'])!, 153_869)));
 });

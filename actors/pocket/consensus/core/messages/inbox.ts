@@ -14,7 +14,7 @@ import { suspectAhead } from '../sync/peers.ts';
 import { isRoundJustified, verifyJustifyQc } from '../voting/certificates.ts';
 import { applyProof, canLeadLater } from '../voting/election.ts';
 import { detectDoubleSign } from '../voting/evidence.ts';
-import { isCommitVote, isUsefulCommitVote, recordCommitVote } from '../voting/late-votes.ts';
+import { isCommitVote, isUsefulCommitVote, recordCommitVote, wouldPreemptVote } from '../voting/late-votes.ts';
 import { receiveNewRound } from '../voting/leader.ts';
 import { enterView, recordRound } from '../voting/pacemaker.ts';
 import { receiveDecide, receiveProposal } from '../voting/replica.ts';
@@ -126,6 +126,7 @@ function findOwnDecide({ lastDecide }: State, height: bigint): ConsensusMessage 
 /** Rule C1. A message of a later height shows that this node is behind only if its certificate is valid. */
 function receiveAhead(s: State, sender: string, message: ReceivedMessage) {
   if (message.height === s.height + 1n) bufferMessage(s, sender, message);
+  if (wouldPreemptVote(s, message)) return;
   const certified = verifyJustifyQc(s, message);
   if (certified) {
     onLaterCertificate(s, certified, message.address);

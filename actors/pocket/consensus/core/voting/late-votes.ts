@@ -4,10 +4,13 @@ import {
   MESSAGE_VOTE,
   type QuorumCertificate,
   STEP_COMMIT,
+  STEP_NEWROUND,
 } from '../../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { type CommitVote, emit, positionOf, type State, type View } from '../state.ts';
+import { type CommitVote, emit, isViewOpen, positionOf, type State, type View } from '../state.ts';
 import { buildCertificate } from './certificates.ts';
+import { findMissing } from './leader-tables.ts';
+import { isOverdue } from './new-round.ts';
 import { expectedLeader } from './schedule.ts';
 
 /**
@@ -23,6 +26,8 @@ const WAIT_PERIOD_BLOCKS = 3n;
 const LATE_VOTES_WAIT_PERIOD_BLOCKS = 8n;
 /** A round trip between continents. A slow validator can delay one block of each period by this much. */
 const MAX_WAIT_MS = 300;
+/** One missed block is normal after a restart, and under sortition. */
+const OVERTAKEN_BLOCKS = 2;
 
 export function isCommitVote({ type, step }: { type: number; step: number }): boolean {
   return type === MESSAGE_VOTE && step === STEP_COMMIT;
@@ -40,6 +45,15 @@ export function recordCommitVote(s: State, message: ConsensusMessage) {
   const earlier = s.commitVotes.get(toHex(address));
   if (earlier && (earlier.height > height || (earlier.height === height && earlier.round >= round))) return;
   s.commitVotes.set(toHex(address), { height, round, blockHash, address, signature });
+}
+
+/**
+ * Rule E5. True for a NEWROUND whose decision this validator should not apply yet. It can overtake the leader's
+ * messages on a faster route at every height, and the validator would be paused for never voting.
+ */
+export function wouldPreemptVote(s: State, { step, height, address }: ConsensusMessage): boolean {
+  if (step !== STEP_NEWROUND || height !== s.height + 1n || equalBytes(address, s.view.leader.address)) return false;
+  return isViewOpen(s) && !isOverdue(s) && findMissing(s.tip, OVERTAKEN_BLOCKS).has(s.selfHex);
 }
 
 /** Drops the votes that no future header can include. */

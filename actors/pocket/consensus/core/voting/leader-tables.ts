@@ -50,7 +50,7 @@ function absenceLimit(draws: EpochSchedule | null): number {
 }
 
 /** The hex addresses of the validators that have missed at least this many blocks in a row. */
-function findMissing({ validators, missedBlocks }: Tip, blocks: number): Set<string> {
+export function findMissing({ validators, missedBlocks }: Tip, blocks: number): Set<string> {
   const missing = validators.filter((_, index) => (missedBlocks?.[index] ?? 0) >= blocks);
   return new Set(missing.map(({ address }) => toHex(address)));
 }
