@@ -9,6 +9,8 @@ import type { TrackedCall } from '../tracker/tracked-call.ts';
 
 /** After such a pause, the other backends have usually caught up with the client's. */
 const PAUSE_MS = 10_000;
+/** Solana's signatures have 88 characters. */
+const MAX_TRANSACTION_ID_LENGTH = 128;
 
 /**
  * How closely a request is tied to its client's servicer:
@@ -73,6 +75,7 @@ export class Affinity {
     if (this.strength === 'session' && source !== this.seat) return;
     if (sessionId !== undefined)
       this.#assignments.serviceSessions.setNewest(this.#sessionKey(sessionId), source!.address);
+    if (!isRead) this.#noteTransactions();
     // Another request may have moved the client meanwhile.
     let assignment = this.#assignments.find(this.#clientId);
     if (assignment === undefined || assignment.address !== this.#address) return;
@@ -95,7 +98,22 @@ export class Affinity {
       return false;
     if (own === 'no-block' || this.strength === 'state') return true;
     // A transaction that only the other has found may be the client's own, in a newer block.
-    return this.isAfterWrite && reaches(source.view.height, this.seat?.view.height);
+    return this.#mayAskForOwnTransaction() && reaches(source.view.height, this.seat?.view.height);
+  }
+
+  #noteTransactions(): void {
+    for (const { call, best } of this.#delivery.calls) {
+      const id = call.method === 'sendTransaction' ? best?.reply.json.result : undefined;
+      if (typeof id === 'string' && id.length <= MAX_TRANSACTION_ID_LENGTH)
+        this.#assignments.transactions.setNewest(`${this.#clientId} ${id}`, true);
+    }
+  }
+
+  /** Solana's lookup names a transaction as its write has returned it. For others, any recent write may be meant. */
+  #mayAskForOwnTransaction(): boolean {
+    const { method, params } = this.#delivery.calls.find(dependsOnBackend)?.call ?? {};
+    const id: unknown = method === 'getTransaction' && Array.isArray(params) ? params[0] : undefined;
+    return typeof id === 'string' ? this.#assignments.transactions.has(`${this.#clientId} ${id}`) : this.isAfterWrite;
   }
 
   /** A read that a healthy servicer has denied is no reason to leave it. After a write, neither is a lost hedge. */

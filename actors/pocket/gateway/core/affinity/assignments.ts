@@ -23,6 +23,8 @@ interface Assignment extends Target {
 export class Assignments {
   /** For each of a service's own sessions, the address of the servicer that has opened it. */
   readonly serviceSessions = new BoundedMap<string, string>(MAX_ENTRIES);
+  /** The Solana transactions that clients have sent, each as the client's ID and the signature. */
+  readonly transactions = new BoundedMap<string, true>(MAX_ENTRIES);
   readonly #byClient = new BoundedMap<string, Assignment>(MAX_ENTRIES);
   /** By service and address. An evicted client counts until the next sweep. */
   readonly #counts = new Map<string, number>();
