@@ -1,6 +1,7 @@
 import type { ParsedRequest, RpcCall } from '../../relay/wire/json-rpc.ts';
 import { PLAIN_ID } from '../core/response-check.ts';
 import { formatBlockNumber } from '../core/rpc/block-number.ts';
+import type { Tag } from '../core/rpc/methods.ts';
 import { withMembers } from '../core/rpc/rpc-exchange.ts';
 import type { Backend } from '../route-picker.ts';
 import { REORG_DEPTH } from './core/backend-view.ts';
@@ -48,6 +49,8 @@ export interface Exchange {
   readonly isWhole: boolean;
   readonly hasWitness: boolean;
   readonly branch: WitnessBlock | undefined;
+  /** Set if the witness is the node's block at `safe` or `finalized`, because all calls name that tag. */
+  readonly witnessTag?: Tag | undefined;
 }
 
 /** @param given the client's request */
@@ -75,7 +78,8 @@ export function buildExchange(
     };
 
   const hasWitness = !isOneNode && plans.some((plan) => needsWitness(plan, backend, snapshot));
-  const branch = hasWitness ? findBranch(backend, plans) : undefined;
+  const witnessTag = hasWitness ? findWitnessTag(plans) : undefined;
+  const branch = hasWitness && !witnessTag ? findBranch(backend, plans) : undefined;
   const isBatch = hasWitness || plans.length > 1 || (given.rpc.isBatch && form === 'first');
   const ids = isBatch ? toDistinctIds(ownIds) : ownIds;
   const calls = plans.map((plan, i) => rewriteCall(plan, ids[i]!));
@@ -85,9 +89,9 @@ export function buildExchange(
   const isWhole =
     ids === ownIds && !hasWitness && isBatch === given.rpc.isBatch && calls.length === given.rpc.calls.length;
   const isUnchanged = isWhole && plans.every(({ call }, i) => call === calls[i]);
-  if (hasWitness) calls.unshift({ ...calls[0]!, id: WITNESS_ID, text: formatWitness(branch) });
+  if (hasWitness) calls.unshift({ ...calls[0]!, id: WITNESS_ID, text: formatWitness(branch, witnessTag) });
   const request = isUnchanged ? given : toRequest(given, calls, isBatch);
-  return { backend, form, plans, snapshot, request, ids, isWhole, hasWitness, branch };
+  return { backend, form, plans, snapshot, request, ids, isWhole, hasWitness, branch, witnessTag };
 }
 
 /** True if it matters which of the backend's nodes runs the call. */
@@ -120,6 +124,15 @@ function takeSnapshot({ view, tracker }: Backend, plans: readonly Plan[], isOneN
   return { atMs, isOneNode, announced: tracker.tags.latest.announced, head, lowestHead, tagged };
 }
 
+/** A node's head does not tell which block it has at such a tag, and a later probe may reach another node. */
+function findWitnessTag(plans: readonly Plan[]): Tag | undefined {
+  const tag = plans[0]?.requirement.tag;
+  // Without a required height the chain may lack the tag, and the witness's error would look like a refused batch.
+  const keepsTag = ({ pinned, requirement }: Plan): boolean =>
+    requirement.tag === tag && pinned === undefined && requirement.height !== undefined;
+  return isFinalityTag(tag) && plans.every(keepsTag) ? tag : undefined;
+}
+
 function findBranch({ view }: Backend, plans: readonly Plan[]): WitnessBlock | undefined {
   const { height, hash } = plans.find(({ requirement }) => requirement.hash)?.requirement ?? {};
   if (height !== undefined && hash !== undefined)
@@ -144,8 +157,9 @@ function rewriteCall({ call, requirement, pinned }: Plan, id: string): RpcCall {
   return { ...call, id, text: `{${call.otherMembers}"id":${id},"method":"${call.method}","params":${params}}` };
 }
 
-function formatWitness(branch: WitnessBlock | undefined): string {
+function formatWitness(branch: WitnessBlock | undefined, tag: Tag | undefined): string {
   const start = `{"jsonrpc":"2.0","id":${WITNESS_ID},"method":`;
+  if (tag !== undefined) return `${start}"eth_getBlockByNumber","params":["${tag}",false]}`;
   if (branch === undefined) return `${start}"eth_blockNumber","params":[]}`;
   if (branch.isByHash) return `${start}"eth_getBlockByHash","params":["${branch.hash}",false]}`;
   return `${start}"eth_getBlockByNumber","params":["${formatBlockNumber(branch.number)}",false]}`;

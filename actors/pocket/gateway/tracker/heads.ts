@@ -43,6 +43,8 @@ class Schedule {
   /** When each tag's latest refresh ended, and when a probe for it last began or ended. */
   readonly refreshedMs = { latest: NEVER, safe: NEVER, finalized: NEVER };
   readonly probedMs = { ...this.refreshedMs };
+  /** When all owners were last asked about a hint. A liar must not cause that often. */
+  askedAllMs = NEVER;
 }
 
 /** Keeps the announced heights current, and at least as high as every sealed block that a client has seen. */
@@ -98,10 +100,15 @@ export class Heads {
     const { tagProbes } = this.#scheduleOf(tracker);
     const nowMs = this.#options.clock.monotonicMs();
     if (view.reports[tag].height === undefined) return;
-    const probe = this.#probes.askHead(backend, tag, nowMs).then(() => {
-      tagProbes.delete(probe);
+    const announceReport = (): void => {
       const { height, atMs } = view.reports[tag];
       if (tracker.isPlausible(view, tag, height, atMs)) tracker.announce(tag, height);
+    };
+    // The witness is of the right node, but may be older than the answer. With the probe it is the other way round.
+    announceReport();
+    const probe = this.#probes.askHead(backend, tag, nowMs).then(() => {
+      tagProbes.delete(probe);
+      announceReport();
     });
     tagProbes.add(probe);
   }
@@ -173,6 +180,7 @@ export class Heads {
     const schedule = this.#scheduleOf(tracker);
     const isNeeded = isOpen || exceeds(hint.height, tracker.tags.latest.announced);
     const confirmed = higher(hint.confirmed, lower(hint.height, view.heightAt('latest', atMs)));
+    const wasCredible = view.isCredible;
     const isReported = isNeeded && (await this.#askAbout(hint));
     const nowMs = this.#options.clock.monotonicMs();
     let sealed = hint.height;
@@ -184,11 +192,22 @@ export class Heads {
     }
     const height = higher(confirmed, sealed);
     if (view.isCredible && !tracker.isPlausible(view, 'latest', height, nowMs)) await this.#round(backends, 'latest');
-    // A client names the block of a hint, and some backends answer for any number.
-    const isLikely =
-      reaches(tracker.highest, before(height, REORG_DEPTH)) && tracker.isPlausible(view, 'latest', height, nowMs);
-    if (isReported ? view.isCredible : isLikely) tracker.announce('latest', height);
+    if (wasCredible && view.isAhead) await this.#askOtherOwners(backends, hint);
+    if (isReported ? view.isCredible : isLikely(hint, height, backends, nowMs)) tracker.announce('latest', height);
     if (schedule.hints.get(address) === hint) schedule.hints.delete(address);
+  }
+
+  /** The two owners that contradict a shown block may both be stuck. Resolves early if another one confirms it. */
+  async #askOtherOwners(backends: readonly Backend[], { backend, atMs }: Hint): Promise<void> {
+    const schedule = this.#scheduleOf(backend.tracker);
+    const nowMs = this.#options.clock.monotonicMs();
+    if (nowMs - schedule.askedAllMs < IDLE_MS) return;
+    schedule.askedAllMs = nowMs;
+    const probes = backends
+      .filter((one) => isSeat(one) && one.owner !== backend.owner && one.view.reports.latest.atMs < atMs)
+      .map((one) => this.#probes.askHead(one, 'latest'));
+    const all = Promise.all(probes);
+    await Promise.race([all, ...probes.map((probe) => probe.then(() => (backend.view.isAhead ? all : undefined)))]);
   }
 
   /** Returns true if the hint's backend has reported its head. */
@@ -225,6 +244,17 @@ export class Heads {
     rounds.set(tag, round);
     return round;
   }
+}
+
+/** True if a hint counts up to this height, although its backend cannot be asked. */
+function isLikely(hint: Hint, height: Height, backends: readonly Backend[], nowMs: number): boolean {
+  const { tracker, view } = hint.backend;
+  const isPlausible = tracker.isPlausible(view, 'latest', height, nowMs);
+  // A client may have named the block, and some backends answer for any number.
+  if (!reaches(tracker.highest, before(height, REORG_DEPTH)))
+    return isPlausible && !hint.isByNumber && tracker.rules.owners < 3;
+  // In an outage, only reports from before the hint speak against it.
+  return isPlausible || (view.isCredible && backends.every((one) => one.view.reports.latest.atMs < hint.atMs));
 }
 
 /** A call for a block that is later than all that clients have seen cannot read backwards, so the hints can wait a little. */

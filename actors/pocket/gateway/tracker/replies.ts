@@ -52,11 +52,17 @@ export function collectReplies(
 }
 
 function readWitness(
-  { backend: { view, tracker }, snapshot, branch }: Exchange,
+  { backend: { view, tracker }, snapshot, branch, witnessTag, plans }: Exchange,
   result: unknown,
   nowMs: number,
 ): NodeEvidence {
   const { head, lowestHead, announced, atMs } = snapshot;
+  if (witnessTag !== undefined) {
+    const number = parseBlockId(result)?.number;
+    if (number !== undefined) tracker.reportHead(view, witnessTag, number, atMs, nowMs);
+    const isLagging = plans.some(({ requirement }) => !reaches(number, requirement.height));
+    return { view: lower(head, number), head, isLagging };
+  }
   if (branch !== undefined) {
     const known = branch.isByHash ? higher(branch.number, lowestHead) : branch.number;
     return { view: parseBlockId(result)?.hash === branch.hash ? known : undefined, head, isLagging: false };

@@ -31,7 +31,9 @@ export class BackendView {
   /** The latest head reports, and the highest head so far. */
   readonly reports = { latest: NO_REPORT, safe: NO_REPORT, finalized: NO_REPORT };
   peak: Height;
+  /** The last two times at which a report was lower than the one before. */
   wentBackMs = NEVER;
+  wentBackBeforeMs = NEVER;
   /** The other owners that have reported a head since this one's became implausible. */
   readonly doubters = new Set<string>();
   /** True if other owners or an audit have contradicted the height. */
@@ -72,6 +74,11 @@ export class BackendView {
   /** A head that goes back suggests several nodes behind a load balancer. */
   get isBalanced(): boolean {
     return this.reports.latest.atMs - this.wentBackMs < BALANCED_MS;
+  }
+
+  /** A shorter branch takes a head back only once. */
+  get isSurelyBalanced(): boolean {
+    return this.reports.latest.atMs - this.wentBackBeforeMs < BALANCED_MS;
   }
 
   get isCredible(): boolean {

@@ -155,7 +155,7 @@ export class ChainTracker {
   reportHead(view: BackendView, tag: Tag, height: bigint, sentMs: number, nowMs: number, header?: BlockId): void {
     if (!reaches(height, view.reports[tag].height)) {
       if (sentMs < view.reports[tag].atMs) return;
-      view.wentBackMs = nowMs;
+      [view.wentBackBeforeMs, view.wentBackMs] = [view.wentBackMs, nowMs];
     }
     view.reports[tag] = { height, atMs: nowMs };
     this.peak = higher(this.peak, height);
@@ -177,7 +177,8 @@ export class ChainTracker {
     if (!view.isCredible || this.isSplit || reaches(announced, number + REORG_DEPTH)) return;
     // A block above the backend's head may not be sealed.
     if (exceeds(number, higher(view.height, announced))) return;
-    const isHead = reaches(number, view.height);
+    // A block that is canonical already does not end a shorter branch, even if its parent replaces an outdated hash.
+    const isHead = reaches(number, view.height) && this.#blocks.get(number)?.hash !== hash;
     if (parentHash === null || this.#reportHash(view, number - 1n, parentHash, isHead, nowMs))
       this.#reportHash(view, number, hash, isHead, nowMs);
   }
@@ -186,6 +187,7 @@ export class ChainTracker {
     const heights = this.tags[tag];
     if (reaches(heights.announced, height)) return;
     heights.announced = height;
+    heights.unavailableSinceMs = undefined;
     heights.newest = higher(heights.newest, height);
     this.epoch++;
   }
@@ -257,7 +259,9 @@ export class ChainTracker {
     // One owner's longer branch may be an abandoned one, so the branch that it displaced counts again once it is level.
     const isLevel = reaches(view.height, higher(known.head, this.tags.latest.announced));
     const mayReturn = isLevel && known.soleOwner !== undefined && known.soleOwner !== view.owner;
-    if (!reaches(view.peak, known.head) || (this.isReplaced(hash, view) && !mayReturn)) {
+    // Behind a load balancer, the peak may be another node's, and this one may never have left its branch.
+    const reached = view.isSurelyBalanced ? view.height : view.peak;
+    if (!reaches(reached, known.head) || (this.isReplaced(hash, view) && !mayReturn)) {
       view.markStale(number, known.head);
       return false;
     }
