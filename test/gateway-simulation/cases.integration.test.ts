@@ -68,6 +68,15 @@ const SOFTWARE_CASES = {
   'a client that joins a busy feed is told of replaced logs': '--seed 672668',
   'a client that joins a silent feed is told of replaced logs':
     '--seed 124 --profile chaos --chain ethereum --block-ms 2000 --faults reorg,silent,lag,down --clients subscriber',
+  'state by the tag finalized counts as shown at a balanced backend': '--seed 703076',
+  'a node with the announced head and an older finalized block does not answer by tag': '--seed 707215',
+  "a receipt counts as shown before any backend's first report": '--seed 706298',
+  'a receipt counts as shown during an outage': '--seed 681853',
+  'two stuck owners do not refute a block that others confirm': '--seed 701315',
+  "a balanced backend's node on the old branch does not shorten the chain": '--seed 676681',
+  'an outdated hash below a canonical block does not shorten the chain': '--seed 707258',
+  'a client on Solana follows its own payment after more than a minute': '--seed 679752',
+  'a client on Solana does not follow an old transaction': '--seed 680079',
 };
 
 for (const [name, options] of Object.entries(CASES)) test(name, () => assertPasses(`${DEFAULTS} ${options}`));

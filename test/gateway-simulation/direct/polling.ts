@@ -24,12 +24,14 @@ async function checkPolls(world: World): Promise<void> {
   const { clock, oracle, scenario } = world;
   const endpoint = gatewayEndpoint(world, 'poller');
   const pauseMs = scenario.blockMs / world.random('polls').pick([3, 12]);
+  let next = Number((await endpoint.call(callOf('eth_blockNumber'))).result) + 1;
   const measure = async (name: string, poll: () => Promise<unknown>): Promise<void> => {
+    const first = next;
     oracle.startBill();
     for (let i = 0; i < POLLS; i++) await Promise.all([poll(), sleep(clock, Math.ceil(pauseMs))]);
-    oracle.checkCost(name, POLLS, MAX_PAID_CALLS_PER_POLL);
+    // The manual allows one more call for each block. That exceeds the average if most polls find one.
+    oracle.checkCost(name, POLLS, Math.max(MAX_PAID_CALLS_PER_POLL, 1 + (next - first) / POLLS));
   };
-  let next = Number((await endpoint.call(callOf('eth_blockNumber'))).result) + 1;
   await measure('polls for the next block', async () => {
     const { result } = await endpoint.call(callOf('eth_getBlockByNumber', hex(next), false));
     if (result || world.chain.blocks[next]?.isSkipped) next++;
