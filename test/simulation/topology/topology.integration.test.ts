@@ -154,3 +154,7 @@ test('a seed with a topology gives the same run twice', () => {
 test('a validator votes although each decision reaches it before the proposal', () => {
   assert.ifError(failure(scenarioOf(parseSimulationArgs(['--topology'])!, 153_869)));
 });
+
+test('during a halt, peers that have not announced the last block share one poll per second', () => {
+  assert.ifError(failure(scenarioOf(parseSimulationArgs(['--topology'])!, 945_209)));
+});

@@ -150,12 +150,14 @@ function pollIntervalOf(s: State, peer: SyncPeer): number {
 
 /**
  * A validator with many peers polls one per second, or a few while it is behind. Each poll opens a stream. If every
- * validator of a stalled network polled every other, that load alone could keep the network stalled.
+ * validator of a stalled network polled every other, that load alone could keep the network stalled. During a halt,
+ * other nodes have the same limit, because a peer that has not announced the last block would be polled every second.
  * @param due in polling order. Those that `pollSoon` has marked are not limited
  */
 function limitPolls(s: State, due: readonly SyncPeer[]): readonly SyncPeer[] {
   const { sync } = s;
-  if (!s.isValidator || sync.connected.length <= MAX_METADATA_REQUESTS || due.length === 0) return due;
+  const isLimited = s.isValidator || (sync.phase === 'synced' && isSilent(s, HALT_MS));
+  if (!isLimited || sync.connected.length <= MAX_METADATA_REQUESTS || due.length === 0) return due;
   const urgent = due.filter(({ askedMs }) => askedMs === Number.NEGATIVE_INFINITY);
   if (s.nowMs - sync.polledMs < POLL_MS) return urgent;
   sync.polledMs = s.nowMs;
