@@ -25,3 +25,14 @@ test('a statement that the driver repeats has the same parameters', async () => 
   await sql`deallocate all`;
   assert.deepEqual([first, await echo()], new Array(2).fill({ flag: true, json: { a: 1 } }));
 });
+
+test('a statement that fails changes no other result of its connection', async () => {
+  const sql = databases.connect();
+  const echo = async (n: number) => [...(await sql`select ${n}::int as n`.values())];
+  const failures = [async () => sql`select 1 / n from generate_series(2, 0, -1) n`, () => echo(undefined as never)];
+  await echo(0);
+  for (const fail of failures) {
+    const results = await Promise.all([echo(1), fail().catch(() => 'failed'), echo(2), echo(3)]);
+    assert.deepEqual(results, [[[1]], 'failed', [[2]], [[3]]]);
+  }
+});
