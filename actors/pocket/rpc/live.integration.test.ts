@@ -461,3 +461,15 @@ test('polls are answered from memory exactly as SQL answers them, also while a b
   // The event has not arrived yet.
   await same(poll(first + 2n));
 });
+
+test('a client that reconnects does not make the node load its block again', async () => {
+  const node = await start();
+  const metric = (name: string) => node.metrics.getSingleMetricAsString(`potoroo_rpc_${name}`);
+  for (let connections = 0; connections < 2; connections++) {
+    const client = new Client(node, `events=transaction&from=${connections === 0 ? await commit() : tip.height}`);
+    await client.has(1);
+    client.socket.close();
+    await until('it has left', async () => / 0$/.test(await metric('subscribers')));
+  }
+  assert.match(await node.metrics.metrics(), /_count\{query="block_txs"\} 1$/m);
+});

@@ -12,6 +12,8 @@ import type { Event, Subscriber } from './subscriber.ts';
 const SILENCE_MS = 45_000;
 /** A connection that brings nothing of the chain for this long is replaced, because its node may have fallen behind. */
 const STALL_MS = 15_000;
+/** Each stall in a row doubles that time, because the node may only be slow to load a large block. */
+const MAX_STALL_MS = 120_000;
 export const RECONNECT_MS = 1_000;
 
 /** Whether to wait out an outage. If no URL has ever responded, they are probably wrong, and the user must learn that. */
@@ -25,6 +27,7 @@ export class Channel {
   readonly #subscribers = new Set<Subscriber>();
   #controller = new AbortController();
   #isRunning = false;
+  #stallMs = STALL_MS;
   /** False after a node of an earlier release has refused the filter `address`. */
   #hasAddressFilter = true;
 
@@ -68,14 +71,20 @@ export class Channel {
     const { url } = this.#node;
     const options = { silenceMs: SILENCE_MS, signal: controller.signal, isInsufficient: isPruned };
     let stall: ReturnType<typeof setTimeout> | undefined;
+    const onStall = (): void => {
+      this.#stallMs = Math.min(2 * this.#stallMs, MAX_STALL_MS);
+      controller.abort();
+    };
     try {
       for await (const { id, data } of readEventStream(this.#node, String(query), options)) {
         // Messages that have already arrived would give a new subscriber a height without its events.
         if (controller.signal.aborted) break;
         const event = parseEvent(url, data);
-        if (query.has('from') && (stall === undefined || id !== undefined || isChainEvent(event?.event ?? ''))) {
+        const isOfChain = id !== undefined || isChainEvent(event?.event ?? '');
+        if (isOfChain) this.#stallMs = STALL_MS;
+        if (query.has('from') && (stall === undefined || isOfChain)) {
           clearTimeout(stall);
-          stall = setTimeout(() => controller.abort(), STALL_MS);
+          stall = setTimeout(onStall, this.#stallMs);
         }
         for (const one of this.#subscribers) {
           one.onMessage(event, id === undefined ? id : Number(id));

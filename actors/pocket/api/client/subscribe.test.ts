@@ -156,3 +156,18 @@ test('a node that sends heartbeats but no block is left for another', async (t) 
   assert.deepEqual(await take(events, 1), ['11/1']);
   await events.return();
 });
+
+test('a node that is slow to load a block gets more time with each connection', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const connectedAt: number[] = [];
+  let seconds = 0;
+  const { node } = nodeAt(9, () => heights(10, connectedAt.push(seconds) === 3 ? 10 : 9));
+  const events = subscribe(node, { events: TRANSACTIONS, recipient: BOB });
+  const first = take(events, 1);
+  for (await new Promise(setImmediate); connectedAt.length < 4; await new Promise(setImmediate)) {
+    seconds += 5;
+    t.mock.timers.tick(5_000);
+  }
+  assert.deepEqual([await first, connectedAt], [['10/1'], [0, 15, 45, 60]]);
+  await events.return();
+});

@@ -16,6 +16,8 @@ import { type Connection, Subscriber } from './subscriber.ts';
 const TICK_MS = 1_000;
 /** Proxies close connections that are silent for a minute or less. */
 const TICKS_PER_BEAT = 15;
+/** A client that gave up waiting for a large block reconnects within this time, and finds it loaded or loading. */
+const KEEP_FEED_MS = 5_000;
 
 /** All subscribers. Each event is loaded and encoded once, and only if someone has subscribed to it. */
 export class Hub {
@@ -102,7 +104,7 @@ export class Hub {
     if (this.#subscribers.size > 0) return;
     this.#context.metrics.subscriberBytes.set(0);
     this.#cancelTick();
-    this.#feed.clear();
+    if (!this.#isClosed) this.#cancelTick = this.#context.clock.after(KEEP_FEED_MS, () => this.#feed.clear());
   }
 
   /** Sends the current state to a new subscriber. */
