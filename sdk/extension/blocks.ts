@@ -47,8 +47,9 @@ export async function* readBlocks(
         failures = 0;
       }
     } catch (error) {
-      if (hasCode(error, 'HEIGHT_PRUNED') || hasCode(error, 'BLOCK_NOT_FOUND')) throw blocksMissing(from, file, error);
-      if (!isOutage(error)) throw error;
+      if (hasCode(error, 'HEIGHT_PRUNED')) throw blocksMissing(from, file, error);
+      // After a failover, the database may lack blocks that the node has announced. It fetches them again.
+      if (!isOutage(error) && !hasCode(error, 'BLOCK_NOT_FOUND')) throw error;
       log.warn({ from, error: toErrorRecord(error) }, 'waiting for the node to serve blocks');
       await sleep(backoffMs(failures, Math.random()), undefined, { signal });
     }
