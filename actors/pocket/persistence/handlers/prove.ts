@@ -1,35 +1,35 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { errorCode } from '../../../../runtime/io/postgres/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { encodeHeader } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { encodeTrieProof } from '../../chain/proofs/state-proof.ts';
 import { trieKeyOf } from '../../chain/state/state-values.ts';
+import { readExtent, requireUnpruned } from '../io/read-chain.ts';
 import { readStateValue } from '../io/read-state-value.ts';
 import type { ProofParts, ProofRequest } from '../protocol.ts';
 import type { Store } from '../store.ts';
 
+/** The SQLSTATE of `require_state`. */
+const SQL_HEIGHT_PRUNED = 'PT410';
+
 /**
  * A value of a recent committed state, or its absence, with the path to the root of its trie.
- * @throws PROOF_PRUNED, BLOCK_NOT_FOUND, STATE_CORRUPT
+ * @throws PROOF_PRUNED, BLOCK_NOT_FOUND, and the errors of `readValue`
  */
 export async function prove(
-  { chain, database }: Store,
+  store: Store,
   { height, tree, key }: ProofRequest,
   { deadlineMs }: Envelope,
 ): Promise<ProofParts> {
-  const { header, commitQc, voters, tries } = chain.state.provable(height);
+  const { header, commitQc, voters, tries } = store.chain.state.provable(height);
   const trieKey = trieKeyOf(tree, key);
   // Before the await, because a concurrent commit may release these tries.
   const proof = encodeTrieProof(tries.prove(tree, trieKey));
   const digest = tries.digest(tree, trieKey);
-  // Rows are never updated, so those of a committed height cannot change meanwhile.
   const value =
-    digest === null ? null : await database.run(deadlineMs, (sql) => readStateValue(sql, header.height, { tree, key }));
-  if (digest !== null && (value === null || !equalBytes(sha256(value), digest))) {
-    const message = `The row for ${toHex(key)} in tree ${tree} does not match the state hash of block ${header.height}.`;
-    throw new CodedError('STATE_CORRUPT', message, { height: header.height, tree, key: toHex(key) });
-  }
+    digest === null ? null : await readValue(store, { height: header.height, tree, key }, digest, deadlineMs);
   return {
     header: encodeHeader(header),
     commitQc: commitQc ?? new Uint8Array(),
@@ -37,4 +37,24 @@ export async function prove(
     value,
     proof,
   };
+}
+
+/** @throws STATE_CORRUPT; SNAPSHOT_RESTORING or HEIGHT_PRUNED if the state has been removed since the request began */
+async function readValue(
+  { chain, database }: Store,
+  { height, tree, key }: ProofRequest,
+  digest: Uint8Array,
+  deadlineMs: number,
+): Promise<Uint8Array> {
+  const value = await database
+    .run(deadlineMs, (sql) => readStateValue(sql, height, { tree, key }))
+    .catch((error: unknown) => {
+      if (errorCode(error) === SQL_HEIGHT_PRUNED) return null;
+      throw error;
+    });
+  if (value !== null && equalBytes(sha256(value), digest)) return value;
+  chain.requireNotRestoring();
+  requireUnpruned(height, (await database.run(deadlineMs, readExtent)).stateFrom);
+  const message = `The row for ${toHex(key)} in tree ${tree} does not match the state hash of block ${height}.`;
+  throw new CodedError('STATE_CORRUPT', message, { height, tree, key: toHex(key) });
 }

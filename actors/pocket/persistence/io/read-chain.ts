@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { StoredHeader } from '../protocol.ts';
 import type { Sql } from './pool.ts';
+import { isConnectionError } from './server/database-errors.ts';
 import { heightAfter, readChanges } from './validator-changes/read.ts';
 
 /** Hash of the committed block at a height. */
@@ -15,11 +16,12 @@ export async function readValidatorSetChanges(
   from: bigint,
   readPage = readChanges,
 ): Promise<{ headers: StoredHeader[]; next: bigint | null }> {
+  // Before the page, so that a commit in between does not announce a further one.
+  const [last] = await sql<{ height: bigint }[]>`select coalesce(max(height), 0) as height from validator_change`;
   const headers = await readPage(sql, from);
   if (headers.length === 0) return { headers, next: null };
   const next = heightAfter(headers);
-  const later = await sql`select from validator_change where height >= ${next} limit 1`;
-  return { headers, next: later.length > 0 ? next : null };
+  return { headers, next: next <= last!.height ? next : null };
 }
 
 /**
@@ -29,7 +31,20 @@ export async function readValidatorSetChanges(
 export async function readExtent(sql: Sql): Promise<{ stateFrom: bigint; blocksFrom: bigint; latest: bigint }> {
   const [row] = await sql<{ state_from: bigint; blocks_from: bigint; latest: bigint | null }[]>`
     select state_from, blocks_from, latest from v_extent`;
-  return { stateFrom: row?.state_from ?? 0n, blocksFrom: row?.blocks_from ?? 0n, latest: row?.latest ?? 0n };
+  return { stateFrom: row!.state_from, blocksFrom: row!.blocks_from, latest: row!.latest ?? 0n };
+}
+
+/**
+ * Reads the state of a height outside a transaction. If pruning or a snapshot restore has removed it meanwhile, neither
+ * the result nor the error of `read` counts.
+ * @throws HEIGHT_PRUNED
+ */
+export async function whileStored<T>(sql: Sql, height: bigint, read: () => Promise<T>): Promise<T> {
+  const [outcome] = await Promise.allSettled([read()]);
+  if (outcome.status === 'rejected' && isConnectionError(outcome.reason)) throw outcome.reason;
+  requireUnpruned(height, (await readExtent(sql)).stateFrom);
+  if (outcome.status === 'rejected') throw outcome.reason;
+  return outcome.value;
 }
 
 /** @throws HEIGHT_PRUNED */

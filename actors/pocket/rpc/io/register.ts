@@ -4,6 +4,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { errorResponse } from '../../api/routes/fields.ts';
 import type { ParsedRequestOf, Route } from '../../api/routes/route.ts';
 import { type Reply, toJson } from '../core/json.ts';
+import { repeatIfPruned } from '../core/repeat-if-pruned.ts';
 import { JSON_TYPE } from './error-responses.ts';
 
 const QUERY_ERRORS = [400, 404, 410, 503, 504];
@@ -31,14 +32,22 @@ declare module 'fastify' {
   }
 }
 
-/** Serves a route of the table. The compiler compares the handler's result with the response schema. */
+/**
+ * Serves a route of the table. The compiler compares the handler's result with the response schema.
+ * @param handler is called once more if it throws HEIGHT_PRUNED
+ */
 export function register<R extends Route>(
   app: FastifyInstance,
   route: R,
   handler: Handler<R, Reply<R>>,
   options?: RouteShorthandOptions,
 ): void {
-  registerJson(app, route, async (request, reply) => toJson(await handler(request, reply)), options);
+  registerJson(
+    app,
+    route,
+    async (request, reply) => toJson(await repeatIfPruned(() => handler(request, reply))),
+    options,
+  );
 }
 
 /** Serves a route whose handler returns JSON text. */

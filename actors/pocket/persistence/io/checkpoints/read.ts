@@ -7,7 +7,7 @@ import { checkpointSet, encodeCheckpointSet } from '../../../chain/ibc/checkpoin
 import type { ValidatorRules } from '../../core/validators.ts';
 import { readValidators } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
-import { readExtent, readValidatorSetChanges } from '../read-chain.ts';
+import { readExtent, readValidatorSetChanges, whileStored } from '../read-chain.ts';
 
 /** The complete checkpoint of a height, or the newest one for height 0. `signedHeader` is null if it is missing. */
 export async function readIbcCheckpoint(
@@ -37,7 +37,10 @@ export async function readVotersAt(sql: Sql, height: bigint, rules: ValidatorRul
     const message = `The validators of height ${height} are unknown. Use a height from 1 to ${latest + 1n}.`;
     throw new CodedError('BLOCK_NOT_FOUND', message, { height, latest });
   }
-  if (height > stateFrom) return (await readValidators(sql, height - 1n, rules)).active;
+  if (height > stateFrom) {
+    const read = () => readValidators(sql, height - 1n, rules);
+    return (await whileStored(sql, height - 1n, read)).active;
+  }
   const [beginning] = await sql<{ voters: Uint8Array }[]>`select voters from beginning where height = ${height}`;
   if (beginning !== undefined) return decodeValidatorSet(beginning.voters);
   const message = `Height ${height} is pruned: this node has the validators from height ${stateFrom} on. Use an archive node.`;

@@ -4,20 +4,25 @@ import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.
 import { BLOCK_INDEX } from '../../core/balance-changes/entries.ts';
 import type { Reply } from '../../core/json.ts';
 import type { Database, Sql } from '../database.ts';
+import { firstRow } from '../queries/rows.ts';
 
 type Holding = Reply<typeof getHolding>;
-type Rewards = Holding['delegation_rewards'];
 type Parts = Pick<Holding, 'balance' | 'delegated' | 'unbonding' | 'staked' | 'deposits'>;
 
 const RELAY_ACTORS = ACTOR_TYPE_NAMES.slice(1).filter((name) => name !== 'validator');
 
 /** What an account owns and has earned at a height. @throws HEIGHT_PRUNED */
 export async function readHolding(database: Database, address: string, height: bigint): Promise<Holding> {
-  const [parts] = await database.query('holding', (sql) => selectParts(sql, address, height));
-  const [delegation] = await database.query('delegation_rewards', (sql) => selectGain(sql, address, height));
-  const [proposer] = await database.query('proposer_rewards', (sql) => selectProposerRewards(sql, address, height));
-  const total = Object.values(parts!).reduce((sum, amount) => sum + BigInt(amount), 0n);
-  return { height, total: String(total), ...parts!, delegation_rewards: delegation!, proposer_rewards: proposer! };
+  const parts = firstRow(await database.query('holding', (sql) => selectParts(sql, address, height)));
+  // One statement, because pruning moves the start of both periods.
+  const rewards = await database.query(
+    'delegation_rewards',
+    (sql) => sql<Pick<Holding, 'delegation_rewards' | 'proposer_rewards'>[]>`
+    select to_json(d) as delegation_rewards, to_json(p) as proposer_rewards
+    from (${selectGain(sql, address, height)}) d, (${selectProposerRewards(sql, address, height)}) p`,
+  );
+  const total = Object.values(parts).reduce((sum, amount) => sum + BigInt(amount), 0n);
+  return { height, total: String(total), ...parts, ...firstRow(rewards) };
 }
 
 /** No index leads from an output address to its actors, and only the validators are few enough to search. */
@@ -42,7 +47,7 @@ function selectParts(sql: Sql, address: string, height: bigint) {
  * plus what it took out. A redelegation changes neither.
  */
 function selectGain(sql: Sql, address: string, height: bigint) {
-  return sql<Rewards[]>`
+  return sql`
     with changes as materialized (select * from scan_delegator_changes(${address}, ${height}, ${REWARD_CHANGES})),
     period as materialized (select greatest(state_from, ${cutHeight(sql)}) as after_height from v_extent limit 1)
     select ${periodColumns(sql)}, (
@@ -53,7 +58,7 @@ function selectGain(sql: Sql, address: string, height: bigint) {
 }
 
 function selectProposerRewards(sql: Sql, address: string, height: bigint) {
-  return sql<Rewards[]>`
+  return sql`
     with changes as materialized (
       select * from scan_recorded_changes(${address}, ${height + 1n}, -1, 0, 0, false, ${REWARD_CHANGES}, ${BLOCK_INDEX})),
     period as materialized (

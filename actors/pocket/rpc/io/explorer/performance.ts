@@ -2,6 +2,7 @@ import { type listValidatorPerformance, PERFORMANCE_DAYS } from '../../../api/ro
 import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
 import type { Reply } from '../../core/json.ts';
 import type { Database, Sql } from '../database.ts';
+import { firstRow } from '../queries/rows.ts';
 import { selectYield } from './yield.ts';
 
 type Performance = Reply<typeof listValidatorPerformance>;
@@ -30,18 +31,18 @@ const BATCH = 20;
 
 /** @throws HEIGHT_PRUNED if pruning overtakes it */
 export async function readPerformance(database: Database, height: bigint): Promise<Performance> {
-  const [period] = await database.query('performance_period', (sql) => selectPeriod(sql, height));
+  const period = firstRow(await database.query('performance_period', (sql) => selectPeriod(sql, height)));
   const listed = await database.query('performance_validators', (sql) => selectValidators(sql, height));
-  const entries = await readEntryHeights(database, marksOf(period!));
+  const entries = await readEntryHeights(database, marksOf(period));
   const uptimeRows = Math.min(UPTIME_ROWS.each, Math.floor(UPTIME_ROWS.all / listed.length));
   const validators: Figures[] = [];
   for (let first = 0; first < listed.length; first += BATCH) {
     const batch = listed.slice(first, first + BATCH).map((one) => ({ ...one, entry_height: entries.get(one.address) }));
     validators.push(
-      ...(await database.query('validator_performance', (sql) => selectFigures(sql, period!, batch, uptimeRows))),
+      ...(await database.query('validator_performance', (sql) => selectFigures(sql, period, batch, uptimeRows))),
     );
   }
-  return { ...period!, validators };
+  return { ...period, validators };
 }
 
 /** The heights that divide the period into parts, with both its ends. */
@@ -75,7 +76,7 @@ function selectPeriod(sql: Sql, height: bigint) {
       select * from v_blocks where height = least(tip.height, greatest(1, (select state_from from v_extent), (
         select b.height from v_blocks b where b.time <= tip.time - make_interval(hours => ${24 * PERFORMANCE_DAYS}::int)
         order by b.time desc limit 1))) limit 1) first
-    where tip.height = ${height}`;
+    where tip.height = ${height} and require_state(${height})`;
 }
 
 function selectValidators(sql: Sql, height: bigint) {

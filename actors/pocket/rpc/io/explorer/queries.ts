@@ -8,6 +8,7 @@ import type {
 import type { ParsedRequestOf } from '../../../api/routes/route.ts';
 import type { Reply, Serializable } from '../../core/json.ts';
 import type { Database } from '../database.ts';
+import { firstRow } from '../queries/rows.ts';
 
 /** One point of a chart for each. */
 const PERIODS = 60;
@@ -49,7 +50,7 @@ export async function readVotingPowers(database: Database, height: bigint): Prom
 }
 
 export async function readValidatorStake(database: Database, height: bigint): Promise<Reply<typeof getValidatorStake>> {
-  const [sums] = await database.query(
+  const sums = await database.query(
     'validator_stake',
     (sql) => sql<{ active: string; total: string }[]>`
     select coalesce(sum(stake) filter (where paused_height < 0 and unstaking_height < 0), 0)::text as active,
@@ -57,7 +58,7 @@ export async function readValidatorStake(database: Database, height: bigint): Pr
     from actors_of('validator', ${height}) a left join lateral value_at('bond', decode(a.address, 'hex'), ${height}) b on true,
       lateral (select a.staked_amount + coalesce((b.facts->>'tokens')::numeric, 0) as stake) s`,
   );
-  return { height, ...sums! };
+  return { height, ...firstRow(sums) };
 }
 
 export async function readGroupSummaries(
@@ -71,7 +72,7 @@ export async function readGroupSummaries(
     (sql) => sql<{ address: string; matches: boolean }[]>`
     select a.address, exists (
       select from ${has_proposals ? sql`proposals_of` : sql`group_at`}(a.address, ${height}) offset 0) as matches
-    from group_addresses(${cursor}, ${most}) a order by a.address collate "C"`,
+    from group_addresses(${cursor}, ${most}) a where require_state(${height}) order by a.address collate "C"`,
   );
   const found = searched.filter(({ matches }) => matches).map(({ address }) => address);
   const rows = await database.query(

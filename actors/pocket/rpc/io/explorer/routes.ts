@@ -13,7 +13,9 @@ import {
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { unpackBalances } from '../../../chain/state/balance-list.ts';
 import { cached } from '../../core/cached.ts';
+import { repeatIfPruned } from '../../core/repeat-if-pruned.ts';
 import type { ApiContext } from '../context.ts';
+import type { Database } from '../database.ts';
 import { register } from '../register.ts';
 import { readHolding } from './holding.ts';
 import { keepBatchedMs, keepBrieflyMs, keepMs } from './keep-times.ts';
@@ -26,6 +28,11 @@ export function registerExplorerRoutes(
   { clock, database, persistence, queries }: ApiContext,
 ): void {
   const shared = <T>(read: () => Promise<T>): (() => Promise<T>) => cached(clock, keepMs, read);
+  // Within the cache, which keeps failures too.
+  const atTip =
+    <T>(read: (database: Database, height: bigint) => Promise<T>) =>
+    (): Promise<T> =>
+      repeatIfPruned(async () => read(database, await queries.tip()));
   const topAccounts = cached(clock, keepBrieflyMs, async () => {
     const { height, balances } = await persistence.ask('topBalances', { count: TOP_ACCOUNTS });
     const accounts = unpackBalances(balances).map((one) => ({
@@ -34,10 +41,10 @@ export function registerExplorerRoutes(
     }));
     return { height, accounts };
   });
-  const stake = cached(clock, keepBrieflyMs, async () => readValidatorStake(database, await queries.tip()));
-  const votingPowers = cached(clock, keepBrieflyMs, async () => readVotingPowers(database, await queries.tip()));
+  const stake = cached(clock, keepBrieflyMs, atTip(readValidatorStake));
+  const votingPowers = cached(clock, keepBrieflyMs, atTip(readVotingPowers));
   const activity = new Map(ACTIVITY_MINUTES.map((minutes) => [minutes, shared(() => readActivity(database, minutes))]));
-  const performance = cached(clock, keepBatchedMs, async () => readPerformance(database, await queries.tip()));
+  const performance = cached(clock, keepBatchedMs, atTip(readPerformance));
   register(app, listTopAccounts, topAccounts);
   register(app, listVotingPowers, votingPowers);
   register(app, getValidatorStake, stake);

@@ -21,15 +21,15 @@ export function registerHolderRoutes(app: FastifyInstance, queries: Queries): vo
   register(app, listReferendumVotes, async ({ id, ...request }) => {
     const tip = await queries.tip();
     const { submit_height } = await queries.referendum(id, tip);
-    const { cursor = { height: tip + 1n, index: 0 }, limit } = cursorRangeOf({ ...request, page: 1 });
-    const { items, ...next } = cutPage(await queries.referendumVotes(id, cursor, limit), request.per_page);
+    const { cursor, limit } = cursorRangeOf({ ...request, page: 1 });
+    const { votes: found, pruned_below = 0n } = await queries.referendumVotes(id, tip, limit, cursor);
+    const { items, ...next } = cutPage(found, request.per_page);
     const votes = items.map(({ index: _, ...vote }) => vote);
-    const { pruned_below = 0n } = await queries.prunedBelow();
     return { votes, ...next, ...(pruned_below > submit_height && { pruned_below }) };
   });
   register(app, listReferenda, async (request) => {
     const height = await queries.resolve(request.height);
-    const list = await queries.referenda(height, request.status, rangeOf(request));
-    return { ...pageOf('referenda', request, list), ...(!list.isComplete && (await queries.prunedBelow())) };
+    const { items, total, ...pruned } = await queries.referenda(height, request.status, rangeOf(request));
+    return { ...pageOf('referenda', request, { items, total }), ...pruned };
   });
 }

@@ -4,6 +4,8 @@ import { RATE_LIMITS_PREFIX, rateLimitKey } from '../../../chain/ibc/paths.ts';
 import { type RateLimitRow, renderRateLimit } from '../../core/ibc/rate-limits.ts';
 import type { Reply } from '../../core/json.ts';
 import type { Database } from '../database.ts';
+import { present } from '../queries/heights.ts';
+import { firstRow } from '../queries/rows.ts';
 
 /** A page of entries ends with the value that exceeds this. Most have under 100 bytes, and a packet up to 60 KB. */
 const PAGE_BYTES = 1_000_000;
@@ -67,7 +69,7 @@ export function ibcStateQueries(database: Database) {
       const found = rows.filter(({ key }) => key !== null);
       const page = found.slice(0, limit).filter(({ value }) => value !== null);
       return {
-        height: rows[0]!.tip ?? 0n,
+        height: present(firstRow(rows).tip),
         entries: page.map(({ key, value, height }) => ({ key: key!, value: value!, height })),
         ...(page.length < found.length && { next_cursor: page.at(-1)!.key! }),
       };
@@ -96,7 +98,7 @@ export function ibcStateQueries(database: Database) {
             order by key limit ${limit + 1}) l on true
           order by l.key`,
       );
-      const { height = 0n, time_ms = 0n } = rows[0] ?? {};
+      const { height, time_ms } = firstRow(rows);
       const found = rows.filter(({ key }) => key !== null);
       return {
         height,
@@ -107,13 +109,13 @@ export function ibcStateQueries(database: Database) {
     },
 
     async summary(limit: number): Promise<Reply<typeof getIbcSummary>> {
-      const [row] = await database.query('ibc_summary', (sql) => sql.unsafe(SUMMARY, [limit], { prepare: true }));
-      const lists = Object.keys(SUMMARY_LISTS).map(
-        (name) => [name, JSON.parse(row?.[name] ?? '[]') as object[]] as const,
+      const row = firstRow(
+        await database.query('ibc_summary', (sql) => sql.unsafe(SUMMARY, [limit], { prepare: true })),
       );
+      const lists = Object.keys(SUMMARY_LISTS).map((name) => [name, JSON.parse(row[name]) as object[]] as const);
       return {
-        height: row?.height ?? 0n,
-        time_ms: row?.time_ms ?? 0n,
+        height: row.height,
+        time_ms: row.time_ms,
         truncated: lists.some(([, items]) => items.length > limit),
         ...Object.fromEntries(lists.map(([name, items]) => [name, items.slice(0, limit)])),
       } as Reply<typeof getIbcSummary>;

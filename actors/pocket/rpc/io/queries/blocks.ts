@@ -25,7 +25,7 @@ interface CommittedRow extends Omit<Serializable<BlockEvent>, 'event' | 'round' 
 }
 
 /** The SQL for single blocks. */
-export function blockQueries(database: Database, { resolveBlock, prunedBelow }: HeightQueries) {
+export function blockQueries(database: Database, { resolveBlock, extent }: HeightQueries) {
   return {
     async block(height: bigint): Promise<BlockRecord> {
       return blockAt(database, await resolveBlock(height));
@@ -37,7 +37,7 @@ export function blockQueries(database: Database, { resolveBlock, prunedBelow }: 
         (sql) => sql<{ height: bigint }[]>`select height from block_by_hash(${hash})`,
       );
       if (row !== undefined) return blockAt(database, row.height);
-      throw new CodedError('BLOCK_NOT_FOUND', `no committed block has this hash${prunedHint(await prunedBelow())}`, {
+      throw new CodedError('BLOCK_NOT_FOUND', `no committed block has this hash${prunedHint(await extent())}`, {
         hash,
       });
     },

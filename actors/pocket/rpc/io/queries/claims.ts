@@ -1,6 +1,7 @@
 import type { Claim } from '../../../api/routes/relays/relays.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Database, Sql } from '../database.ts';
+import { firstRow } from './rows.ts';
 
 /** Selects open claims. A party that is left out matches all. */
 export interface ClaimFilter {
@@ -25,12 +26,12 @@ export function claimQueries(database: Database) {
     },
 
     async claimCount(filter: ClaimFilter): Promise<number> {
-      const [row] = await database.query('claim_count', (sql) =>
+      const rows = await database.query('claim_count', (sql) =>
         filter.servicers === undefined && filter.application === undefined
           ? sql<{ count: number }[]>`select claim_count(${filter.height})::int as count`
           : sql<{ count: number }[]>`select count(*)::int as count from (${matching(sql, filter)}) c`,
       );
-      return row?.count ?? 0;
+      return firstRow(rows).count;
     },
   };
 }

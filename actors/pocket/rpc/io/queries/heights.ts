@@ -3,6 +3,10 @@ import type { SharedTip } from '../../../persistence/shared-tip.ts';
 import type { LatestBlock } from '../../core/health/health.ts';
 import type { PaceBlock } from '../../core/live/pace.ts';
 import type { Database } from '../database.ts';
+import { firstRow } from './rows.ts';
+
+/** Above every block. */
+export const ANY_HEIGHT = 2n ** 63n - 1n;
 
 /** The lowest heights for which the database has the state and the full block, and the latest height. */
 interface Extent {
@@ -30,9 +34,8 @@ export function heightQueries(database: Database, shared: SharedTip) {
   };
 
   const extent = async (): Promise<Extent> => {
-    const [row] = await database.query('extent', (sql) => sql<Extent[]>`select * from v_retention`);
-    if (row !== undefined) return { ...row, latest: present(row.latest) };
-    return { pruned: false, from_snapshot: false, state_from: 0n, blocks_from: 0n, latest: present(null) };
+    const row = firstRow(await database.query('extent', (sql) => sql<Extent[]>`select * from v_retention`));
+    return { ...row, latest: present(row.latest) };
   };
 
   const resolveFrom =
@@ -57,12 +60,6 @@ export function heightQueries(database: Database, shared: SharedTip) {
     extent,
     resolve,
     resolveBlock,
-
-    /** The field that marks a list as limited to the blocks that a pruned node has. Read it after the list. */
-    async prunedBelow(): Promise<{ pruned_below?: bigint }> {
-      const { pruned, blocks_from } = await extent();
-      return pruned ? { pruned_below: blocks_from } : {};
-    },
 
     /** The latest block: its height, and its time in ms since the epoch. */
     async latest(): Promise<LatestBlock> {
@@ -97,11 +94,16 @@ export function unknownHeight(height: bigint, latest?: bigint): CodedError {
   return new CodedError('BLOCK_NOT_FOUND', `no block is committed at height ${height}${hint}`, { height, latest });
 }
 
+/** The field that marks a list as limited to the blocks that a pruned node has. Read both in one statement. */
+export function prunedBelow({ blocks_from }: Pick<Extent, 'blocks_from'>): { pruned_below?: bigint } {
+  return blocks_from > 0n ? { pruned_below: blocks_from } : {};
+}
+
 /** Added to the message of a lookup by hash that found nothing. */
-export function prunedHint({ pruned_below }: { pruned_below?: bigint }): string {
-  return pruned_below === undefined
+export function prunedHint({ blocks_from }: Pick<Extent, 'blocks_from'>): string {
+  return blocks_from === 0n
     ? ''
-    : ` from height ${pruned_below} on. This node lacks the earlier blocks: use an archive node`;
+    : ` from height ${blocks_from} on. This node lacks the earlier blocks: use an archive node`;
 }
 
 export function prunedHeight(height: bigint, earliest: bigint): CodedError {

@@ -1,6 +1,7 @@
 import type { BlockSummary } from '../../../api/routes/blocks.ts';
 import type { BalanceChange } from '../../../api/routes/holders/accounts.ts';
 import { decodeHeader, type Header } from '../../../chain/blocks/block.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { checkPageSize, MAX_PAGE_IBC_BYTES } from '../../../chain/transactions/page-limit.ts';
 import type { Position } from '../../core/cursor.ts';
@@ -8,7 +9,9 @@ import type { Serializable } from '../../core/json.ts';
 import type { Fees, IndexedTransaction } from '../../core/render.ts';
 import { summarizeSigners } from '../../core/signers.ts';
 import type { Database, Sql } from '../database.ts';
-import type { PageRange } from './list-rows.ts';
+import { ANY_HEIGHT, prunedBelow } from './heights.ts';
+import type { Listed, PageRange } from './list-rows.ts';
+import { firstRow } from './rows.ts';
 import { isIbcRow, type TransactionRow, toIndexedTransaction, transactionColumns } from './transactions.ts';
 
 /**
@@ -18,11 +21,20 @@ import { isIbcRow, type TransactionRow, toIndexedTransaction, transactionColumns
 
 /** Numbered pages stop after this many items. A cursor goes on. */
 const MAX_HISTORY = 10_000;
-const ANY_HEIGHT = 2n ** 63n - 1n;
 
 interface Page extends PageRange {
   /** In the history of an account: only items before this position. */
   readonly cursor?: Position | undefined;
+}
+
+/** A page, with the length of its list up to MAX_HISTORY. One statement reads both, because each block changes them. */
+type History<Item> = Listed<Item> & { readonly pruned_below?: bigint };
+
+/** The columns that each row of such a statement has. An empty page has one row, without a height. */
+interface HistoryRow {
+  readonly total: number;
+  readonly blocks_from: bigint;
+  readonly height: bigint | number | null;
 }
 
 interface BlockRow extends Omit<Serializable<BlockSummary>, 'round' | 'signers' | 'missed'> {
@@ -31,11 +43,8 @@ interface BlockRow extends Omit<Serializable<BlockSummary>, 'round' | 'signers' 
 }
 
 export function createHistoryQueries(database: Database) {
-  /**
-   * The validator sets of these headers, by hex `valSetHash`. The state before a block determines its set, so a set is
-   * missing if its blocks have been pruned since they were read.
-   */
-  const validatorSets = async (headers: readonly Header[]): Promise<ReadonlyMap<string, string[] | undefined>> => {
+  /** The validator sets of these headers, by hex `valSetHash`. The state before a block determines its set. */
+  const validatorSets = async (headers: readonly Header[]): Promise<ReadonlyMap<string, string[]>> => {
     const heights = new Map(headers.map(({ valSetHash, height }) => [toHex(valSetHash), height]));
     const rows = await database.query(
       'validator_sets',
@@ -43,27 +52,31 @@ export function createHistoryQueries(database: Database) {
       select at, (
         select string_agg(address, ',' order by address) from validators_at(greatest(at - 1, 0)) where voting_power > 0
       ) as addresses
-      from unnest(string_to_array(${[...heights.values()].join()}, ',')::bigint[]) at
-      where at >= (select blocks_from from v_retention)`,
+      from unnest(string_to_array(${[...heights.values()].join()}, ',')::bigint[]) at`,
     );
     const sets = new Map(rows.map(({ at, addresses }) => [at, addresses?.split(',') ?? []]));
-    return new Map([...heights].map(([hash, height]) => [hash, sets.get(height)]));
+    return new Map([...heights].map(([hash, height]) => [hash, sets.get(height)!]));
   };
 
   return {
     /** Blocks of a range of heights. Reads one more, because its header holds the final signers of the last one. */
-    async blocks(from: bigint, to: bigint, order: 'asc' | 'desc'): Promise<Serializable<BlockSummary>[]> {
+    async blocks(
+      from: bigint,
+      to: bigint,
+      latest: bigint,
+      order: 'asc' | 'desc',
+    ): Promise<Serializable<BlockSummary>[]> {
       const rows = await database.query(
         'blocks',
         (sql) => sql<BlockRow[]>`
         select height, hash, timestamp_ms, proposer, transactions, size_bytes, header, commit_qc
-        from v_blocks where height between ${from} and ${to + 1n} order by height`,
+        from v_blocks where height between ${from} and ${min(to + 1n, latest)} and require_block(${from}) order by height`,
       );
       const headers = rows.map(({ header }) => decodeHeader(header));
       const sets = await validatorSets(headers);
       const lines = rows.flatMap(({ header: _, commit_qc, ...row }, i) => {
-        const set = sets.get(toHex(headers[i]!.valSetHash));
-        return set && row.height <= to ? { ...row, ...summarizeSigners(commit_qc, headers[i + 1], set) } : [];
+        const set = sets.get(toHex(headers[i]!.valSetHash))!;
+        return row.height <= to ? { ...row, ...summarizeSigners(commit_qc, headers[i + 1], set) } : [];
       });
       return order === 'asc' ? lines : lines.reverse();
     },
@@ -74,10 +87,10 @@ export function createHistoryQueries(database: Database) {
      * @param page its last item only shows that more follow, and does not count towards that limit
      * @throws PAGE_TOO_LARGE
      */
-    async transactions(address: string | null, page: Page): Promise<IndexedTransaction[]> {
+    async transactions(address: string | null, page: Page): Promise<History<IndexedTransaction>> {
       const rows = await database.query(
         'latest_txs',
-        (sql) => sql<(TransactionRow & { ibc_bytes: number })[]>`
+        (sql) => sql<(HistoryRow & TransactionRow & { ibc_bytes: number })[]>`
         with recursive wanted as materialized (
           select array_agg(height order by height desc, index desc) as heights,
             array_agg(index order by height desc, index desc) as indexes
@@ -89,50 +102,30 @@ export function createHistoryQueries(database: Database) {
             (height, index, hash, code, error, signer, recipient, message_type, null, bytes, null, null, null, null, time)::v_transactions
           from walk, wanted, lateral (select * from transaction_at(heights[n + 1], indexes[n + 1]) offset 0) t
           where n < cardinality(heights) and ibc_bytes <= ${MAX_PAGE_IBC_BYTES})
-        select ${transactionColumns(sql)}, ibc_bytes from (select n, ibc_bytes, (found).* from walk where n > 0) t order by n`,
+        select (${countTransactions(sql, address)})::int as total, blocks_from, t.* from v_extent left join (
+          select n, ibc_bytes, ${transactionColumns(sql)} from (select n, ibc_bytes, (found).* from walk where n > 0) t offset 0) t on true
+        order by n`,
       );
       checkPageSize(rows.slice(0, page.limit - 1).at(-1)?.ibc_bytes ?? 0);
-      return rows.map(toIndexedTransaction);
-    },
-
-    /** The number of such transactions, capped at MAX_HISTORY. */
-    async transactionCount(address: string | null): Promise<number> {
-      const [row] = await database.query(
-        'latest_txs_count',
-        (sql) => sql<{ count: number }[]>`
-        select ${
-          address === null
-            ? sql`transaction_count(${MAX_HISTORY})`
-            : sql`(select count(*) from latest_of(${address}, ${MAX_HISTORY}))`
-        }::int as count`,
-      );
-      return row?.count ?? 0;
+      return toHistory(rows, toIndexedTransaction);
     },
 
     /** A page of the balances that an address had, the latest first. */
-    async balances(address: string, { offset, limit, cursor }: Page): Promise<Serializable<BalanceChange>[]> {
-      const upTo = cursor === undefined ? ANY_HEIGHT : cursor.height - 1n;
-      return database.query(
+    async balances(address: string, page: Page): Promise<History<Serializable<BalanceChange>>> {
+      const upTo = page.cursor === undefined ? ANY_HEIGHT : page.cursor.height - 1n;
+      const rows = await database.query(
         'balances',
-        (sql) => sql<Serializable<BalanceChange>[]>`
-        select height, amount::text as amount from latest_balances_of(${address}, ${upTo}, ${offset + limit})
-        order by height desc offset ${offset}`,
+        (sql) => sql<(HistoryRow & Serializable<BalanceChange>)[]>`
+        select (select count(*)::int from latest_balances_of(${address}, ${ANY_HEIGHT}, ${MAX_HISTORY})) as total, blocks_from, b.*
+        from v_extent left join (
+          select height, amount::text as amount from latest_balances_of(${address}, ${upTo}, ${endOf(page)})
+          order by height desc offset ${page.offset}) b on true
+        order by height desc`,
       );
+      return toHistory(rows, ({ height, amount }) => ({ height, amount }));
     },
 
-    async balanceCount(address: string): Promise<number> {
-      const [row] = await database.query(
-        'balances_count',
-        (sql) => sql<{ count: number }[]>`
-        select count(*)::int as count from latest_balances_of(${address}, ${ANY_HEIGHT}, ${MAX_HISTORY})`,
-      );
-      return row?.count ?? 0;
-    },
-
-    /**
-     * Message fees in the block of each of these heights. `fees_at` would fail if a block has been pruned since its
-     * transactions were read, but parameters are never pruned.
-     */
+    /** Message fees in the block of each of these heights. */
     async fees(heights: readonly bigint[]): Promise<ReadonlyMap<bigint, Fees>> {
       const fees = new Map(heights.map((height) => [height, new Map<string, bigint>()]));
       const rows = await database.query(
@@ -141,6 +134,7 @@ export function createHistoryQueries(database: Database) {
         select distinct on (at, name) at, name, value
         from unnest(string_to_array(${[...fees.keys()].join()}, ',')::bigint[]) at
         join v_param_history on height <= at and (name like 'message%fee' or name = 'ibc_fee_per_byte')
+        where require_block(${heights.reduce(min, ANY_HEIGHT)})
         order by at, name, height = at, height desc`,
       );
       for (const { at, name, value } of rows) fees.get(at)?.set(name, BigInt(value));
@@ -149,9 +143,25 @@ export function createHistoryQueries(database: Database) {
   };
 }
 
+function toHistory<Row extends HistoryRow, Item>(rows: readonly Row[], toItem: (row: Row) => Item): History<Item> {
+  const first = firstRow(rows);
+  return { items: first.height === null ? [] : rows.map(toItem), total: first.total, ...prunedBelow(first) };
+}
+
+/** The items to read for a page. None if it lies past the end of every list. */
+function endOf({ offset, limit }: Page): number {
+  return offset < MAX_HISTORY ? offset + limit : 0;
+}
+
+function countTransactions(sql: Sql, address: string | null) {
+  if (address === null) return sql`select transaction_count(${MAX_HISTORY})`;
+  return sql`select count(*) from latest_of(${address}, ${MAX_HISTORY})`;
+}
+
 /** The call that lists the positions of the latest transactions, up to the end of a page. */
-function latestPositions(sql: Sql, address: string | null, { offset, limit, cursor }: Page) {
-  const most = offset + limit;
+function latestPositions(sql: Sql, address: string | null, page: Page) {
+  const { cursor } = page;
+  const most = endOf(page);
   if (address === null) return sql`latest_transactions(${most})`;
   if (cursor === undefined) return sql`latest_of(${address}, ${most})`;
   return sql`latest_before(${address}, ${cursor.height}, ${cursor.index}, ${most})`;

@@ -1,5 +1,6 @@
 import type { PendingQuery, Row } from 'postgres';
 import type { Database, Sql } from '../database.ts';
+import { firstRow } from './rows.ts';
 
 export interface PageRange {
   readonly offset: number;
@@ -24,12 +25,13 @@ export async function listRows<T>(
   order: Fragment,
   page: PageRange,
 ): Promise<Listed<T>> {
-  const [row] = await database.query(
+  const found = await database.query(
     name,
     (sql) => sql<{ items: string; total: number }[]>`
         with found as materialized (${rows(sql)})
         select (select count(*)::int from found) as total, (select coalesce(json_agg(p), '[]')::text from (
           select * from found order by ${order(sql)} limit ${page.limit} offset ${page.offset}) p) as items`,
   );
-  return { items: JSON.parse(row!.items) as T[], total: row!.total };
+  const { items, total } = firstRow(found);
+  return { items: JSON.parse(items) as T[], total };
 }

@@ -5,18 +5,21 @@ import type { ReferendumIndexJson } from '../../../chain/state/referenda/referen
 import type { Position } from '../../core/cursor.ts';
 import { type ReferendumRow, renderReferendum } from '../../core/referenda.ts';
 import type { Database, Sql } from '../database.ts';
+import { ANY_HEIGHT, prunedBelow } from './heights.ts';
 import type { Listed, PageRange } from './list-rows.ts';
+import { firstRow } from './rows.ts';
 
 /** The SQL for referenda. A node that started from a snapshot lacks those that had ended before it. */
 export function referendumQueries(database: Database) {
   /** The last ID, and the heights of the open referenda. */
   const referendumIndex = async (height: bigint): Promise<ReferendumIndexJson> => {
-    const [row] = await database.query(
+    const rows = await database.query(
       'referendum_index',
-      (sql) => sql<{ json: string }[]>`
-      select facts::text as json from value_at('referendum', ${REFERENDUM_INDEX_KEY}, ${height}) where require_state(${height})`,
+      (sql) => sql<{ json: string | null }[]>`
+      select (select facts::text from value_at('referendum', ${REFERENDUM_INDEX_KEY}, ${height})) as json where require_state(${height})`,
     );
-    return row === undefined ? { last_id: 0, open: [] } : (JSON.parse(row.json) as ReferendumIndexJson);
+    const { json } = firstRow(rows);
+    return json === null ? { last_id: 0, open: [] } : (JSON.parse(json) as ReferendumIndexJson);
   };
 
   return {
@@ -35,12 +38,12 @@ export function referendumQueries(database: Database) {
       throw new CodedError('HEIGHT_PRUNED', text, { id });
     },
 
-    /** Newest first. `isComplete` is false if the node lacks a referendum that may have this status. */
+    /** Newest first. It has `pruned_below` if the node lacks a referendum that may have this status. */
     async referenda(
       height: bigint,
       status: string | undefined,
       page: PageRange,
-    ): Promise<Listed<Referendum> & { isComplete: boolean }> {
+    ): Promise<Listed<Referendum> & { pruned_below?: bigint }> {
       const matches = (sql: Sql) =>
         status === undefined ? sql`true` : status === 'open' ? sql`is_open` : sql`status = ${status}`;
       const rows = await database.query(
@@ -49,24 +52,38 @@ export function referendumQueries(database: Database) {
         select ${columns(sql)} from referenda_at(${height}) where ${matches(sql)}
         order by id desc limit ${page.limit} offset ${page.offset}`,
       );
-      const [counts] = await database.query(
+      const counts = await database.query(
         'referendum_count',
-        (sql) => sql<{ total: number; stored: number }[]>`
-        select count(*) filter (where ${matches(sql)})::int as total, count(*)::int as stored from referenda_at(${height})`,
+        (sql) => sql<{ total: number; stored: number; blocks_from: bigint }[]>`
+        select count(*) filter (where ${matches(sql)})::int as total, count(*)::int as stored,
+          (select blocks_from from v_extent) from referenda_at(${height})`,
       );
+      const { total, stored, ...extent } = firstRow(counts);
       const isInState = status === 'open' || status === 'voting';
-      const isComplete = isInState || counts!.stored === (await referendumIndex(height)).last_id;
-      return { items: rows.map(renderReferendum), total: counts!.total, isComplete };
+      const isComplete = isInState || stored === (await referendumIndex(height)).last_id;
+      return { items: rows.map(renderReferendum), total, ...(!isComplete && prunedBelow(extent)) };
     },
 
-    /** The votes before a position, newest first. `index` counts the votes of a block. */
-    referendumVotes: (id: number, before: Position, limit: number) =>
-      database.query(
+    /**
+     * The latest votes, or those before a position, newest first. `index` counts the votes of a block.
+     * @param knownAt a height at which the node had the referendum
+     */
+    async referendumVotes(
+      id: number,
+      knownAt: bigint,
+      limit: number,
+      before: Position = { height: ANY_HEIGHT, index: 0 },
+    ) {
+      const rows = await database.query(
         'referendum_votes',
-        (sql) => sql<(Omit<CastVote, 'height'> & Position)[]>`
-        select height, ordinal as index, voter, validator, option, not is_latest as replaced
-        from scan_votes(${id}::bigint, ${before.height}, ${before.index}, ${limit})`,
-      ),
+        (sql) => sql<(Omit<CastVote, 'height'> & Position & { blocks_from: bigint })[]>`
+        select blocks_from, height, ordinal as index, voter, validator, option, not is_latest as replaced
+        from v_extent left join scan_votes(${id}::bigint, ${before.height}, ${before.index}, ${limit}) on true
+        where require_state(${knownAt}) order by height desc, ordinal desc`,
+      );
+      const votes = rows.filter(({ height }) => height !== null).map(({ blocks_from: _, ...vote }) => vote);
+      return { votes, ...prunedBelow(firstRow(rows)) };
+    },
 
     validatorVotes: (id: number, height: bigint): Promise<ValidatorVote[]> =>
       database.query(

@@ -9,6 +9,7 @@ import type { Fees } from '../../core/render.ts';
 import type { Database, Sql } from '../database.ts';
 import type { HeightQueries } from './heights.ts';
 import type { SortedPage } from './list-rows.ts';
+import { firstRow } from './rows.ts';
 import type { TipMemory } from './tip-memory.ts';
 
 export interface PoolRecord {
@@ -34,6 +35,15 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
     return height === 0n || found?.height === height ? found : null;
   };
 
+  const storedBalance = async (address: string, at: bigint): Promise<bigint> => {
+    const rows = await database.query(
+      'balance',
+      (sql) =>
+        sql<{ amount: string }[]>`select coalesce((select amount from account_at(${address}, ${at})), 0) as amount`,
+    );
+    return BigInt(firstRow(rows).amount);
+  };
+
   /** All parameters at a stored height, by name, each with the height that set it. */
   const paramsAt = (at: bigint): Promise<readonly Param[]> =>
     memory.params.params(at, () =>
@@ -50,14 +60,13 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
     /** Balance at a height; 0 for an address that never received anything. */
     async balance(address: string, height: bigint): Promise<bigint> {
       const known = await readAtTip(fromHex(address), height);
-      if (known !== null) return known.amount;
-      const at = await resolve(height);
-      const [row] = await database.query(
-        'balance',
-        (sql) => sql<{ amount: string }[]>`
-        select amount from account_at(${address}, ${at})`,
-      );
-      return BigInt(row?.amount ?? 0);
+      return known?.amount ?? storedBalance(address, await resolve(height));
+    },
+
+    /** The same for a height that is resolved, so 0 is genesis. */
+    async balanceAt(address: string, at: bigint): Promise<bigint> {
+      const known = await readAtTip(fromHex(address), at);
+      return known?.height === at ? known.amount : storedBalance(address, at);
     },
 
     async supply(height: bigint): Promise<{ pools: PoolRecord[]; accounts: bigint }> {
@@ -71,14 +80,14 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
       );
       if (known !== null) return { pools, accounts: known.total };
       // After an upgrade, persistence takes a while to record the totals of the earlier blocks.
-      const [sum] = await database.query(
+      const sums = await database.query(
         'supply',
         (sql) => sql<{ amount: string }[]>`
         select coalesce((select amount from account_total where height <= ${at} order by height desc limit 1),
           (select sum(amount) from accounts_at(${at})), 0) as amount
         where require_state(${at})`,
       );
-      return { pools, accounts: BigInt(sum?.amount ?? 0) };
+      return { pools, accounts: BigInt(firstRow(sums).amount) };
     },
 
     /** A page of the actors of a type at a height, by address. */
@@ -93,12 +102,12 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
     },
 
     async actorCount(type: string, height: bigint): Promise<number> {
-      const [row] = await database.query(
+      const rows = await database.query(
         'actor_count',
         (sql) => sql<{ count: number }[]>`
         select actor_count(${type}, ${height})::int as count`,
       );
-      return row?.count ?? 0;
+      return firstRow(rows).count;
     },
 
     async actor(type: string, address: string, at: bigint): Promise<Serializable<StakedActor>> {

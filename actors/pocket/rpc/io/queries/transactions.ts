@@ -9,6 +9,7 @@ import type { Search } from '../../core/submit/encoding.ts';
 import type { Database, Sql } from '../database.ts';
 import { prunedHint, unknownHeight } from './heights.ts';
 import type { SortedPage } from './list-rows.ts';
+import { firstRow } from './rows.ts';
 import type { TipMemory } from './tip-memory.ts';
 
 /** The limit of hashes in a tx_hashes response, which is about 3.5 MB of JSON. */
@@ -74,7 +75,7 @@ export function transactionQueries(database: Database, memory: TipMemory) {
         cross join lateral generate_series(${page.offset}::bigint, least(${page.offset + page.limit}::bigint, b.transactions) - 1) n
         cross join lateral (select ${transactionColumns(sql)} from transaction_at(b.height,
           (case when ${page.sort === 'asc'} then n else b.transactions - 1 - n end)::integer) offset 0) t
-        where b.height = ${height} and b.transactions is not null order by n`,
+        where b.height = ${height} and require_block(${height}) order by n`,
       );
       return rows.map(toIndexedTransaction);
     },
@@ -83,22 +84,23 @@ export function transactionQueries(database: Database, memory: TipMemory) {
     async transaction(hash: string): Promise<IndexedTransaction> {
       const recent = await memory.transactions.find(fromHex(hash));
       if (recent !== null) return recent;
-      const [row] = await database.query(
+      const rows = await database.query(
         'tx',
         (sql) => sql<(SearchRow & (TransactionRow | { hash: null }))[]>`
         select r.blocks_from, r.latest, t.* from v_retention r
         left join (select ${transactionColumns(sql)} from transaction_by_hash(${hash})) t on true`,
       );
-      if (row!.hash !== null) return toIndexedTransaction(row as TransactionRow);
-      const hint = prunedHint(row!.blocks_from > 0n ? { pruned_below: row!.blocks_from } : {});
-      const searched = searchedOf(row!);
+      const row = firstRow(rows);
+      if (row.hash !== null) return toIndexedTransaction(row as TransactionRow);
+      const hint = prunedHint(row);
+      const searched = searchedOf(row);
       const message = `no committed transaction up to height ${searched.to} has this hash${hint}`;
       throw new CodedError('TX_NOT_FOUND', message, { hash, searched });
     },
 
     /** Finds which of these transactions are committed. */
     async findCommitted(hashes: readonly string[]): Promise<Search> {
-      const [row] = await database.query(
+      const rows = await database.query(
         'committed_txs',
         (sql) => sql<(SearchRow & { found: string | null })[]>`
         select blocks_from, latest, (
@@ -106,7 +108,8 @@ export function transactionQueries(database: Database, memory: TipMemory) {
           cross join lateral (select from transaction_by_hash(wanted) offset 0) t
         ) as found from v_retention`,
       );
-      return { committed: new Set(row!.found?.split(',')), searched: searchedOf(row!) };
+      const row = firstRow(rows);
+      return { committed: new Set(row.found?.split(',')), searched: searchedOf(row) };
     },
 
     /** The hashes of a range of heights, truncated at MAX_HASHES. The first height is always included. */

@@ -8,6 +8,7 @@ import { type CursorRequest, cursorRangeOf, cutPage } from '../../core/cursor.ts
 import { paginate, rangeOf } from '../../core/paging.ts';
 import { renderIndexed } from '../../core/render.ts';
 import type { ApiContext } from '../context.ts';
+import { prunedBelow } from '../queries/heights.ts';
 import { createHistoryQueries } from '../queries/history.ts';
 import { register } from '../register.ts';
 
@@ -16,16 +17,15 @@ export function registerHistoryRoutes(app: FastifyInstance, { database, queries 
   const history = createHistoryQueries(database);
 
   const transactions = async (address: string | null, request: CursorRequest) => {
-    const total = await history.transactionCount(address);
+    const { items: found, total, ...pruned } = await history.transactions(address, cursorRangeOf(request));
     const page = paginate(request, total);
-    const found = await history.transactions(address, cursorRangeOf(request));
     const { items: rows, ...next } = cutPage(found, request.per_page);
     const fees = await history.fees(rows.map(({ height }) => height));
     return {
       txs: rows.map((row) => renderIndexed(row, fees.get(row.height)!)),
       total_txs: total,
       ...(address !== null && next),
-      ...(await queries.prunedBelow()),
+      ...pruned,
       ...page,
     };
   };
@@ -36,8 +36,8 @@ export function registerHistoryRoutes(app: FastifyInstance, { database, queries 
     const page = paginate(request, total);
     const [first, others] = [BigInt(rangeOf(request).offset), BigInt(request.per_page - 1)];
     const from = request.sort === 'asc' ? blocks_from + first : latest - first - others;
-    const blocks = await history.blocks(from < blocks_from ? blocks_from : from, from + others, request.sort);
-    return { blocks, total_blocks: total, ...(await queries.prunedBelow()), ...page };
+    const blocks = await history.blocks(from < blocks_from ? blocks_from : from, from + others, latest, request.sort);
+    return { blocks, total_blocks: total, ...prunedBelow({ blocks_from }), ...page };
   });
   register(app, listTxs, (request) => transactions(null, request));
   register(app, listAccountTxs, (request) => transactions(request.address, request));
@@ -46,10 +46,9 @@ export function registerHistoryRoutes(app: FastifyInstance, { database, queries 
     return queries.balanceChanges(request);
   });
   register(app, listBalances, async (request) => {
-    const total = await history.balanceCount(request.address);
+    const { items: found, total, ...pruned } = await history.balances(request.address, cursorRangeOf(request));
     const page = paginate(request, total);
-    const found = await history.balances(request.address, cursorRangeOf(request));
     const { items: balances, ...next } = cutPage(found, request.per_page);
-    return { balances, total_balances: total, ...next, ...(await queries.prunedBelow()), ...page };
+    return { balances, total_balances: total, ...next, ...pruned, ...page };
   });
 }

@@ -36,7 +36,7 @@ export function registerIbcStateRoutes(app: FastifyInstance, context: ApiContext
     const balances = found.slice(0, limit);
     const next = found.length > limit && { next_cursor: balances.at(-1)!.denom };
     if (cursor !== undefined) return { height, balances, ...next };
-    const amount = String(await queries.balance(address, height));
+    const amount = String(await queries.balanceAt(address, height));
     return { height, balances: [{ denom: NATIVE_DENOM, path: NATIVE_DENOM, amount }, ...balances], ...next };
   });
 }

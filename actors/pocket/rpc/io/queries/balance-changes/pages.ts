@@ -1,4 +1,4 @@
-import { CodedError, hasCode } from '../../../../../../runtime/errors.ts';
+import { CodedError } from '../../../../../../runtime/errors.ts';
 import type { BalanceEntry, listBalanceChanges } from '../../../../api/routes/holders/balance-changes.ts';
 import {
   endOfBlock,
@@ -34,15 +34,7 @@ interface BalanceChangeQueries {
 export function balanceChangeQueries(database: Pick<Database, 'query'>): BalanceChangeQueries {
   const sources = changeSources(database);
   return {
-    async balanceChanges(request) {
-      try {
-        return await readPage(sources, request);
-      } catch (error) {
-        if (!hasCode(error, 'HEIGHT_PRUNED')) throw error;
-        // Pruning may have advanced between two queries, without reaching this page.
-        return readPage(sources, request);
-      }
-    },
+    balanceChanges: (request) => readPage(sources, request),
 
     async blockChanges(height) {
       if (height === 0n) return [];
