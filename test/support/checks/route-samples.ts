@@ -25,7 +25,7 @@ export interface RouteSample {
 type Variants = Readonly<Record<string, object>>;
 type Chain = Awaited<ReturnType<typeof readChain>>;
 
-const HOLDER = holderAddress(7);
+export const HOLDER = holderAddress(7);
 const NOBODY = 'e'.repeat(40);
 const UNKNOWN_HASH = 'e'.repeat(64);
 const UNFUNDED = testKey(201);
@@ -33,9 +33,19 @@ const UNFUNDED = testKey(201);
 const EVIDENCE_PATH = '/v1/ibc/evidence';
 const ABSENT_STATUSES = [404, 410];
 
+interface SampleOptions {
+  /** The past height to read. By default it is a recent one. */
+  readonly past?: number;
+  /** One more request for some routes, by their path below `/v1/`. */
+  readonly finds?: Readonly<Record<string, object>>;
+}
+
 /** Fails if a route has no sample. The node needs at least two blocks. */
-export async function routeSamples(url: string): Promise<RouteSample[]> {
-  const chain = await readChain(url);
+export async function routeSamples(
+  url: string,
+  { finds = {}, ...heights }: SampleOptions = {},
+): Promise<RouteSample[]> {
+  const chain = { ...(await readChain(url)), ...heights };
   const requests = {
     ...stateRequests(chain),
     ...historyRequests(chain),
@@ -44,8 +54,10 @@ export async function routeSamples(url: string): Promise<RouteSample[]> {
   };
   return [...ALL_ROUTES.values()].flatMap((route) => {
     const { path } = route;
-    const variants = route.request === undefined ? { '': {} } : requests[path.replace('/v1/', '')];
-    assert.ok(variants !== undefined, `${path} has no sample request`);
+    const key = path.replace('/v1/', '');
+    const common = route.request === undefined ? { '': {} } : requests[key];
+    assert.ok(common !== undefined, `${path} has no sample request`);
+    const variants = { ...common, ...(finds[key] && { found: finds[key] }) };
     return Object.entries({ ...variants, ...atPastHeight(route, variants, chain.past) }).map(([variant, request]) => ({
       name: `${path} ${variant}`.trim(),
       path,

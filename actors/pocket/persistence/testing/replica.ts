@@ -13,6 +13,8 @@ export interface ReplicaPair {
   readonly url: string;
   readonly primaryUrl: string;
   readonly standbyUrl: string;
+  /** Waits until the standby has everything. */
+  awaitReplay(): Promise<void>;
   /** Waits until the standby has everything, then stops its replication. */
   detachStandby(): Promise<void>;
   /** Stops the primary and promotes the standby. */
@@ -22,10 +24,10 @@ export interface ReplicaPair {
   stop(): Promise<void>;
 }
 
-export async function startReplicaPair(): Promise<ReplicaPair> {
+export async function startReplicaPair(more: Readonly<Record<string, string>> = {}): Promise<ReplicaPair> {
   const [primaryPort, standbyPort] = [await findFreePort(), await findFreePort()];
   const settings = (port: number): Record<string, string> => {
-    return { listen_addresses: '127.0.0.1', port: String(port), wal_level: 'replica', max_wal_senders: '2' };
+    return { listen_addresses: '127.0.0.1', port: String(port), wal_level: 'replica', max_wal_senders: '2', ...more };
   };
   const [first, second] = [await testServer(settings(primaryPort)), await testServer()];
   await Promise.all([first.embedded.stop(), second.embedded.stop()]);
@@ -44,7 +46,12 @@ export async function startReplicaPair(): Promise<ReplicaPair> {
   const urlOf = (...ports: number[]): string =>
     `postgresql://potoroo@${ports.map((port) => `127.0.0.1:${port}`).join()}/potoroo`;
   const onStandby = (statement: string): Promise<unknown> => queryValue(urlOf(standbyPort), statement);
+  const awaitReplay = async (): Promise<void> => {
+    const position = await queryValue(urlOf(primaryPort), 'select pg_current_wal_flush_lsn()');
+    while (!(await onStandby(`select pg_last_wal_replay_lsn() >= '${position}'`))) await sleep(20);
+  };
   return {
+    awaitReplay,
     url: urlOf(standbyPort, primaryPort),
     primaryUrl: urlOf(primaryPort),
     standbyUrl: urlOf(standbyPort),
@@ -53,8 +60,7 @@ export async function startReplicaPair(): Promise<ReplicaPair> {
       standby = await startStandby();
     },
     async detachStandby() {
-      const position = await queryValue(urlOf(primaryPort), 'select pg_current_wal_flush_lsn()');
-      while (!(await onStandby(`select pg_last_wal_replay_lsn() >= '${position}'`))) await sleep(20);
+      await awaitReplay();
       await onStandby("alter system set primary_conninfo = ''");
       await onStandby('select pg_reload_conf()');
       while (await onStandby('select exists (select from pg_stat_wal_receiver)')) await sleep(20);
