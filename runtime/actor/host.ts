@@ -16,7 +16,7 @@ import type { Recorded, Tracer } from '../tracing/span.ts';
 import type { ActorDefinition, Behaviour, Context, Observation } from './actor.ts';
 import type { Notice, Quarantined } from './control.ts';
 import { Dispatcher } from './dispatch/dispatcher.ts';
-import { HangDetector, isWaitingForDisk } from './dispatch/hang-detector.ts';
+import { HangDetector } from './dispatch/hang-detector.ts';
 import { Quarantine } from './dispatch/quarantine.ts';
 import { type Routes, routesFrom } from './dispatch/routes.ts';
 import { createPeer } from './peer.ts';
@@ -98,11 +98,9 @@ export class ActorHost {
         actor: name,
         clock,
         log,
-        mailbox: {
-          depth: (lane) => this.#mailbox.depth(lane),
-          hasOverdue: (lane, nowMs) => this.#mailbox.hasOverdue(lane, nowMs) || this.#links.hasOverdue(lane, nowMs),
-        },
-        isExcused: () => this.#links.isWaiting || isWaitingForDisk(),
+        mailbox: { depth: (lane) => this.#mailbox.depth(lane) },
+        isWaitingForPeer: () => this.#links.isWaiting,
+        activeResources: () => process.getActiveResourcesInfo(),
         fail: (error) => this.#fail(error),
       });
     this.#dispatcher = new Dispatcher({
@@ -288,7 +286,7 @@ export class ActorHost {
   }
 
   #receive(from: string, link: Link, routes: Routes, envelope: WireEnvelope): void {
-    const { op, type, deadlineMs } = envelope;
+    const { op, type } = envelope;
     const route = routes[op]?.[type];
     if (!route) {
       this.#fail(new CodedError('MESSAGE_UNKNOWN', `${from} sent a message that is not declared`, { op, type }));
@@ -296,7 +294,6 @@ export class ActorHost {
     }
     this.#mailbox.put({
       lane: route.lane,
-      deadlineMs,
       run: () => this.#dispatcher.handle(from, link, envelope, route),
     });
   }

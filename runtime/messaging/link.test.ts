@@ -122,18 +122,3 @@ test('after the handshake, each end knows which of its events the other handles'
   assert.deepEqual([a.isSubscribed(0), a.isSubscribed(1)], [false, true]);
   assert.equal(b.isSubscribed(1), false);
 });
-
-test('the receiver can tell that a request is overdue behind a full window, until it arrives', () => {
-  const backlog: (() => void)[] = [];
-  const { a, b, drain } = pair((_, finished) => backlog.push(finished));
-  while (a.ready) tell(a, 1);
-  void a.ask(OP.ask, 0, LANE, { text: '' }, { timeoutMs: 1_000, trace: '' });
-  drain();
-  assert.deepEqual(
-    [b.hasOverdue(LANE, 999), b.hasOverdue(LANE, 1_001), b.hasOverdue('high', 1_001)],
-    [false, true, false],
-  );
-  for (const finished of backlog) finished();
-  drain();
-  assert.equal(b.hasOverdue(LANE, 1_001), false);
-});

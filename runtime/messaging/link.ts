@@ -156,11 +156,6 @@ export class Link {
     return this.#asks.size > 0;
   }
 
-  /** True if a request has passed its deadline in the peer's queue. */
-  hasOverdue(lane: Lane, nowMs: number): boolean {
-    return !this.#closed && this.#received?.hasOverdue(lane, nowMs) === true;
-  }
-
   /** False if the peer has no handler for this event. */
   isSubscribed(event: number): boolean {
     return this.#peerSubscriptions?.has(event) ?? true;
@@ -253,7 +248,6 @@ export class Link {
     } else {
       send.waiting.push(envelope);
       send.waitingBytes += envelope.weight;
-      if (envelope.id !== 0) this.#sent?.setQueue(lane, send.waiting);
     }
     this.#noteSize(envelope.weight);
     return true;
@@ -324,7 +318,6 @@ export class Link {
         send.waitingBytes -= next.weight;
         this.#dispatch(send, next);
       }
-      this.#sent?.setQueue(lane, send.waiting);
       if (send.waiting.length === 0) this.#options.events.drained();
     });
   }

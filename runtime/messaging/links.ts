@@ -1,6 +1,5 @@
 import type { Clock } from '../clock.ts';
 import type { Link } from './link.ts';
-import type { Lane } from './protocol.ts';
 
 /** A condition is also checked this often, because it may depend on shared memory. */
 const RECHECK_MS = 100;
@@ -32,10 +31,6 @@ export class Links extends Map<string, Connection> {
 
   get heldBytes(): number {
     return [...this.values()].reduce((sum, { link }) => sum + link.heldBytes, 0);
-  }
-
-  hasOverdue(lane: Lane, nowMs: number): boolean {
-    return [...this.values()].some(({ link }) => link.hasOverdue(lane, nowMs));
   }
 
   /** Call this when a link has opened, has closed or has room again. */

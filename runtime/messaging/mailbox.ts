@@ -4,8 +4,6 @@ import { LANES, type Lane } from './protocol.ts';
 /** A message waiting for its handler. `run` handles it and sends the reply, and never rejects. */
 export interface MailboxEntry {
   readonly lane: Lane;
-  /** The deadline of a request on the monotonic clock, or 0. */
-  readonly deadlineMs: number;
   run(): Promise<void> | undefined;
 }
 
@@ -76,11 +74,6 @@ export class Mailbox {
   /** Messages waiting in a lane. */
   depth(lane: Lane): number {
     return this.#lanes[lane].queue.length;
-  }
-
-  /** True if a request in this lane is past its deadline. */
-  hasOverdue(lane: Lane, nowMs: number): boolean {
-    return this.#lanes[lane].queue.some(({ deadlineMs }) => deadlineMs > 0 && deadlineMs < nowMs);
   }
 
   #wake(mustYield = false): void {

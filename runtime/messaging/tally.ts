@@ -1,5 +1,3 @@
-import { LANES, type Lane } from './protocol.ts';
-
 /** The counters of each kind of message. Each has one writer, apart from the seal. */
 const ACCEPTED = 0;
 const POSTED = 2;
@@ -28,13 +26,10 @@ export interface TallyMemory {
 export class Tally {
   readonly memory: SharedArrayBuffer;
   readonly #counts: Int32Array;
-  /** By lane: the earliest deadline of the requests in the sender's queue. 0 or Infinity if there are none. */
-  readonly #deadlines: Float64Array;
 
-  constructor(memory = new SharedArrayBuffer(COUNTER_BYTES + LANES.length * Float64Array.BYTES_PER_ELEMENT)) {
+  constructor(memory = new SharedArrayBuffer(COUNTER_BYTES)) {
     this.memory = memory;
-    this.#counts = new Int32Array(memory, 0, COUNTERS);
-    this.#deadlines = new Float64Array(memory, COUNTER_BYTES);
+    this.#counts = new Int32Array(memory);
   }
 
   /** Counts a new message. Returns false if the receiver takes no more. */
@@ -50,17 +45,6 @@ export class Tally {
 
   finish(kind: Kind): void {
     Atomics.add(this.#counts, FINISHED + kind, STEP);
-  }
-
-  /** Records the deadlines of what waits at the sender, where the receiver's mailbox cannot see it. */
-  setQueue(lane: Lane, queue: readonly { readonly deadlineMs: number }[]): void {
-    let earliestMs = Infinity;
-    for (const { deadlineMs } of queue) if (deadlineMs > 0 && deadlineMs < earliestMs) earliestMs = deadlineMs;
-    this.#deadlines[LANES.indexOf(lane)] = earliestMs;
-  }
-
-  hasOverdue(lane: Lane, nowMs: number): boolean {
-    return (this.#deadlines[LANES.indexOf(lane)] || Infinity) < nowMs;
   }
 
   /** No message is accepted afterwards. */

@@ -7,7 +7,7 @@ import type { Lane } from '../../messaging/protocol.ts';
 /** How long a handler may wait. */
 export interface HandlerLimit {
   readonly limitMs: number;
-  /** With `deadline`, the time counts only while its request, or one behind it, is overdue. */
+  /** With `deadline`, the time counts only while the handler's own request is overdue. */
   readonly from: 'start' | 'deadline';
 }
 
@@ -33,9 +33,10 @@ interface HangOptions extends HandlerLimit {
   readonly actor: string;
   readonly clock: Clock;
   readonly log: Pick<Logger, 'warn'>;
-  readonly mailbox: Pick<Mailbox, 'depth' | 'hasOverdue'>;
-  /** True while the thread waits for something whose slowness is not the actor's fault. */
-  isExcused(): boolean;
+  readonly mailbox: Pick<Mailbox, 'depth'>;
+  isWaitingForPeer(): boolean;
+  /** What keeps the thread's event loop alive, as Node.js names it. */
+  activeResources(): readonly string[];
   fail(error: CodedError): void;
 }
 
@@ -63,34 +64,37 @@ export class HangDetector {
   }
 
   #checkLater(): () => void {
-    const { clock, limitMs, isExcused } = this.#options;
+    const { clock, limitMs } = this.#options;
     return clock.after(Math.ceil(limitMs / CHECKS), () => {
+      const hasExcuse = this.#pending.size > 0 && this.#hasExcuse();
       this.#cancel = this.#pending.size > 0 ? this.#checkLater() : undefined;
-      const hasExcuse = this.#pending.size > 0 && isExcused();
       for (const pending of this.#pending) this.#check(pending, hasExcuse);
     });
+  }
+
+  /** True while the thread waits for something whose slowness is not the actor's fault. */
+  #hasExcuse(): boolean {
+    const { from, isWaitingForPeer, activeResources } = this.#options;
+    if (isWaitingForPeer()) return true;
+    if (from === 'start') return activeResources().some((resource) => resource.startsWith('FSReq'));
+    // The program has set no limit, so any timer, socket or process may be a slow job. One timer is this check's own.
+    return activeResources().filter((resource) => resource !== 'MessagePort').length > 1;
   }
 
   #check(pending: Pending, hasExcuse: boolean): void {
     const { actor, clock, log, mailbox, limitMs, from, fail } = this.#options;
     const { name, lane, deadlineMs } = pending;
-    const nowMs = clock.monotonicMs();
-    const isLate = from === 'start' || deadlineMs < nowMs || mailbox.hasOverdue(lane, nowMs);
+    if (from === 'deadline' && mailbox.depth(lane) > 0 && pending.blocking++ === CHECKS)
+      log.warn({ handler: name, waiting: mailbox.depth(lane), waited_ms: limitMs }, 'a handler holds up its lane');
+    if (from === 'deadline' && clock.monotonicMs() <= deadlineMs) return;
     if (hasExcuse && pending.excusedMs < MAX_EXCUSED_MS) {
-      if (isLate) pending.excusedMs += limitMs / CHECKS;
-    } else if (isLate && ++pending.late > CHECKS) {
+      pending.excusedMs += limitMs / CHECKS;
+    } else if (++pending.late > CHECKS) {
       this.stop();
       pending.blame();
-      const since = from === 'start' ? 'it began' : 'a request timed out';
+      const since = from === 'start' ? 'it began' : 'its request timed out';
       const message = `the handler ${name} of ${actor} had not finished ${limitMs} ms after ${since}`;
       fail(new CodedError('HANDLER_STUCK', message, { actor, handler: name, limit_ms: limitMs }));
-    } else if (!isLate && mailbox.depth(lane) > 0 && pending.blocking++ === CHECKS) {
-      log.warn({ handler: name, waiting: mailbox.depth(lane), waited_ms: limitMs }, 'a handler holds up its lane');
     }
   }
-}
-
-/** True while this thread has a file operation in progress. */
-export function isWaitingForDisk(): boolean {
-  return process.getActiveResourcesInfo().some((resource) => resource.startsWith('FSReq'));
 }
