@@ -25,7 +25,8 @@ export interface ActorContext<P extends Protocol, C = unknown> {
   /** Returns the handle of an actor in `uses`. @throws ACTOR_UNKNOWN */
   peer<Q extends Protocol>(protocol: Q): ActorHandle<Q>;
   /** Sends an event to every actor that listens to it. Returns false if one of them is down or full. */
-  emit<K extends keyof P['emit'] & string>(type: K, body: MessageOf<P['emit'][K]>): boolean;
+  // biome-ignore lint/suspicious/noExplicitAny: a boolean, but released programs also return it as `void`
+  emit<K extends keyof P['emit'] & string>(type: K, body: MessageOf<P['emit'][K]>): any;
   /** Resolves when the next event fits for every listener. See `room` of a peer. */
   room(timeoutMs?: number): Promise<void>;
   /** Crashes this actor, which takes no further message. */

@@ -32,9 +32,10 @@ const MAX_PACKED_BYTES = 15_000_000;
 /** The files of the actor library's manual, each named in its first line. */
 const ACTORS_MANUAL = [...readPage('docs/develop/actors.md').matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```$/gms)];
 const ACTORS_MISUSE = `
-import { defineActor, type Peer } from 'potoroo/actors';
+import { type ActorContext, defineActor, type Peer } from 'potoroo/actors';
 import { counter } from './protocol.js';
 
+export const emitted = (result: ReturnType<ActorContext<typeof counter>['emit']>): [boolean, void] => [result, result];
 // @ts-expect-error the amount is a number
 export const add = (peer: Peer<typeof counter>) => peer.ask('add', { amount: '1' });
 // @ts-expect-error the request has no handler
