@@ -9,7 +9,7 @@ import { createRoster, MAX_VALUE_BYTES, type Roster } from './roster.ts';
 import { checkChildren } from './schemas.ts';
 import type { ChildOptions } from './system-types.ts';
 
-/** By default, a handler hangs once a request has been overdue for this long. */
+/** By default, a handler hangs once its own request has been overdue for this long. */
 const OVERDUE_MS = 30_000;
 
 const LIMIT_NAMES = { heap: 'maxHeapMb', external: 'maxExternalMb', stall: 'stallMs' };
@@ -30,8 +30,8 @@ export function prepareChildren(given: readonly ChildOptions[]): Children {
     { protocol: mainProtocol, maxBytes: MAX_VALUE_BYTES },
     ...children.map(({ protocol, maxHeapMb, maxExternalMb }) => ({
       protocol,
-      // The receiver holds both the frame and the value.
-      maxBytes: Math.min(MAX_VALUE_BYTES, (Math.min(maxHeapMb, maxExternalMb) * 2 ** 20) / 2),
+      maxBytes: Math.min(MAX_VALUE_BYTES, maxExternalMb * 2 ** 20),
+      maxHeapBytes: maxHeapMb * 2 ** 20,
     })),
   ]);
   const bundle = new URL(`./actors-worker${EXTENSION}`, import.meta.url).href;

@@ -99,8 +99,7 @@ async function startActor(
   return {
     tell: adaptHandlers(declared.protocol.tell, handlers.tell, oneWay),
     ask: adaptHandlers(declared.protocol.ask, handlers.ask, {
-      returned: (reply, type, { from }) =>
-        packValue(reply ?? {}, `the reply to ${type}`, findMember(roster, from)!.maxBytes),
+      returned: (reply, type, { from }) => packValue(reply ?? {}, `the reply to ${type}`, findMember(roster, from)!),
       threw: throwWrapped,
     }),
     on: Object.fromEntries(listeners),

@@ -73,6 +73,14 @@ test("the library's copies of large values do not count against an actor's memor
   }
 });
 
+test("a value may fill an actor's memory, and bytes need no room in its heap", async (t) => {
+  const { peer } = await start(t, '({ value }) => ({ length: value.length })', { maxHeapMb: 32, maxExternalMb: 64 });
+  for (const value of [new Uint8Array(60 << 20), 'a'.repeat(30 << 20)])
+    assert.deepEqual(await peer.ask('run', { value }), { length: value.length });
+  for (const value of [new Uint8Array(64 << 20), 'a'.repeat(32 << 20)])
+    await assert.rejects(peer.ask('run', { value }), { code: 'VALUE_UNSUPPORTED' });
+});
+
 test('a program may be given on the command line', () => {
   const program = `import { supervise } from ${JSON.stringify(LIBRARY)};
     const child = ${JSON.stringify(childOf('() => ({ answer: 42 })'))};

@@ -1,14 +1,13 @@
 import type { Protocol } from '../messaging/protocol.ts';
+import type { Capacity } from './values/values.ts';
 
 /** The largest value, which leaves room for others in its frame. */
 export const MAX_VALUE_BYTES = 2 ** 30;
 
 /** What every thread knows about one actor, whether it is connected to it or not. */
-export interface Member {
+export interface Member extends Capacity {
   /** Every thread numbers messages by this copy, in whatever order its own declares them. */
   readonly protocol: Protocol;
-  /** The largest value that it takes. */
-  readonly maxBytes: number;
   /** Shared. 1 while it is stopped on purpose, or has ended permanently. */
   readonly stopped: Uint8Array;
   /** Shared. 1 at the index of each member that listens to its events. */
@@ -18,7 +17,7 @@ export interface Member {
 /** The actors of a supervisor, with its main thread. */
 export type Roster = readonly Member[];
 
-export function createRoster(actors: readonly Pick<Member, 'protocol' | 'maxBytes'>[]): Roster {
+export function createRoster(actors: readonly Pick<Member, 'protocol' | keyof Capacity>[]): Roster {
   const shared = (length: number): Uint8Array => new Uint8Array(new SharedArrayBuffer(length));
   return actors.map((actor) => ({ ...actor, stopped: shared(1), listeners: shared(actors.length) }));
 }

@@ -1,5 +1,6 @@
 /** The checks and defaults of what a program passes to the library. */
 import { LANES, type Protocol } from '../messaging/protocol.ts';
+import { attempt } from '../util/attempt.ts';
 import {
   type Check,
   expect,
@@ -13,6 +14,7 @@ import {
   strictObject,
   withDefault,
 } from './checks.ts';
+import { Conversion, hasEmptyClone } from './values/convert.ts';
 
 /** A timer with a longer delay fires at once, and the supervisor waits for a few multiples of some timeouts. */
 const MAX_DURATION_MS = 86_400_000;
@@ -72,11 +74,18 @@ const url = expect<string>("a URL, such as import.meta.resolve('./actor.js')", (
   URL.canParse(value as string),
 );
 
+/** Unlike a message, it may have handles. It is kept if possible, because a restart sees the program's changes to it. */
+const config: Check<unknown> = (value, path) => {
+  const conversion = attempt(() => new Conversion(value, hasEmptyClone));
+  const data = conversion?.hasConverted ? conversion.result : value;
+  return expect('data that structuredClone() can copy', isCloneable)(data, path);
+};
+
 const child = strictObject({
   protocol,
   module: optional((value, path) => url(String((value as URL | null)?.href ?? value), path)),
   actor: anything,
-  config: expect('data that structuredClone() can copy', isCloneable),
+  config,
   restart: withDefault(oneOf(['permanent', 'transient', 'temporary']), 'permanent'),
   dependents: withDefault(strings, []),
   startTimeoutMs: withDefault(duration, 30_000),

@@ -8,7 +8,7 @@ import type { Protocol } from '../messaging/protocol.ts';
 import { OP } from '../messaging/wire.ts';
 import { RateLimiter } from '../util/rate-limiter.ts';
 import type { ActorHandle } from './define-actor.ts';
-import { findMember, isStopped, listenersOf, MAX_VALUE_BYTES, type Member, type Roster } from './roster.ts';
+import { findMember, isStopped, listenersOf, type Member, type Roster } from './roster.ts';
 import { unwrapError } from './values/errors.ts';
 import { packValue, unpackValue } from './values/values.ts';
 
@@ -68,7 +68,7 @@ export class Sender {
     const listeners = listenersOf(this.#roster, this.#own).filter(
       (to) => this.#linkTo(to)?.isSubscribed(index) ?? true,
     );
-    const packed = packValue(body, type, Math.min(MAX_VALUE_BYTES, ...listeners.map(({ maxBytes }) => maxBytes)));
+    const packed = packValue(body, type, ...listeners);
     const { lane } = protocol.emit[type]!;
     const taken = listeners.map(
       (to) => this.#linkTo(to)?.tell(OP.event, index, lane, packed, '') || this.#warn(to, type),
@@ -91,7 +91,7 @@ export class Sender {
   }
 
   #handleOf(to: Member): ActorHandle<Protocol> {
-    const { protocol, maxBytes } = to;
+    const { protocol } = to;
     const link = (): Link | undefined => this.#linkTo(to);
     const rethrow = (caught: CodedError): never => {
       const error = unwrapError(caught);
@@ -100,7 +100,7 @@ export class Sender {
     return {
       tell: (type, body, trace) => {
         const index = numberOf(protocol, 'tell', type, body);
-        const packed = packValue(body, type, maxBytes);
+        const packed = packValue(body, type, to);
         return link()?.tell(OP.tell, index, protocol.tell[type]!.lane, packed, traceOf(trace)) || this.#warn(to, type);
       },
       ask: (type, body, options) => {
@@ -126,7 +126,7 @@ export class Sender {
     const index = numberOf(to.protocol, 'ask', type, body);
     const { lane, timeoutMs } = to.protocol.ask[type]!;
     const settings = { timeoutMs: checkedTimeout(options?.timeoutMs ?? timeoutMs), trace: traceOf(options?.trace) };
-    const packed = packValue(body, type, to.maxBytes);
+    const packed = packValue(body, type, to);
     const link = this.#linkTo(to);
     if (link === undefined) throw this.#refusal(to);
     return link.ask(OP.ask, index, lane, packed, settings);

@@ -63,6 +63,32 @@ test('an actor may be an instance of a class', async (t) => {
   assert.deepEqual(await system.peer(front).ask('say', {}), { isReady: true });
 });
 
+test('a configuration keeps the text of a URL, and its shared memory', async () => {
+  const shared = new Int32Array(new SharedArrayBuffer(4));
+  let urls: unknown;
+  const actor = defineActor<typeof front, { urls: unknown; shared: Int32Array }>({
+    protocol: front,
+    start({ config }) {
+      urls = config.urls;
+      config.shared[0] = 7;
+      return { ask: { say: () => ({}) } };
+    },
+  });
+  const config = { urls: [new URL('http://localhost/7')], shared };
+  await (await supervise([{ protocol: front, actor, config }], QUIET)).stop();
+  assert.deepEqual([urls, shared[0]], [['http://localhost/7'], 7]);
+});
+
+test('a toJSON() that throws or never ends fails only its own call', async (t) => {
+  const actor = defineActor({ protocol: front, start: () => ({ ask: { say: (body) => body } }) });
+  const system = await supervise([{ protocol: front, actor }], QUIET);
+  t.after(() => system.stop());
+  const endless = (): object => Object.create({ toJSON: endless });
+  for (const value of [Object.create({ toJSON: () => JSON.parse('') }), endless()])
+    await assert.rejects(system.peer(front).ask('say', { value }), { code: 'VALUE_UNSUPPORTED' });
+  assert.deepEqual(await system.peer(front).ask('say', { a: 1 }), { a: 1 });
+});
+
 test('at a restart, a dependent still gets what the backlog of its actor sends', async () => {
   const pass = { tell: { pass: message() } };
   const [source, sink] = [defineProtocol('source', pass), defineProtocol('sink', pass)];

@@ -4,6 +4,7 @@
  */
 import { inspect, types } from 'node:util';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../errors.ts';
+import { attempt } from '../../util/attempt.ts';
 import { type Packed, packValue, unpackValue } from './values.ts';
 
 /** The limit of all fields together. Those that do not fit are left out. */
@@ -43,7 +44,7 @@ function wrapError(thrown: unknown): CodedError {
   const error = attempt(() => asError(thrown)) ?? new Error('a value that cannot be read was thrown');
   const code = attempt(() => toErrorRecord(error).code);
   const text = (key: 'message' | 'stack'): string => attempt(() => String(error[key]).slice(0, MAX_CHARACTERS)) ?? '';
-  const data = { [WRAPPED]: packValue(new Describer(error).descriptions, 'an error', Infinity) };
+  const data = { [WRAPPED]: packValue(new Describer(error).descriptions, 'an error') };
   const wrapper = new CodedError(typeof code === 'string' ? code : INTERNAL_ERROR, text('message'), data);
   return Object.assign(wrapper, { stack: text('stack') });
 }
@@ -136,7 +137,7 @@ class Describer {
   #partOf(error: Error): Field | undefined {
     if (!(error instanceof CodedError)) return undefined;
     const entries = Object.entries(error.data).filter(([, value]) =>
-      attempt(() => packValue(value, 'an error', this.#leftBytes)),
+      attempt(() => packValue(value, 'an error', { maxBytes: this.#leftBytes })),
     );
     return this.#itemOf(Object.fromEntries(entries));
   }
@@ -150,17 +151,8 @@ class Describer {
       if (!this.#errors.includes(value)) this.#errors.push(value);
       return { error: this.#errors.indexOf(value) };
     }
-    const packed = packValue(value, 'an error', this.#leftBytes);
+    const packed = packValue(value, 'an error', { maxBytes: this.#leftBytes });
     this.#leftBytes -= packed.length;
     return { value: packed };
-  }
-}
-
-/** Reading a program's error may run its getters. */
-function attempt<T>(work: () => T): T | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
   }
 }

@@ -13,6 +13,18 @@ export function hasGetter(value: object, key: string | number): boolean {
   return lookupGetter.call(value, key) !== undefined;
 }
 
+/** True for an object without a class, also from another realm. */
+export function isPlain(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/** True for an instance of a class with `toJSON`, other than an array or a date. */
+export function hasToJson(value: object): value is { toJSON(): unknown } {
+  if (isPlain(value) || Array.isArray(value) || value instanceof Date) return false;
+  return 'toJSON' in value && typeof value.toJSON === 'function';
+}
+
 /** True if JSON would copy the value exactly as `structuredClone` does. This runs none of the value's code. */
 export function isExactJson(value: unknown): boolean {
   return new Inspection().isExact(value, 0);

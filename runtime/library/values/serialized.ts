@@ -1,16 +1,33 @@
 /** The form of a value that is not JSON: the bytes of V8's serializer, on which `structuredClone` is built. */
 import { Deserializer, Serializer } from 'node:v8';
+import { attempt } from '../../util/attempt.ts';
+import { Conversion, hasEmptyClone, type Readings } from './convert.ts';
 import { isSlice, Survey } from './survey.ts';
 
+interface Serialized {
+  readonly bytes: Uint8Array;
+  /** How many of them are the content of buffers. */
+  readonly bufferBytes: number;
+}
+
 /** @throws an error that says why the value cannot be sent */
-export function serialize(value: unknown): Uint8Array {
+export function serialize(value: unknown): Serialized {
   const survey = new Survey(value, false);
-  if (survey.unknown === undefined) return write(value, survey);
-  // A clone has no getters and no classes, except those of handles, which the serializer would turn into `{}`.
+  const direct = survey.unknown === undefined && attempt(() => write(value, survey));
+  if (direct) return direct;
+  const readings: Readings = new Map();
+  const tryClone = (part: unknown) => attempt(() => writeClone(new Conversion(part, hasEmptyClone, readings).result));
+  // Trying each instance by itself is slow, so it is the last resort.
+  const needsJson = (instance: object): boolean => hasEmptyClone(instance) || !tryClone(instance);
+  return tryClone(value) ?? writeClone(new Conversion(value, needsJson, readings).result);
+}
+
+/** A clone has no getters and no classes, except those of handles, which the serializer would turn into `{}`. */
+function writeClone(value: unknown): Serialized {
   const clone = structuredClone(value);
-  const second = new Survey(clone, true);
-  if (second.unknown === undefined) return write(clone, second);
-  throw new Error(`a ${second.unknown.constructor.name} is a handle, not data`);
+  const survey = new Survey(clone, true);
+  if (survey.unknown === undefined) return write(clone, survey);
+  throw new Error(`a ${survey.unknown.constructor.name} is a handle, not data`);
 }
 
 export function deserialize(bytes: Uint8Array): unknown {
@@ -19,11 +36,11 @@ export function deserialize(bytes: Uint8Array): unknown {
   return reader.readValue();
 }
 
-function write(value: unknown, { hasSlice }: Survey): Uint8Array {
+function write(value: unknown, { hasSlice, bufferBytes }: Survey): Serialized {
   const writer = hasSlice ? new ViewSerializer() : new Serializer();
   writer.writeHeader();
   writer.writeValue(value);
-  return writer.releaseBuffer();
+  return { bytes: writer.releaseBuffer(), bufferBytes };
 }
 
 type ViewClass = (new (

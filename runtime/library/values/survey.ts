@@ -1,10 +1,10 @@
 import { types } from 'node:util';
-import { hasGetter } from './json.ts';
+import { hasGetter, hasToJson } from './json.ts';
 
 /** The receiver decodes recursively, and the main thread has a smaller stack than an actor's. */
 const MAX_DEPTH = 1_000;
 /** Listing the keys of a longer array would take more memory than the array. Only its items are visited. */
-const MAX_LISTED_LENGTH = 1_024;
+export const MAX_LISTED_LENGTH = 1_024;
 /** A record of this many primitives is visited again faster than it is remembered. */
 const MAX_FORGOTTEN_FIELDS = 32;
 
@@ -13,9 +13,11 @@ const MAX_FORGOTTEN_FIELDS = 32;
  * realm too, such as a test runner's.
  */
 export class Survey {
-  /** The first object that the serializer may not copy as `structuredClone` does, or that has a getter. */
+  /** The first object that the serializer may not copy as `structuredClone` does, has a getter, or needs `toJSON`. */
   unknown: object | undefined;
   hasSlice = false;
+  /** The bytes that need no room in the receiver's heap. */
+  bufferBytes = 0;
   readonly #seen = new Set<object>();
   readonly #ordinaryPrototypes = new Set<object | null>([Object.prototype, null]);
   readonly #isClone: boolean;
@@ -28,7 +30,7 @@ export class Survey {
 
   #visit(value: object, depth: number): void {
     if (this.unknown || this.#seen.has(value)) return;
-    if (depth > MAX_DEPTH) throw new Error(`it has more than ${MAX_DEPTH} levels of nesting`);
+    checkDepth(depth);
     if (Array.isArray(value)) this.#visitArray(value, depth);
     else if (this.#ordinaryPrototypes.has(Object.getPrototypeOf(value))) this.#visitFields(value, depth);
     else this.#visitInstance(value, depth);
@@ -61,6 +63,7 @@ export class Survey {
   }
 
   #visitInstance(value: object, depth: number): void {
+    if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) this.bufferBytes += value.byteLength;
     if (isLeaf(value)) return;
     const prototype = Object.getPrototypeOf(value);
     if (ArrayBuffer.isView(value)) {
@@ -72,7 +75,8 @@ export class Survey {
       if (this.#isClone && !(Symbol.toStringTag in value)) this.#visitChild(value, value.cause, depth);
       else this.unknown = value;
     } else if (isOrdinary(prototype)) {
-      this.#ordinaryPrototypes.add(prototype);
+      if (!hasToJson(value)) this.#ordinaryPrototypes.add(prototype);
+      else if (Object.keys(value).length === 0) this.unknown = value;
       this.#visitFields(value, depth);
     } else {
       this.unknown = value;
@@ -89,16 +93,20 @@ export class Survey {
   }
 }
 
-function isObject(value: unknown): value is object {
+export function checkDepth(depth: number): void {
+  if (depth > MAX_DEPTH) throw new Error(`it has more than ${MAX_DEPTH} levels of nesting`);
+}
+
+export function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
-function isLeaf(value: object): boolean {
+export function isLeaf(value: object): boolean {
   return types.isDate(value) || types.isRegExp(value) || types.isArrayBuffer(value) || types.isBoxedPrimitive(value);
 }
 
 /** True for a class without symbols. That of a handle has a tag, or a method with which Node.js clones it. */
-function isOrdinary(prototype: object | null): boolean {
+export function isOrdinary(prototype: object | null): boolean {
   if (prototype === null) return true;
   return Object.getOwnPropertySymbols(prototype).length === 0 && isOrdinary(Object.getPrototypeOf(prototype));
 }

@@ -10,11 +10,22 @@ import { deserialize, serialize } from './serialized.ts';
 /** The cheapest exact form: a flat list, JSON text, or the bytes of V8's serializer. */
 export type Packed = unknown[] | string | Uint8Array;
 
+/** The largest value that a receiver takes. */
+export interface Capacity {
+  readonly maxBytes: number;
+  /** For what is not in buffers. */
+  readonly maxHeapBytes?: number;
+}
+
 /** @param subject names the message in the error @throws VALUE_UNSUPPORTED */
-export function packValue(value: unknown, subject: string, maxBytes: number): Packed {
+export function packValue(value: unknown, subject: string, ...receivers: Capacity[]): Packed {
   try {
-    const packed = toFlat(value) ?? (isExactJson(value) ? JSON.stringify(value) : serialize(value));
-    if (packed.length > maxBytes) throw new Error(`it has ${packed.length} bytes, and its receiver takes ${maxBytes}`);
+    const small = toFlat(value) ?? (isExactJson(value) ? JSON.stringify(value) : undefined);
+    const { bytes: packed, bufferBytes } = small === undefined ? serialize(value) : { bytes: small, bufferBytes: 0 };
+    for (const { maxBytes, maxHeapBytes = maxBytes } of receivers) {
+      const limit = Math.min(maxBytes, maxHeapBytes + bufferBytes);
+      if (packed.length > limit) throw new Error(`it has ${packed.length} bytes, and its receiver takes ${limit}`);
+    }
     return packed;
   } catch (cause) {
     const reason = String((cause as Error | null)?.message)

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { CONTAINERS, LIMIT_VALUES, ODD_VALUES, type Recipe, VIEWS } from './recipe.ts';
+import { CONTAINERS, CONVERTED_VALUES, LIMIT_VALUES, ODD_VALUES, type Recipe, VIEWS } from './recipe.ts';
 
 const ODD_KEYS = ['__proto__', 'constructor', 'toJSON', 'toString', 'hasOwnProperty', 'length', '', '0', '7', '-0'];
 const unit = fc.constantFrom('a', '\0', '"', '\\', 'é', '€', '\ufeff', '\ud83d', '\ude00', '\uffff');
@@ -12,6 +12,7 @@ const leaf: fc.Arbitrary<Recipe> = fc.oneof(
   { weight: 6, arbitrary: fc.record({ named: fc.constantFrom(...Object.keys(ODD_VALUES)) }) },
   { weight: 3, arbitrary: fc.record({ view: fc.constantFrom(...Object.keys(VIEWS)), length: fc.nat(4) }) },
   { weight: 3, arbitrary: fc.record({ earlier: fc.nat(8) }) },
+  { weight: 3, arbitrary: fc.record({ converted: fc.constantFrom(...Object.keys(CONVERTED_VALUES)) }) },
   { weight: 1, arbitrary: fc.record({ named: fc.constantFrom(...Object.keys(LIMIT_VALUES)) }) },
 );
 
@@ -33,5 +34,15 @@ export function bodyWith(value: Recipe): Recipe {
 export const EXAMPLE_BODIES = [
   ...Object.keys(VIEWS).map((view) => ({ view, length: 3 })),
   ...Object.keys({ ...ODD_VALUES, ...LIMIT_VALUES }).map((named) => ({ named })),
+  ...Object.keys(CONVERTED_VALUES).map((converted) => ({ converted })),
+  ...CONTAINERS.map(
+    (container): Recipe => ({
+      container,
+      entries: [
+        ['a', { earlier: 0 }],
+        ['b', { converted: 'url' }],
+      ],
+    }),
+  ),
   ...ODD_KEYS.map((odd) => ({ json: { [odd]: 1 } })),
 ].map(bodyWith);

@@ -7,10 +7,38 @@ class Point {
   get inherited(): number {
     return 2;
   }
-  toJSON(): string {
-    return 'a point';
+}
+
+/** Its clone is empty. */
+class Sealed {
+  readonly #content: unknown;
+  constructor(content: unknown) {
+    this.#content = content;
+  }
+  toJSON(): unknown {
+    return this.#content;
   }
 }
+
+class Sequence {
+  *[Symbol.iterator](): Generator<never> {}
+}
+
+/** Values that `structuredClone` empties or refuses, and what must arrive for each. */
+export const CONVERTED_VALUES: Readonly<Record<string, () => { sent: unknown; received: unknown }>> = {
+  sealed: () => ({ sent: new Sealed('12.50'), received: '12.50' }),
+  sealedTwice: () => ({ sent: new Sealed({ list: [new Sealed(5n)] }), received: { list: [5n] } }),
+  sealedAfterFilled: () => ({
+    sent: [Object.assign(new Sealed(1), { a: 2 }), new Sealed(3)],
+    received: [{ a: 2 }, 3],
+  }),
+  sealedInLongList: () => ({ sent: [...Array(2_000).keys(), new Sealed(2_000)], received: [...Array(2_001).keys()] }),
+  url: () => ({ sent: new URL('http://localhost/7'), received: 'http://localhost/7' }),
+  // As in decimal.js.
+  decimal: () => ({ sent: Object.assign(new Sealed('0.1'), { digits: [1], constructor: Sealed }), received: '0.1' }),
+  proxy: () => ({ sent: new Proxy({ a: 1 }, {}), received: { a: 1 } }),
+  arrayProxy: () => ({ sent: new Proxy([1], {}), received: [1] }),
+};
 
 /** A real stack would differ between the threads. */
 function withStack(error: Error): Error {
@@ -48,6 +76,8 @@ export const ODD_VALUES: Readonly<Record<string, () => unknown>> = {
   match: () => /(?<letter>b)/.exec('abc'),
   hidden: () => Object.defineProperty({ [Symbol.iterator]: () => {} }, 'hidden', { value: () => {} }),
   hiddenToJson: () => Object.defineProperty({ a: 1 }, 'toJSON', { value: () => 2 }),
+  filledWithToJson: () => Object.assign(new Sealed('unused'), { list: [1], reads: withGetter({}, 'a', counting()) }),
+  ownJson: () => Object.create({ toJSON: Object.prototype.valueOf }),
   tagged: () => ({ [Symbol.toStringTag]: 'Map', a: 1 }),
   inheriting: () => Object.create({ inherited: 1 }),
   impostors: () => [Map, Date, Array, Error, Uint8Array].map(({ prototype }) => Object.create(prototype)),
@@ -75,8 +105,7 @@ export const LIMIT_VALUES: Readonly<Record<string, () => unknown>> = {
   weakMap: () => new WeakMap(),
   weakRef: () => new WeakRef({}),
   iterator: () => [1].values(),
-  proxy: () => new Proxy({ a: 1 }, {}),
-  arrayProxy: () => new Proxy([1], {}),
+  dateProxy: () => new Proxy(new Date(1), {}),
   throwingGetter: () => withGetter({}, 'broken', () => JSON.parse('')),
   sharedBuffer: () => new SharedArrayBuffer(4),
   sharedView: () => new Int32Array(new SharedArrayBuffer(4)),
@@ -114,6 +143,7 @@ const EMPTY = {
   array: () => [],
   bare: () => Object.create(null),
   instance: () => new Point(),
+  iterable: () => new Sequence(),
   getters: () => ({}),
   map: () => new Map(),
   set: () => new Set(),
@@ -126,6 +156,7 @@ export const CONTAINERS = Object.keys(EMPTY) as Container[];
 export type Recipe =
   | { json: unknown }
   | { named: string }
+  | { converted: string }
   | { view: string; length: number }
   /** An object that was begun earlier, which makes a cycle or a shared reference. */
   | { earlier: number }
@@ -135,8 +166,8 @@ export function put(target: object, key: string, value: unknown): void {
   Object.defineProperty(target, key, { value, enumerable: true, writable: true, configurable: true });
 }
 
-/** `mutate` changes every object that the recipe names. */
-export function build(root: Recipe): { value: unknown; mutate(): void } {
+/** `mutate` changes every object that the recipe names. @param side selects the form of converted values */
+export function build(root: Recipe, side: 'sent' | 'received' = 'sent'): { value: unknown; mutate(): void } {
   const objects: object[] = [];
   const bytes = Uint8Array.from({ length: 40 }, (_, index) => index * 7);
 
@@ -148,6 +179,7 @@ export function build(root: Recipe): { value: unknown; mutate(): void } {
   function make(recipe: Recipe): unknown {
     if ('json' in recipe) return remember(JSON.parse(JSON.stringify(recipe.json)));
     if ('named' in recipe) return remember((ODD_VALUES[recipe.named] ?? LIMIT_VALUES[recipe.named]!)());
+    if ('converted' in recipe) return CONVERTED_VALUES[recipe.converted]!()[side];
     if ('view' in recipe) return remember(new VIEWS[recipe.view]!(bytes.buffer, 8, recipe.length));
     if ('earlier' in recipe) return objects[recipe.earlier % objects.length];
     const target: object = remember(EMPTY[recipe.container]());

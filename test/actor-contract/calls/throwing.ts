@@ -38,10 +38,10 @@ function checkField(path: string, received: Error, key: string, sent: unknown): 
 function checkError(path: string, received: unknown, thrown: Thrown): void {
   holds(4, received instanceof Error, `${path} is not an error`);
   if ('value' in thrown) {
-    checkField(path, received, 'cause', buildThrown(thrown));
+    checkField(path, received, 'cause', buildThrown(thrown, 'received'));
     return;
   }
-  const sent = buildThrown(thrown) as Error;
+  const sent = buildThrown(thrown, 'received') as Error;
   holds(4, received.stack?.includes('buildThrown'), `${path}.stack lacks the function that threw: ${received.stack}`);
   same(4, `the name and message of ${path}`, [received.name, received.message], [sent.name, sent.message]);
   for (const [key, field] of Object.entries(sent)) checkField(path, received, key, field);

@@ -21,10 +21,10 @@ export type Thrown =
   | { value: Recipe }
   | { kind: string; message: string; fields: [string, Recipe][]; cause: Thrown | null };
 
-export function buildThrown(thrown: Thrown): unknown {
-  if ('value' in thrown) return build(thrown.value).value;
+export function buildThrown(thrown: Thrown, side: 'sent' | 'received' = 'sent'): unknown {
+  if ('value' in thrown) return build(thrown.value, side).value;
   const error = ERRORS[thrown.kind]!(thrown.message);
-  for (const [key, field] of thrown.fields) put(error, key, build(field).value);
-  if (thrown.cause !== null) Object.defineProperty(error, 'cause', { value: buildThrown(thrown.cause) });
+  for (const [key, field] of thrown.fields) put(error, key, build(field, side).value);
+  if (thrown.cause !== null) Object.defineProperty(error, 'cause', { value: buildThrown(thrown.cause, side) });
   return error;
 }

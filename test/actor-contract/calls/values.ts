@@ -33,7 +33,7 @@ async function checkSending({ peer }: Fixture, make: () => ReturnType<typeof bui
 
 async function checkValue(fixture: Fixture, recipe: Recipe, style: Style): Promise<void> {
   const { peer, notices } = fixture;
-  const expected = expectedOf(build(recipe).value);
+  const expected = expectedOf(build(recipe, 'received').value);
   const rule = expected === REFUSED ? 2 : 1;
   await checkSending(fixture, () => build(recipe), expected);
   const order = { json: JSON.stringify(recipe), style };
@@ -56,7 +56,7 @@ export async function checkValues(mode: Mode, runs: number, isThorough: boolean)
     await forAll(fc.tuple(bodies, fc.constantFrom(...STYLES)), { runs, examples }, (one) =>
       checkValue(fixture, ...one),
     );
-    const size = (MAX_EXTERNAL_MB / 2) * 2 ** 20 + 8;
+    const size = MAX_EXTERNAL_MB * 2 ** 20 + 8;
     // An actor on the calling thread has no memory limits.
     for (const large of mode === 'one thread'
       ? []
