@@ -92,6 +92,7 @@ async function init(flags: InitFlags): Promise<void> {
     genesis: text,
     heights,
     peers: [...new Set([...given, ...peers])],
+    hasDefaultPeers: flags.genesis !== undefined && given.length === 0,
     announce: flags.announce,
     ownAddress,
     output,

@@ -1,10 +1,14 @@
+import { dirname, join } from 'node:path';
 import type { HomeLayout } from '../../../actors/home-layout.ts';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import type { DatabaseConfig } from '../../../actors/pocket/persistence/config.ts';
 import { createHome } from '../../../config/home.ts';
-import { parseConfig } from '../../../config/load.ts';
+import { parseConfig, traceConfig } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
 import { choosePorts, type NodePorts } from '../../../local-network/ports.ts';
+import { attempt } from '../../../runtime/util/attempt.ts';
+import { listDirectory } from '../../../runtime/util/list-directory.ts';
+import { defaultHome } from '../../client/resolve-node.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import type { ActivationHeights } from './activation-heights.ts';
 import type { OwnEntry } from './genesis-addresses.ts';
@@ -21,6 +25,8 @@ export interface HomeOptions extends OwnEntry {
   readonly genesis: string;
   readonly heights: ActivationHeights;
   readonly peers: readonly string[];
+  /** True if the peers are the genesis file's validators, and not the user's choice. */
+  readonly hasDefaultPeers: boolean;
   /** host, or host:port. */
   readonly announce: string | undefined;
   /** Undefined for the default. */
@@ -33,7 +39,7 @@ export interface HomeOptions extends OwnEntry {
  * @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_*
  */
 export async function initializeHome(layout: HomeLayout, options: HomeOptions): Promise<KeyInfo> {
-  const [ports] = await choosePorts(1, [preferredPorts(options)]);
+  const [ports] = await choosePorts(1, [preferredPorts(layout.home, options)]);
   const config = configOf(ports!, options);
   parseConfig(JSON.stringify(config));
   const key = await ensureValidatorKey(layout, options.protection);
@@ -41,11 +47,32 @@ export async function initializeHome(layout: HomeLayout, options: HomeOptions): 
   return key;
 }
 
-function preferredPorts({ peers, ownAddress = '' }: HomeOptions): Partial<NodePorts> {
-  // More nodes may join a network that runs on one machine, so each gets its own ports.
-  const isLocal = peers.length > 0 && peers.every(isLocalAddress);
-  const p2p = Number(hostAndPort(ownAddress)?.port ?? 0);
-  return { ...(!isLocal && STANDARD_PORTS), ...(p2p >= FIRST_USER_PORT && { p2p }) };
+/** The ports to take if they are free. The others are random. */
+export function preferredPorts(
+  home: string,
+  options: Pick<HomeOptions, 'peers' | 'hasDefaultPeers' | 'ownAddress'>,
+): Partial<NodePorts> {
+  const { peers, hasDefaultPeers, ownAddress = '' } = options;
+  const own = portOf(ownAddress) >= FIRST_USER_PORT ? { p2p: portOf(ownAddress) } : {};
+  if (peers.length === 0 || !peers.every(isLocalAddress)) return { ...STANDARD_PORTS, ...own };
+  // The nodes of a network on one machine may all be created before any starts, so a free port may already be given.
+  if (!hasDefaultPeers || ownAddress !== '' || homesNear(home).some(hasStandardPort)) return own;
+  const { p2p, ...others } = STANDARD_PORTS;
+  return peers.map(portOf).includes(p2p) ? others : STANDARD_PORTS;
+}
+
+function portOf(address: string): number {
+  return Number(hostAndPort(address)?.port ?? 0);
+}
+
+/** Where the other nodes of this machine are likely to be. */
+function homesNear(home: string): string[] {
+  const names = attempt(() => listDirectory(dirname(home))) ?? [];
+  return [defaultHome(), ...names.map((name) => join(dirname(home), name))];
+}
+
+function hasStandardPort(home: string): boolean {
+  return attempt(() => traceConfig(home, {}).config.rpc.port) === STANDARD_PORTS.rpc;
 }
 
 /** Undefined for a node that only this machine can reach. @throws USAGE */
