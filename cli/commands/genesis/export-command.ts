@@ -41,7 +41,7 @@ export function exportCommand(): Command {
     )
     .option(
       '--owner <address>',
-      'address that replaces all owners, "referendum" for votes by stake, or "keep" (default: keep; required with an allow list if referenda own anything)',
+      'address that replaces all owners, "referendum" for votes by stake, or "keep" (default: keep; required with --validator-allow-list if referenda own anything)',
     )
     .option(
       '--validators <addresses>',
@@ -127,7 +127,7 @@ async function exportFile(
         (tx) => exportChain(tx, genesis, options),
         LIMIT_MS,
       );
-      if (given === undefined && (validators || allowList)) refuseInheritedReferenda(exported.genesis);
+      if (given === undefined && allowList) refuseInheritedReferenda(exported.genesis);
       if (exported.genesis.stateFile !== null) renameSync(partial, statePath);
       writeAndReport(file, exported, json);
       if (validators && canOmittedValidatorReturn(exported.genesis)) note(OMITTED_CAN_RETURN);
