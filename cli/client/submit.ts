@@ -40,6 +40,7 @@ import { findSender, type Sender, signerOf } from './sender.ts';
 import { refuseFailure } from './sending/failure.ts';
 import { slashWarning } from './slash-warning.ts';
 import { noteWithDates, withDates } from './text/dates.ts';
+import { unlessUnavailable } from './text/optional.ts';
 
 /** Signing elsewhere takes minutes. This is the longest lifetime that the default `tx_window_blocks` accepts. */
 export const OFFLINE_VALID_BLOCKS = 1_000;
@@ -143,7 +144,7 @@ export async function submitMessage(
     const warning = stakesValidator(made.message) ? slashWarning(made.message.amount, numericParams(params)) : null;
     if (warning !== null) note(warning);
     note(await forecastParams(client, [made.message]));
-    await warnOfPowerChanges(client, made.message);
+    await unlessUnavailable(warnOfPowerChanges(client, made.message));
     const draft = await prepareTransaction(client, message, prepareOptionsOf(flags), chain);
     // A proposal has its effect later, or never.
     const describeEffect = group === null ? made.describeEffect : undefined;

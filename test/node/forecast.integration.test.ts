@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { chmodSync, existsSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { stakedEntry } from '../../actors/pocket/utility/testing/fixtures.ts';
@@ -99,6 +103,19 @@ test('a referendum is tried before the vote, with its messages in order', async 
   assert.match(await run('referendum vote validator 2 yes --validator --wait'), /vote again without --validator/);
 });
 
+test('a node that is not ready shows a referendum without its forecast', async (t) => {
+  const proxy = createServer(async (request, response) => {
+    const [body, headers] = [await readText(request), { 'content-type': 'application/json' }];
+    const answer = await fetch(network.node(1).rpc_url + request.url, body ? { method: 'POST', headers, body } : {});
+    response.writeHead(answer.status, headers).end((await answer.text()).replace('"ready":true', '"ready":false'));
+  }).listen(0, '127.0.0.1');
+  t.after(() => proxy.close());
+  await once(proxy, 'listening');
+  const shown = await run(`referendum show 2 --node http://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+  assert.match(shown, /^title +"Burn"/m);
+  assert.doesNotMatch(shown, /^today/m);
+});
+
 test('an output key votes for its validator, and a deadline has its earliest time', async () => {
   for (const option of ['--dry-run', '--validator --dry-run', '--validator bob --wait'])
     assert.match(await run(`referendum vote bob 1 no ${option} --field validator`), new RegExp(`^${B.hex}$`, 'm'));
@@ -173,7 +190,39 @@ test('a mistaken amount gets its cause in POKT, and its fix', async () => {
     await run('stake delegate alice validator 1000 --wait', 1),
     /0\.001 POKT, but minimum_delegation is 1 POKT.*bare number.*--allow-failure/,
   );
-  assert.match(await run('stake undelegate alice validator 900pokt', 1), /worth only [\d.]+ POKT.*`all`/);
+  assert.match(await run('stake undelegate alice validator 900pokt --wait', 1), /worth only [\d.]+ POKT.*`all`/);
+});
+
+test('a script is only warned of a failure that a vote or a pending transaction can remove', async () => {
+  const warning = /^warning: the referendum would not execute today/m;
+  for (const flag of ['--dry-run', '--generate-only', '--wait'])
+    assert.match(await run(`governance dao-send alice bob 900000pokt --referendum Grant ${flag}`), warning);
+  const invalid = 'governance feature alice burn_fees on 1001 --referendum Burn --generate-only';
+  assert.match(await run(invalid, 1), /REFERENDUM_NOT_EXECUTABLE/);
+  for (const flag of ['--json', '--allow-failure']) assert.match(await run(`${invalid} ${flag}`), warning);
+  for (const exit of ['undelegate alice validator', `redelegate alice validator ${B.hex}`]) {
+    assert.match(await run(`stake ${exit} 900pokt`), /^warning: .* would fail.*^state +accepted/ms);
+    assert.match(await run(`stake ${exit} 900pokt --wait --json`, 1), /"result_code":437/);
+  }
+});
+
+test('an amount that a pending delegation covers is not taken for all of it', async () => {
+  const { value: position } = await client.delegations({ delegator: ALICE.hex, validator: B.hex }).next();
+  const amount = position!.value + 1n;
+  await run(`stake delegate alice ${B.hex} 10pokt`);
+  const output = await run(`stake undelegate alice ${B.hex} ${amount} --wait --field amount`);
+  assert.match(output, new RegExp(`^${amount}$`, 'm'));
+});
+
+test('a list is not refused for a cost that it may never have', async () => {
+  const tryList = (...rows: string[]) =>
+    run(
+      `account send-many alice ${save('list.csv', ['to,amount,memo', ...rows].join('\n'))} --dry-run --journal ${layout.home}/payments`,
+    );
+  const to = '7'.repeat(40);
+  const fees = BigInt(/^fees +(\d+)/m.exec(await tryList(`${to},1,a`, `${to},1,b`))![1]!);
+  const rest = (await client.balance(ALICE.hex)) - fees;
+  assert.match(await tryList(`${to},${rest},a`, `${to},1,b`), /^warning: .* could stop early/m);
 });
 
 test('a statement of one date has that day, and fits a terminal', async () => {

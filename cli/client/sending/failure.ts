@@ -34,12 +34,12 @@ export async function refuseFailure(
   if (!wouldFail(forecast) || allowFailure || json || !(wait || process.stdout.isTTY)) return forecast;
   if (!(await unlessUnavailable(waitForPending(client)))) return forecast;
   const latest = await tryDryRun(client, transaction);
-  if (latest !== null && wouldFail(latest)) throw notSentError(latest, '--allow-failure');
+  if (latest !== null && wouldFail(latest)) throw notSentError(latest);
   return latest ?? forecast;
 }
 
 /** True once the transactions that are pending now have left the mempool. */
-async function waitForPending(client: NodeClient): Promise<boolean> {
+export async function waitForPending(client: NodeClient): Promise<boolean> {
   let earlier: Set<string> | undefined;
   for (let polls = 0; polls < MAX_POLLS; polls++) {
     await sleep(POLL_MS);

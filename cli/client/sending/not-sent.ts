@@ -10,12 +10,12 @@ const FIXES: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Gives the cause in POKT, then its fix, and only then the option that overrides the refusal. */
-export function notSentError({ result_code: code, error }: DryRunResult, option: string): CodedError {
+export function notSentError({ result_code: code, error }: DryRunResult): CodedError {
   const cause = error.replace(AMOUNT, (bare, upokt?: string) => formatTokens(upokt ?? bare)).replace(/\.$/, '');
   const sentences = [
     `nothing was sent (code ${code}: ${cause})`,
     ...FIXES.filter(([pattern]) => pattern.test(error)).map(([, fix]) => fix),
-    `${option} sends it anyway, and pays its fee`,
+    '--allow-failure sends it anyway, and pays its fee',
   ];
   return new CodedError('TX_REFUSED', sentences.join('. '), { code });
 }

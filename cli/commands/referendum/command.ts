@@ -51,7 +51,8 @@ function submitCommand(): Command {
     .addOption(forceOption())
     .option('--yes', 'do not ask to confirm the messages of the files', false)
     .notes(`For one message, add --referendum to its governance command instead.
-The messages are first tried on today's state. If one would fail, nothing is submitted. \`referendum show\` repeats that test.`)
+The messages are first tried on today's state. An invalid one is refused, and any other failure is a warning.
+\`referendum show\` repeats that test.`)
     .examples(
       'potoroo referendum submit alice "Should referenda own the fees?" --wait',
       'potoroo governance dao-burn alice 1000pokt --generate-only > burn.json',

@@ -6,9 +6,9 @@ import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { tryDryRun } from '../../client/forecast.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
 
-/** The result of a referendum's messages today. Undefined if the node cannot tell. @param message submits or executes it */
-export async function tryExecution(client: NodeClient, message: Message): Promise<DryRunResult['execution']> {
-  return (await tryDryRun(client, await prepareTransaction(client, message, { maxFee: null })))?.execution;
+/** Tries a referendum's messages on today's state. Null if the node cannot tell. @param message submits or executes it */
+export async function tryExecution(client: NodeClient, message: Message): Promise<DryRunResult | null> {
+  return tryDryRun(client, await prepareTransaction(client, message, { maxFee: null }));
 }
 
 /** Anyone chooses the order of execution, so a later referendum does not override an earlier one. */

@@ -12,12 +12,14 @@ import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { executeReferendum } from '../../../sdk/client/transactions/holder-messages.ts';
+import { RecentChain } from '../../../sdk/client/transactions/recent-chain.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { describeNewValues, paramChangesIn } from '../../client/params/describe-changes.ts';
 import { forecastParams } from '../../client/params/read-changes.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { type FormatHeight, readDeadlines } from '../../client/text/dates.ts';
 import { type Display, displayOf } from '../../client/text/display.ts';
+import { unlessUnavailable } from '../../client/text/optional.ts';
 import { Command } from '../../command.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
@@ -67,7 +69,7 @@ export function showCommand(): Command {
     .action(async (id: number, flags: QueryFlags) => {
       const referendum = await queryNode(flags, async (client, height) => {
         const found = await client.call(getReferendum, { id, height });
-        return height === 0 ? withExecution(client, found) : found;
+        return height === 0 ? ((await unlessUnavailable(withExecution(client, found))) ?? found) : found;
       });
       if (flags.json) return printJson(referendum);
       const [display, deadline] = await Promise.all([displayOf(flags), queryNode(flags, readDeadlines)]);
@@ -87,8 +89,10 @@ async function withExecution(client: NodeClient, one: Shown): Promise<Shown> {
   if (one.messages.length === 0 || (one.status !== 'voting' && one.status !== 'passed')) return one;
   const referendum = { id: BigInt(one.id), messages: messagesOf(one) };
   await warnOfRivals(client, referendum.messages, await readRivals(client, referendum.id));
-  const execution = await tryExecution(client, executeReferendum({ signer: one.submitter, referendum }));
-  return { ...one, ...(execution && { execution }) };
+  // A query does not wait for a node that is syncing.
+  await RecentChain.of(client).health({ syncingMs: 0 });
+  const forecast = await tryExecution(client, executeReferendum({ signer: one.submitter, referendum }));
+  return { ...one, ...(forecast?.execution && { execution: forecast.execution }) };
 }
 
 function messagesOf({ messages }: Shown): Message[] {

@@ -7,10 +7,16 @@ import { submitReferendum } from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { activationHeightOf } from '../../client/propose.ts';
 import { requireRule } from '../../client/require-rule.ts';
-import type { Made } from '../../client/submit.ts';
+import type { Made, SubmitFlags } from '../../client/submit.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { tryExecution, warnOfRivals } from './execution.ts';
+
+/**
+ * Failures that lie in the messages themselves. Others, such as a treasury that is short, can end during the vote. In a
+ * valid submission, an owner is wrong only because an earlier message has replaced it.
+ */
+const MISTAKES = /^(?:NOT_OWNER|ACTIVATION_HEIGHT_INVALID(?=.*session start)):/;
 
 export function maxDepositOption(): Option {
   const description = 'the most to deposit for the referendum, such as 1000pokt (default: the current deposit)';
@@ -18,14 +24,17 @@ export function maxDepositOption(): Option {
 }
 
 export function forceOption(): Option {
-  return new Option('--force', 'submit the referendum although its messages would fail today');
+  return new Option(
+    '--force',
+    'submit the referendum although one of its messages is invalid; implied by --json and --allow-failure',
+  );
 }
 
 /** Builds the submission of a referendum, and says what it costs. @throws USAGE, REFERENDUM_NOT_EXECUTABLE, TX_* */
 export async function toSubmission(
   client: NodeClient,
   fields: { signer: string; title: string; messages: readonly Message[] },
-  flags: { maxDeposit?: bigint; force?: boolean },
+  flags: SubmitFlags & { maxDeposit?: bigint; force?: boolean },
 ): Promise<Made> {
   await requireRule(client, 'referenda');
   const params = await client.params();
@@ -40,7 +49,8 @@ export async function toSubmission(
   const deposit = requiredDeposit(param('referendum_deposit'), open.length);
   const { maxDeposit = deposit } = flags;
   const message = submitReferendum({ ...fields, maxDeposit });
-  if (fields.messages.length > 0 && !flags.force) await requireExecutable(client, message);
+  const onlyWarns = flags.force || flags.allowFailure || flags.json;
+  if (fields.messages.length > 0 && !onlyWarns) await refuseMistakes(client, message);
   await warnOfRivals(client, fields.messages, open);
   note(
     `the deposit is ${formatTokens(deposit)}. It is burned unless ${param('referendum_quorum')}% of all stake votes yes`,
@@ -48,15 +58,16 @@ export async function toSubmission(
   return { message, shown: { title: fields.title, max_deposit: maxDeposit } };
 }
 
-/** @throws REFERENDUM_NOT_EXECUTABLE */
-async function requireExecutable(client: NodeClient, submission: Message): Promise<void> {
-  const execution = await tryExecution(client, submission);
-  if (execution === undefined)
+/** Saves the deposit of a referendum that could not be executed. @throws REFERENDUM_NOT_EXECUTABLE */
+async function refuseMistakes(client: NodeClient, submission: Message): Promise<void> {
+  const forecast = await tryExecution(client, submission);
+  if (forecast?.execution === undefined)
     return note('warning: this node is too old or too busy to tell whether the referendum would execute');
-  // The node checks this at the submission, and knows whether a change of the owner is pending.
-  if (execution.result_code === 0 || execution.error.startsWith('NOT_OWNER: message 0')) return;
+  const { error } = forecast.execution;
+  // A submission that fails takes no deposit, and is treated like any transaction that would fail.
+  if (forecast.result_code !== 0 || !MISTAKES.test(error)) return;
   throw new CodedError(
     'REFERENDUM_NOT_EXECUTABLE',
-    `the referendum would not execute today (${execution.error}). If that changes before the vote ends, pass --force`,
+    `the referendum would not execute (${error}). Correct it, or pass --force to submit it anyway`,
   );
 }

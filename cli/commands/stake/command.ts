@@ -19,7 +19,7 @@ import { note } from '../../terminal/terminal.ts';
 import { formatCommission } from '../staking/commission.ts';
 import { describeRedelegation, describeUndelegation, describeWithdrawal } from './effects.ts';
 import { listCommand } from './list-command.ts';
-import { type LeavingFlags, refuseFailingExit, reviewAmount, warnOfEmptyBalance } from './review.ts';
+import { type LeavingFlags, reviewAmount, warnOfEmptyBalance } from './review.ts';
 
 const AMOUNT_OR_ALL = `\`all\`, or an amount ${AMOUNT_FORMS}`;
 const FORCE = 'send exactly this amount, even if that would fail on the latest state';
@@ -69,7 +69,7 @@ function undelegateCommand(): Command {
     .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
     .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
     .notes(`They are released validator_unstaking_blocks after the end of the epoch.
-You can have 7 unbonding amounts with a validator. The command warns at the sixth, and sends no eighth without --force.
+You can have 7 unbonding amounts with a validator. The command warns at the sixth, and an eighth fails.
 Rounding can make a delegation worth 1 uPOKT less than you paid. If you ask for what you paid, all of it is taken.`)
     .examples('potoroo stake undelegate alice VALIDATOR all --wait')
     .action(async (wanted: string, given: string, asked: bigint | 'all', flags: LeavingFlags) => {
@@ -81,7 +81,6 @@ Rounding can make a delegation worth 1 uPOKT less than you paid. If you ask for 
           message: messages.undelegateStake(shown),
           shown,
           describeEffect: (height) => describeUndelegation(client, { delegator: signer, validator }, height),
-          review: (forecast) => refuseFailingExit(forecast, flags),
         };
       });
     });
@@ -104,7 +103,6 @@ function redelegateCommand(): Command {
           message: messages.redelegateStake(shown),
           shown,
           describeEffect: (height) => describeRedelegation(client, { delegator: signer, validator }, height),
-          review: (forecast) => refuseFailingExit(forecast, flags),
         };
       });
     });

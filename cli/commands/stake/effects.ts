@@ -5,7 +5,7 @@ import { readPosition } from '../../client/position.ts';
 
 /** The results in the receipts of `stake`. A height is that of the transaction's block, or null if it has none yet. */
 
-interface Parties {
+export interface Parties {
   readonly delegator: string;
   readonly validator: string;
 }

@@ -5,10 +5,12 @@ import { MAX_ENTRIES } from '../../../actors/pocket/chain/state/delegation/deleg
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { readPosition } from '../../client/position.ts';
 import { requireRule } from '../../client/require-rule.ts';
-import { notSentError } from '../../client/sending/not-sent.ts';
+import { waitForPending } from '../../client/sending/failure.ts';
 import { runsAtOnce, type SubmitFlags } from '../../client/submit.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
+import { unlessUnavailable } from '../../client/text/optional.ts';
 import { note } from '../../terminal/terminal.ts';
+import type { Parties } from './effects.ts';
 
 export interface LeavingFlags extends SubmitFlags {
   force: boolean;
@@ -27,7 +29,7 @@ export function warnOfEmptyBalance(forecast: DryRunResult | null): void {
 /** The amount to sign for. It warns as the position runs out of unbonding entries. */
 export async function reviewAmount(
   client: NodeClient,
-  parties: { delegator: string; validator: string },
+  parties: Parties,
   amount: bigint | 'all',
   flags: LeavingFlags,
 ): Promise<bigint | 'all'> {
@@ -36,10 +38,7 @@ export async function reviewAmount(
   const position = await readPosition(client, parties);
   if (position === null) return amount;
   const { value, entries } = position;
-  if (amount === value + 1n && runsAtOnce(flags) && !flags.force) {
-    note(`rounding has made the delegation worth ${formatTokens(value)}, so all of it is taken`);
-    return 'all';
-  }
+  if (amount === value + 1n && runsAtOnce(flags) && !flags.force) return allowForRounding(client, parties, amount);
   const left = MAX_ENTRIES - entries.length - 1;
   if (amount < value && (left === 0 || left === 1)) {
     const release = entries.map(({ releaseHeight }) => releaseHeight).reduce(min);
@@ -51,9 +50,11 @@ export async function reviewAmount(
   return amount;
 }
 
-/** Other failures, such as an unknown delegation, usually wait for a pending transaction. @throws TX_REFUSED */
-export function refuseFailingExit(forecast: DryRunResult | null, flags: LeavingFlags): void {
-  if (forecast === null || flags.allowFailure || !runsAtOnce(flags)) return;
-  if (/^(?:DELEGATION_EXCEEDED|DELEGATION_TOO_SMALL|UNBONDINGS_TOO_MANY):/.test(forecast.error))
-    throw notSentError(forecast, '--force');
+/** `all` would also take a delegation that is still pending, and which may cover the amount. */
+async function allowForRounding(client: NodeClient, parties: Parties, amount: bigint): Promise<bigint | 'all'> {
+  const isSettled = await unlessUnavailable(waitForPending(client));
+  const value = (await readPosition(client, parties))?.value;
+  if (value !== amount - 1n) return amount;
+  note(`rounding has made the delegation worth ${formatTokens(value)}, so all of it is taken`);
+  return isSettled ? 'all' : value;
 }

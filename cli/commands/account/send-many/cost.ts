@@ -21,7 +21,9 @@ const MAX_CHECKED = 160;
 /** A transaction with its forecast, in uPOKT. */
 interface Quote extends Planned {
   readonly fee: bigint;
+  /** The most that its new state can cost, and the least. */
   readonly growth: bigint;
+  readonly leastGrowth: bigint;
 }
 
 /**
@@ -32,12 +34,14 @@ export async function quoteAll(run: Run, transactions: readonly Payment[][], fla
   const { client, networkId } = run;
   const [{ protocolVersion }, { height, stateSize }] = await Promise.all([client.governance(), client.health()]);
   const params = (await client.params()).set(PROTOCOL_VERSION, String(protocolVersion));
-  const sizes = await measureGrowth(run, transactions, stateSize?.bytePrice ?? 0n, flags);
+  const bytePrice = stateSize?.bytePrice ?? 0n;
+  const { sizes, measured } = await measureGrowth(run, transactions, bytePrice, flags);
   const envelope = { networkId, nonce: randomNonce(), validUntilHeight: height };
   const given = prepareOptionsOf(flags).maxFee;
   // The list itself can raise the price. The transactions of a round, and all files, may be committed in any order.
   const round = flags.generateOnly ? transactions.length : ROUND_TRANSACTIONS;
   let stateBytes = stateSize?.bytes ?? 0;
+  const recipients = new Set<string>();
   return transactions.map((payments, index) => {
     if (index % round === 0)
       stateBytes = sizes.slice(index, index + round).reduce((sum, size) => sum + size, stateBytes);
@@ -45,34 +49,40 @@ export async function quoteAll(run: Run, transactions: readonly Payment[][], fla
     const fee = feeOf({ ...envelope, message: messageOf(run, payments) }, params);
     const growth = (stateSpaceOf(params, stateBytes - size)?.bytePrice ?? 0n) * BigInt(size);
     const forecast = stateSize === undefined ? null : fee + growth || 1n;
-    return { payments, fee, growth, maxFee: given === undefined ? forecast : given };
+    // Each dry run counts a new account, but only one transaction pays for it.
+    const isCertain = index < measured && !payments.some(({ to }) => recipients.has(to));
+    for (const { to } of payments) recipients.add(to);
+    const leastGrowth = isCertain ? bytePrice * BigInt(size) : 0n;
+    return { payments, fee, growth, leastGrowth, maxFee: given === undefined ? forecast : given };
   });
 }
 
-/** The bytes that each transaction adds. Where no dry run tells, every recipient counts as new. */
+/** The bytes that each transaction adds. After the first `measured` of them, every recipient counts as new. */
 async function measureGrowth(
   run: Run,
   transactions: readonly Payment[][],
   bytePrice: bigint,
   flags: SubmitFlags,
-): Promise<number[]> {
+): Promise<{ sizes: number[]; measured: number }> {
   const progress = progressNotes();
   const sizes = transactions.map((payments) => estimateGrowth(messageOf(run, payments)));
   // The size of a proposal also depends on those before it.
   const isMeasurable = bytePrice > 0n && run.group === null;
   const tried = isMeasurable ? transactions : transactions.slice(0, flags.dryRun ? MAX_CHECKED : 1);
+  let measured = 0;
   for (const [index, payments] of tried.entries()) {
     progress(`${index} of ${tried.length} transactions are checked`);
     const unsigned = await prepareUnsigned(run, payments, prepareOptionsOf(flags));
     const result = await (flags.dryRun ? requestDryRun : tryDryRun)(run.client, unsigned);
     if (result === null) break;
     reviewResult(result, `the transaction that begins with line ${payments[0]!.line}`, flags);
+    if (isMeasurable) measured++;
     if (isMeasurable && result.result_code === 0)
       sizes[index] = Number(divideUp(BigInt(result.cost.state_growth), bytePrice));
   }
   if (flags.dryRun && tried.length < transactions.length)
     note(`warning: only the first ${tried.length} transactions were tried`);
-  return sizes;
+  return { sizes, measured };
 }
 
 /** The warning comes before the confirmation. @throws TX_REFUSED with --dry-run */
@@ -84,7 +94,8 @@ function reviewResult(result: DryRunResult, subject: string, { dryRun }: SubmitF
 /** Shows the sums. @throws INSUFFICIENT_FUNDS, so that a list does not stop halfway for lack of funds */
 export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<void> {
   const { client, networkId, payer, sender, group } = run;
-  const sumOf = (part: 'fee' | 'growth' | 'maxFee'): bigint => quotes.reduce((sum, one) => sum + (one[part] ?? 0n), 0n);
+  const sumOf = (part: 'fee' | 'growth' | 'leastGrowth' | 'maxFee'): bigint =>
+    quotes.reduce((sum, one) => sum + (one[part] ?? 0n), 0n);
   const [growth, limit] = [sumOf('growth'), sumOf('maxFee')];
   const fees = sumOf('fee') + growth;
   const unpaid = quotes.flatMap(({ payments }) => payments);
@@ -101,11 +112,15 @@ export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<vo
       ['maximum fees', limit === 0n ? 'no limit' : formatBothUnits(limit)],
     ]),
   );
-  // The growth of proposals is only an upper bound, which must not refuse a member who can pay.
-  const costs = group === null ? { [payer]: total + fees } : { [payer]: total, [sender.address]: fees - growth };
+  // An upper bound must not refuse an account that can pay.
+  const least = sumOf('fee') + sumOf('leastGrowth');
+  const costs = group === null ? { [payer]: total + least } : { [payer]: total, [sender.address]: least };
   for (const [address, cost] of Object.entries(costs)) {
     const balance = await client.balance(address);
     if (balance < cost)
       throw new CodedError('INSUFFICIENT_FUNDS', `${address} has ${balance} uPOKT, and needs ${cost}. Fund it first`);
+    const most = address === sender.address ? cost + fees - least : cost;
+    if (balance < most)
+      note(`warning: ${address} has ${balance} uPOKT, and may need ${most}. The run could stop early`);
   }
 }
