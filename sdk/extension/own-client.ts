@@ -14,5 +14,9 @@ const LOOPBACK_OF: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', 
 export function createOwnClient({ rpc, token }: ExtensionStart): Client {
   const agent = new Agent({ keepAlive: true, timeout: IDLE_MS, maxSockets: MAX_CONNECTIONS });
   const url = (): string => httpUrl(LOOPBACK_OF[rpc.host] ?? rpc.host, rpc.port || publishedPort(rpc.address_file));
-  return new Client(url, { transport: transportOf(() => agent), headers: { [EXTENSION_HEADER]: token } });
+  return new Client(url, {
+    transport: transportOf(() => agent),
+    connections: MAX_CONNECTIONS,
+    headers: { [EXTENSION_HEADER]: token },
+  });
 }

@@ -29,8 +29,8 @@ import {
 const MAX_ANSWER_BYTES = 64 * 1024 * 1024;
 const DEFAULT_TIMEOUT_MS = 10_000;
 const DEFAULT_RETRIES = 5;
-/** A browser opens six HTTP/1.1 connections to a host. */
-const DEFAULT_CONNECTIONS = 'location' in globalThis ? 6 : Number.POSITIVE_INFINITY;
+/** A browser opens six HTTP/1.1 connections to a host, and a program's own transport may have as few. */
+const FEW_CONNECTIONS = 6;
 /** The time for the request that compares the heights of several URLs. */
 const PROBE_TIMEOUT_MS = 2_000;
 
@@ -58,7 +58,10 @@ export interface ConnectionOptions {
    * Sends one HTTP request, for example through a proxy. It should return the response's `headers`. Default: `fetch`.
    */
   readonly transport?: Transport | undefined;
-  /** How many requests the transport sends to a URL at once. Half may wait for commits. Default: 6 in a browser, else any. */
+  /**
+   * How many requests the transport sends to a URL at once. Half may wait for commits. Default: 6 in a browser or with
+   * a `transport`, else any.
+   */
   readonly connections?: number | undefined;
 }
 
@@ -126,7 +129,8 @@ export class Connection {
   constructor(urls: NodeUrls, options: ConnectionOptions = {}) {
     const { timeoutMs = DEFAULT_TIMEOUT_MS, maxBytes = MAX_ANSWER_BYTES, transport = fetchTransport } = options;
     checkArgument(maxBytes > 0, 'maxBytes', 'a positive number');
-    this.#connections = options.connections ?? DEFAULT_CONNECTIONS;
+    const isUnlimited = transport === fetchTransport && !('location' in globalThis);
+    this.#connections = options.connections ?? (isUnlimited ? Number.POSITIVE_INFINITY : FEW_CONNECTIONS);
     checkArgument(this.#connections >= 1, 'connections', '1 or more');
     this.#pool = new NodePool(urls, options.networkId);
     this.#headers = { ...options.headers };
