@@ -8,6 +8,7 @@ import json
 import secrets
 import sys
 import time
+from http.client import HTTPException
 from pathlib import Path
 from urllib.error import HTTPError
 from urllib.request import Request, urlopen
@@ -31,7 +32,7 @@ def call(route, body=None, advice=""):
     try:
         with urlopen(request, timeout=60) as response:
             return json.load(response)
-    except OSError as error:
+    except (OSError, HTTPException, ValueError) as error:
         sys.exit(f"{route}: {error.read().decode() if isinstance(error, HTTPError) else error} {advice}")
 
 
@@ -53,12 +54,12 @@ def sign_transfer(key, to, health):
 
 def commit(raw):
     """Repeats the same bytes, which cannot pay twice. A new signature could."""
-    for _ in range(30):
+    for attempt in range(30):
         result = call("client/broadcast_tx_commit", {"raw_hex_bytes": raw.hex()}, UNKNOWN)
         if "committed" in result:
             return result["committed"]
         if result["code"] not in ACCEPTED:
-            sys.exit(f"Rejected with code {result['code']}: {result['message']}")
+            sys.exit(f"Rejected with code {result['code']}: {result['message']} {UNKNOWN if attempt else ''}")
         time.sleep(1)
     sys.exit(UNKNOWN)
 

@@ -24,6 +24,7 @@ import {
 import { RecentChain } from '../../sdk/client/transactions/recent-chain.ts';
 import { type SignedTransaction, signTransaction } from '../../sdk/client/transactions/sign.ts';
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
+import { isUnknownOutcome } from '../../sdk/client/transactions/unknown-outcome.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
@@ -284,10 +285,10 @@ function withCommandAdvice(error: unknown, wait: boolean): unknown {
   const fixes: Record<string, string> = {
     NODE_SYNCING: `Send this to another node with --node <url>${wait ? '' : ', or repeat it with --wait'}`,
     NETWORK_UNKNOWN: 'Pass --network-id',
-    TX_NOT_COMMITTED: CHECK_FIRST,
   };
   const { code, data } = error;
-  return code in fixes ? new CodedError(code, `${data.problem} ${fixes[code]}`, data) : error;
+  const fix = isUnknownOutcome(error) ? CHECK_FIRST : fixes[code];
+  return fix === undefined ? error : new CodedError(code, `${data.problem} ${fix}`, data);
 }
 
 function stakesValidator(message: Message): message is MessageStake | MessageEditStake {
@@ -323,8 +324,8 @@ async function broadcast(
     if (committed !== null) checkSucceeded(committed);
     if (!json && (wait || !wouldFail(forecast))) await printEffect(client, describeEffect, committed?.height ?? null);
   } catch (error) {
-    // The other errors are about the connection, and say nothing about the transaction.
-    if (!toErrorRecord(error).code.startsWith('TX_'))
+    // The library's errors state the outcome. Any other, such as a failure to print, says nothing about the transaction.
+    if (toErrorRecord(error).data.hash === undefined)
       note(
         `Transaction ${transaction.hash} may still be committed up to height ${transaction.validUntilHeight}. ${CHECK_FIRST}`,
       );

@@ -1,3 +1,4 @@
+import { isOutage } from '../../actors/pocket/api/client/errors.ts';
 import { broadcastTxsSync } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { isAccepted } from '../../actors/pocket/chain/transactions/submission-codes.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -265,8 +266,8 @@ export class LoadDriver {
   /** The outcome of these transactions is unknown, so only identical bytes may be resent. */
   #unanswered(target: Target, batch: readonly SignedTransaction[], error: unknown): void {
     const status = (toErrorRecord(error).data as { status?: number }).status ?? 0;
-    // A 4xx status means that the request is invalid, so a retry would not help.
-    if (status >= 400 && status < 500) {
+    // Most 4xx statuses mean that the request is invalid, so a retry would not help.
+    if (status >= 400 && !isOutage(error)) {
       for (const { hash } of batch) this.#tracker.refused(hash, toErrorRecord(error).code);
     } else this.#again.push(...batch);
     this.#pace(target, true);

@@ -11,7 +11,7 @@ export const CLIENT_ERRORS = {
   TX_FILE_INVALID: 'The transaction file is damaged, was edited, or is of the wrong kind. Generate it again.',
   TX_REFUSED: 'The node rejected the transaction, or it failed in its block. The message gives the code and reason.',
   TX_NOT_COMMITTED:
-    'The transaction was accepted, but its outcome is unknown. Check it after its last valid height before you send it again.',
+    'A node may have the transaction, and its outcome is unknown. Check it after its last valid height before you send it again.',
   RELAY_SERVICER_UNKNOWN: 'The named servicer is not in the session. The message lists the servicers that are.',
   RELAY_PRICE_TOO_HIGH: 'The relay costs more compute units than `maxComputeUnits` allows. Nothing was signed.',
   RELAY_REFUSED: 'A servicer did not serve the relay. The message gives its reason.',

@@ -18,6 +18,22 @@ const LAG_BLOCKS = 12;
 /** A node, or a current one behind a proxy that refuses or cuts a waiting submission. */
 export const BACKENDS = ['current', 'released', 'lagging', 'pruned', 'full', 'refusing', 'cutting'] as const;
 
+/** What a client can get in place of a response, whether or not a node has served the request. */
+export const FAULTS: Readonly<Record<string, Scripted>> = {
+  'a lost connection': undefined,
+  'a timeout': { parts: [], hangs: true },
+  'a truncated body': { parts: ['{"code":0,"ha'] },
+  'other JSON': { json: { code: 1, message: 'Try again' } },
+  "a node's 408": { status: 408, json: { code: 'REQUEST_TIMEOUT', message: '' } },
+  "a proxy's coded error": { status: 403, json: { code: 'FORBIDDEN', message: '' } },
+  ...Object.fromEntries(
+    [200, 302, 307, 400, 401, 403, 404, 405, 408, 413, 429, 499, 500, 501, 502, 503, 504].map((status) => [
+      `a page with status ${status}`,
+      { status, parts: ['<html>'] },
+    ]),
+  ),
+};
+
 /** A model of a chain and its nodes. A URL such as `http://current.pruned.invalid` is a balancer before those two. */
 export class ModelNetwork {
   id = 'test';
@@ -25,6 +41,8 @@ export class ModelNetwork {
   fee = 10n;
   /** The share of requests, responses and pending transactions that are lost. */
   lossRate = 0;
+  /** What the client gets for a request or response that is lost. */
+  fault = (): Scripted => undefined;
   /** The last segment of each request's path. */
   readonly requests: string[] = [];
   readonly #pending = new Map<string, SignedTransaction>();
@@ -41,8 +59,10 @@ export class ModelNetwork {
     const backend = backends[Math.floor(this.#random.fraction() * backends.length)]!;
     const route = pathname.split('/').at(-1)!;
     this.requests.push(route);
-    const response = this.#isLost() ? undefined : await this.#respond(backend, route, JSON.parse(String(request.body)));
-    return scriptedTransport(() => (this.#isLost() ? undefined : response))(request);
+    const response = this.#isLost()
+      ? this.fault()
+      : await this.#respond(backend, route, JSON.parse(String(request.body)));
+    return scriptedTransport(() => (this.#isLost() ? this.fault() : response))(request);
   };
 
   commitBlock(): void {
@@ -112,6 +132,7 @@ export class ModelNetwork {
     const waits = route === 'broadcast_tx_commit';
     if (waits && backend === 'released') return reply(ROUTE_NOT_FOUND);
     if (waits && backend === 'refusing') return { status: 403, parts: ['Forbidden'] };
+    if (!body.raw_hex_bytes) return { status: 400, json: { code: 'INVALID_REQUEST', message: '' } };
     const transaction = decodeTransaction(body.raw_hex_bytes);
     const result = { code: this.#admit(backend, transaction), hash: transaction.hash, message: '' };
     if (!waits || !codes.isAccepted(result.code)) return reply(result);

@@ -14,18 +14,20 @@ import {
 } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { type Hex, hashToHex } from '../arguments.ts';
-import { errorWithFix } from '../errors.ts';
 import { toTransaction } from '../queries/results.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
 import { CommitRoute } from './commit-route.ts';
 import type { CommitOptions, PendingTransaction } from './pending.ts';
+import { orUnknownOutcome, unknownOutcome } from './unknown-outcome.ts';
 
-const STALL_MS = 60_000;
+export const STALL_MS = 60_000;
 const POLL_MS = 200;
 /** Most transactions are committed sooner, and are never submitted again. */
 const RESUBMIT_BLOCKS = 5n;
 /** A node that responds sooner without a commit does not wait at the moment, and is polled. */
 const MIN_WAIT_MS = 1_000;
+/** A proxy may give any response for a few seconds. One that lasts, such as for a wrong API key, needs the caller. */
+const MAX_FAILED_POLLS = 20;
 
 /** One node's statement that it lacks a transaction. Nodes of earlier releases do not say what they searched. */
 interface Absence {
@@ -38,11 +40,20 @@ interface Absence {
  * @param isSubmitted false if it may not have reached any node yet
  * @throws TX_EXPIRED, TX_NOT_COMMITTED, ABORTED, and the node's own errors
  */
-export async function awaitCommit(
+export function awaitCommit(
   node: Connection,
   pending: PendingTransaction,
   options: CommitOptions = {},
   isSubmitted = true,
+): Promise<CommittedTransaction> {
+  return orUnknownOutcome(pending, followPending(node, pending, options, isSubmitted));
+}
+
+async function followPending(
+  node: Connection,
+  pending: PendingTransaction,
+  options: CommitOptions,
+  isSubmitted: boolean,
 ): Promise<CommittedTransaction> {
   const { hash, firstHeight, lastHeight, bytes } = pending;
   const stallMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
@@ -55,6 +66,7 @@ export async function awaitCommit(
   let resubmitHeight = isSubmitted ? null : 0n;
   let refusal: SubmitResult | null = null;
   let shouldWait = true;
+  let failedPolls = 0;
   const record = (result: SubmitResult): void => {
     isCommitted = result.code === RESULT_COMMITTED;
     shouldWait = isAccepted(result.code);
@@ -91,8 +103,9 @@ export async function awaitCommit(
         record(await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, ofNetwork));
         resubmitHeight = height + RESUBMIT_BLOCKS;
       }
+      failedPolls = 0;
     } catch (error) {
-      if (!isOutage(error)) throw error;
+      if (!canPollAgain(error, ++failedPolls)) throw error;
     }
     await sleep(POLL_MS, options.signal);
   } while (performance.now() < deadline);
@@ -109,18 +122,32 @@ export async function awaitHash(
   options: CommitOptions = {},
 ): Promise<CommittedTransaction> {
   const hash = hashToHex(given);
+  return orUnknownOutcome({ hash }, followHash(node, hash, options));
+}
+
+async function followHash(node: Connection, hash: string, options: CommitOptions): Promise<CommittedTransaction> {
   const waitMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
+  let failedPolls = 0;
   for (let polls = 0, deadline = performance.now() + waitMs; polls === 0 || performance.now() < deadline; polls++) {
     try {
       const found = await lookUp(node, hash, options, ({ from }) => polls === 0 && from > 1);
       if (!('searched' in found)) return found;
+      failedPolls = 0;
     } catch (error) {
-      if (!isOutage(error)) throw error;
+      if (!canPollAgain(error, ++failedPolls)) throw error;
     }
     await sleep(POLL_MS, options.signal);
   }
-  const problem = `The outcome of transaction ${hash} is unknown: ${node.url} did not report it within ${waitMs / 1_000} s.`;
-  throw errorWithFix('TX_NOT_COMMITTED', problem, 'It may still be committed, or be in a pruned block.', { hash });
+  throw unknownOutcome({ hash }, `${node.url} did not report it within ${waitMs / 1_000} s`);
+}
+
+/** @param failedPolls in a row, with this one */
+function canPollAgain(error: unknown, failedPolls: number): boolean {
+  if (!(error instanceof CodedError)) return false;
+  const { status } = error.data;
+  // With a code of its own, a 400 is a node's verdict on the request.
+  const isBadResponse = error.code === 'NODE_ANSWER' || (status !== undefined && status !== 400);
+  return isOutage(error) || (isBadResponse && failedPolls < MAX_FAILED_POLLS);
 }
 
 /** @throws TX_REFUSED, with the transaction in `data.transaction`, if it failed in its block */
@@ -157,16 +184,4 @@ function expiredError({ hash, lastHeight }: PendingTransaction, refusal: SubmitR
     hash,
     code: refusal.code,
   });
-}
-
-/** @param isCommitted true if a node has reported that a block contains it */
-export function unknownOutcome(
-  { hash, lastHeight }: PendingTransaction,
-  cause: string,
-  isCommitted = false,
-): CodedError {
-  const reason = isCommitted ? `a node says that it is committed, but ${cause}` : cause;
-  const problem = `The outcome of transaction ${hash} is unknown: ${reason}. It is valid up to height ${lastHeight}.`;
-  const fix = 'Look it up by its hash after that height, on a node that has every block, before you send it again.';
-  return errorWithFix('TX_NOT_COMMITTED', problem, fix, { hash, lastHeight });
 }

@@ -9,20 +9,31 @@ import {
   RESULT_EXPIRED,
   RESULT_OK,
 } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
-import { CodedError, orNull } from '../../../runtime/errors.ts';
+import { CodedError, hasCode, orNull } from '../../../runtime/errors.ts';
+import { BoundedMap } from '../../../runtime/util/bounded-map.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import { toTransaction } from '../queries/results.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
-import { awaitCommit, unknownOutcome } from './await-commit.ts';
-import { type CommitResult, CommitRoute, isRouteRefused } from './commit-route.ts';
+import { awaitCommit, STALL_MS } from './await-commit.ts';
+import { type CommitResult, CommitRoute } from './commit-route.ts';
 import type { CommitOptions, PendingTransaction } from './pending.ts';
 import { RecentChain } from './recent-chain.ts';
 import type { SignedTransaction } from './sign.ts';
+import { orUnknownOutcome, unknownOutcome } from './unknown-outcome.ts';
 
 /** The largest `tx_window_blocks` of a genesis file: the most blocks between a transaction's block and its expiry. */
 const MAX_WINDOW_BLOCKS = 100_000;
 /** A node's mempool learns of a commit just after its API, and may still hold a transaction of the latest blocks. */
 const MEMPOOL_LAG_BLOCKS = 8;
+/** A submission without a result is looked for until the chain seems to stand still for this many request timeouts. */
+const SEARCH_TIMEOUTS = 3;
+/** A program repeats a broadcast soon. The refusal of an older one still warns of earlier attempts. */
+const MAX_REMEMBERED = 10_000;
+/** A node gives these before it reads a transaction. */
+const UNREAD_CODES = ['RPC_BUSY', 'ROUTE_NOT_FOUND'];
+
+/** For each client, the hashes of the transactions that a node may have from an earlier broadcast. */
+const broadcasts = new WeakMap<QueryClient, BoundedMap<string, true>>();
 
 /**
  * Resolves once the node has stored the transaction. Sending one again is harmless, also after it was committed.
@@ -36,7 +47,15 @@ export async function broadcastTransaction(
   options: RequestOptions = {},
   isNew = false,
 ): Promise<PendingTransaction> {
-  return toPending(node, signed, await submit(node, signed, options, isNew, null), options);
+  const earlier = broadcasts.get(node) ?? new BoundedMap<string, true>(MAX_REMEMBERED);
+  broadcasts.set(node, earlier);
+  const submission = await beginSubmission(node, signed, options, isNew);
+  try {
+    const pending = submit(submission, null).then((answer) => toPending(submission, answer));
+    return await orUnknownOutcome(submission.pending, pending);
+  } finally {
+    if (mayBeStored(submission)) earlier.set(signed.hash, true);
+  }
 }
 
 /**
@@ -49,52 +68,70 @@ export async function commitTransaction(
   options: CommitOptions = {},
   isNew = false,
 ): Promise<CommittedTransaction> {
-  const submission = await submit(node, signed, options, isNew, CommitRoute.of(node));
-  const { committed } = submission.answer;
-  if (committed !== undefined) return toTransaction(committed);
-  return awaitCommit(node, await toPending(node, signed, submission, options), options);
+  const submission = await beginSubmission(node, signed, options, isNew);
+  const committed = submit(submission, CommitRoute.of(node)).then(
+    async (answer) =>
+      answer.committed
+        ? toTransaction(answer.committed)
+        : awaitCommit(node, await toPending(submission, answer), options),
+    (error: unknown) => findOutcome(submission, error),
+  );
+  return orUnknownOutcome(submission.pending, committed);
 }
 
 interface Submission {
-  readonly answer: CommitResult;
-  /** The response or error of every request, on either route. */
-  readonly tries: ReadonlyMap<unknown, NodePosition>;
-  /** No earlier block has the transaction. */
-  readonly earliest: number;
+  readonly node: QueryClient;
+  readonly pending: PendingTransaction & { readonly bytes: Uint8Array };
+  readonly options: CommitOptions;
   readonly isNew: boolean;
+  /** The response or error of every request, on either route. */
+  readonly tries: Map<unknown, NodePosition>;
 }
 
-async function submit(
+async function beginSubmission(
   node: QueryClient,
-  { bytes, validUntilHeight }: SignedTransaction,
+  { bytes, hash, networkId, validUntilHeight: lastHeight }: SignedTransaction,
   options: CommitOptions,
   isNew: boolean,
-  route: CommitRoute | null,
 ): Promise<Submission> {
   // The height of any node is a lower limit only for a transaction that no node has seen.
-  const known = isNew
-    ? Number(await RecentChain.of(node).height(options)) + 1
-    : Math.max(1, Number(validUntilHeight) - MAX_WINDOW_BLOCKS);
-  const tries = new Map<unknown, NodePosition>();
+  const firstHeight = isNew
+    ? (await RecentChain.of(node).height(options)) + 1n
+    : BigInt(Math.max(1, Number(lastHeight) - MAX_WINDOW_BLOCKS));
+  const pending = { hash, firstHeight, lastHeight, bytes, ...(networkId !== '' && { networkId }) };
+  return { node, pending, options, isNew, tries: new Map() };
+}
+
+async function submit({ node, pending, options, tries }: Submission, route: CommitRoute | null): Promise<CommitResult> {
   const recording = {
     ...options,
     onTry: (result: unknown, position: NodePosition) => void tries.set(result, position),
   };
-  const answer =
-    (await route?.submit(bytes, recording)) ??
-    (await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, recording));
-  // The chain may have been rolled back since that height was read.
-  const earliest = Math.min(known, (tries.get(answer)!.height ?? known) + 1);
-  return { answer, tries, earliest, isNew };
+  const waited = await route?.submit(pending.bytes, recording);
+  if (waited) return waited;
+  const [failedWait] = [...tries.keys()].filter(mayBeAccepted);
+  const answer = await node.call(broadcastTxSync, { raw_hex_bytes: toHex(pending.bytes) }, recording);
+  // Otherwise no refusal would be final behind a proxy with a list of routes.
+  if (!isAccepted(answer.code) && (await route?.isClosedBy(failedWait, options))) tries.delete(failedWait);
+  return answer;
 }
 
-async function toPending(
-  node: QueryClient,
-  { bytes, hash, networkId, validUntilHeight: lastHeight }: SignedTransaction,
-  { answer, tries, earliest, isNew }: Submission,
-  options: RequestOptions,
-): Promise<PendingTransaction> {
-  const pending = { hash, firstHeight: BigInt(earliest), lastHeight, bytes, ...(networkId !== '' && { networkId }) };
+/** Looks for a transaction whose submission has ended in this error. The error stands if the outcome stays unknown. */
+async function findOutcome(submission: Submission, error: unknown): Promise<CommittedTransaction> {
+  const { node, pending, options } = submission;
+  if (!mayBeStored(submission) || hasCode(error, 'NODE_UNREACHABLE')) throw error;
+  const { timeoutMs = node.limits.timeoutMs, stallMs = Math.min(STALL_MS, SEARCH_TIMEOUTS * timeoutMs) } = options;
+  const committed = await orNull(awaitCommit(node, pending, { ...options, stallMs }, false), 'TX_NOT_COMMITTED');
+  if (committed === null) throw error;
+  return committed;
+}
+
+async function toPending(submission: Submission, answer: SubmitResult): Promise<PendingTransaction> {
+  const { node, options, isNew, tries } = submission;
+  // The chain may have been rolled back since that height was read.
+  const earliest = Math.min(Number(submission.pending.firstHeight), (tries.get(answer)!.height ?? Infinity) + 1);
+  const pending = { ...submission.pending, firstHeight: BigInt(earliest) };
+  const { hash, lastHeight } = pending;
   const { code, message } = answer;
   if (code === RESULT_OK || code === RESULT_DUPLICATE) {
     // The same response gives the node's height, and says that none of its blocks has the transaction.
@@ -104,19 +141,24 @@ async function toPending(
   }
   if (code === RESULT_COMMITTED) return { ...pending, isCommitted: true };
   const refusal = `code ${code}, ${message}`;
-  const mayBeElsewhere = [...tries.keys()].some(mayBeAccepted);
+  const mayBeElsewhere = mayBeStored(submission) || broadcasts.get(node)?.has(hash);
   const isFirstAttempt = isNew && !mayBeElsewhere;
   if (code === RESULT_EXPIRED && !isFirstAttempt) {
     if ((await orNull(awaitCommit(node, pending, options), 'TX_EXPIRED')) !== null) return pending;
   } else if (mayBeElsewhere) {
     throw unknownOutcome(pending, `one attempt may have reached a node, and another was rejected (${refusal})`);
   }
-  const hint = code === RESULT_EXPIRED && isFirstAttempt ? ' It expired, and is safe to send again.' : '';
+  const expiredHint = isFirstAttempt ? ' It expired, and is safe to send again.' : '';
+  const otherHint = isNew ? '' : ` (If ${hash} was sent before, it may still be committed up to height ${lastHeight}.)`;
+  const hint = code === RESULT_EXPIRED ? expiredHint : otherHint;
   throw new CodedError('TX_REFUSED', refusal + hint, { code, message, hash });
 }
 
+function mayBeStored({ tries }: Submission): boolean {
+  return [...tries.keys()].some(mayBeAccepted);
+}
+
 function mayBeAccepted(result: unknown): boolean {
-  if (result instanceof CodedError)
-    return !result.data.isRefused && !isRouteRefused(result) && result.code !== 'RPC_BUSY';
+  if (result instanceof CodedError) return !result.data.isRefused && !UNREAD_CODES.includes(result.code);
   return isAccepted((result as SubmitResult).code);
 }

@@ -61,6 +61,18 @@ export class CommitRoute {
     }
   }
 
+  /**
+   * True if this error of `submit` came from a proxy that never forwards the route. Its status alone is no proof,
+   * because a proxy can also replace a node's response. So it must be repeated for an empty request, which a node
+   * answers with 400.
+   */
+  async isClosedBy(error: unknown, options: CallOptions): Promise<boolean> {
+    if (!(error instanceof CodedError) || !isRouteRefused(error)) return false;
+    const empty = this.#node.call(broadcastTxCommit, { raw_hex_bytes: '' }, { ...options, isSingleTry: true });
+    const again: unknown = await empty.catch((thrown: unknown) => thrown);
+    return again instanceof CodedError && again.data.status === error.data.status;
+  }
+
   /** A node that is down, busy or behind says nothing about the route, and polling would only add to its load. */
   #onFailure(error: CodedError): void {
     const isCut = ['NODE_UNREACHABLE', 'NODE_TIMEOUT', 'NODE_ANSWER'].includes(error.code) && !error.data.isRefused;
@@ -70,6 +82,6 @@ export class CommitRoute {
   }
 }
 
-export function isRouteRefused({ data }: CodedError): boolean {
+function isRouteRefused({ data }: CodedError): boolean {
   return REFUSING_STATUSES.includes(data.status);
 }

@@ -2,13 +2,16 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { sleep } from '../../../actors/pocket/api/client/abort.ts';
-import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import { scriptedTransport } from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
+import type { Transport } from '../../../actors/pocket/api/client/transport.ts';
+import { type CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { seededRandom } from '../../../runtime/random.ts';
 import { Client, type ClientOptions, type SendOptions } from '../client.ts';
-import { BACKENDS, ModelNetwork } from '../testing/model-network.ts';
+import { BACKENDS, FAULTS, ModelNetwork } from '../testing/model-network.ts';
 import { message, signer } from '../testing/scripted-node.ts';
 import { changeParameter } from './messages.ts';
 import type { StoredTransaction } from './pending.ts';
+import { signTransaction } from './sign.ts';
 // Loaded now, because virtual time would pass while the client loads them.
 import '../queries/api.ts';
 import './send.ts';
@@ -95,6 +98,102 @@ for (let seed = 1; seed <= SEEDS; seed++) {
   });
 }
 
+/** Each way to pay. */
+const WAYS: Readonly<Record<string, (client: Client, options: SendOptions) => Promise<unknown>>> = {
+  send: (client, options) => client.send(key, message, options),
+  submit: async (client, options) => client.submit(await client.sign(key, message, options), options),
+  broadcast: async (client, options) => client.waitForCommit(await broadcast(client, options), options),
+  hash: async (client, options) => client.waitForCommit((await broadcast(client, options)).hash, options),
+};
+
+/** Tries twice, as a program may. */
+async function broadcast(client: Client, options: SendOptions) {
+  const signed = await signTransaction(await client.prepare(message, options), key);
+  return client.broadcast(signed, options).catch(() => client.broadcast(signed, options));
+}
+
+/** How often a payment may have been made, by what its caller is told. */
+async function reportedTimes(paying: Promise<unknown>): Promise<{ times: number[]; report: string }> {
+  try {
+    await paying;
+    return { times: [1], report: 'paid' };
+  } catch (error) {
+    const { code, message: text, data } = error as CodedError;
+    const isUnknown = !['TX_REFUSED', 'TX_EXPIRED'].includes(code) && text.includes(`${data.hash} is unknown`);
+    return { times: isUnknown ? [0, 1] : [0], report: `${code}: ${text}` };
+  }
+}
+
+for (let seed = 1; seed <= SEEDS; seed++) {
+  test(`no status, timeout or abort makes the client misreport a payment, seed ${seed}`, async (context) => {
+    const { random, network, connect, run } = setUp(context, seed);
+    const pick = <T>(list: readonly T[]): T => list[Math.floor(random.fraction() * list.length)]!;
+    const client = connect([`${pick(BACKENDS)}.${pick(['full', 'current'])}`], { retries: pick([0, 1, 5]) });
+    network.lossRate = pick([0.1, 0.3]);
+    network.fault = () => pick(Object.values(FAULTS));
+    const pay = async (index: number) => {
+      await sleep(8_000 * random.fraction(), undefined);
+      const controller = new AbortController();
+      if (index % 4 === 0) setTimeout(() => controller.abort(), 1_000 * random.fraction());
+      const options = { memo: String(index), validForBlocks: 20, stallMs: 15_000, signal: controller.signal };
+      return reportedTimes(pick(Object.values(WAYS))(client, options));
+    };
+    const outcomes = await run(Promise.all(Array.from({ length: 12 }, (_, index) => pay(index))));
+    network.lossRate = 0;
+    network.commitBlock();
+    for (const [index, { times, report }] of outcomes.entries())
+      assert.ok(times.includes(network.timesPaid(String(index))), `payment ${index} ended as ${report}`);
+  });
+}
+
+for (const [name, fault] of Object.entries(FAULTS)) {
+  /** Replaces the responses to some requests, which are counted from the first one that is about the payment. */
+  const failing = (served: Transport, isFaulty: (count: number) => boolean): Transport => {
+    let count = 0;
+    return async (request) => {
+      const response = await served(request);
+      return request.url.includes('tx') && isFaulty(count++) ? scriptedTransport(() => fault)(request) : response;
+    };
+  };
+
+  test(`the client finds a payment after ${name} at any request`, async (context) => {
+    const { network, connect, run } = setUp(context);
+    const payments = Object.values(WAYS).flatMap((pay) =>
+      ['current', 'released'].flatMap((backend) =>
+        [0, 1, 2, 3].map((at) =>
+          pay(connect([backend], { transport: failing(network.transport, (count) => count === at) }), { memo: name }),
+        ),
+      ),
+    );
+    await run(Promise.all(payments));
+    assert.equal(network.timesPaid(name), payments.length);
+  });
+
+  test(`the outcome is unknown if ${name} lasts, or is followed by a refusal`, async (context) => {
+    const { network, connect, run } = setUp(context);
+    const options = { stallMs: 8_000 };
+    const lasting = Object.values(WAYS).map((pay) =>
+      pay(connect(['current'], { transport: failing(network.transport, () => true) }), options),
+    );
+    const refused = [WAYS.send!, WAYS.broadcast!].map((pay) => {
+      let submissions = 0;
+      const thenFull: Transport = (request) => {
+        const isLater = request.url.includes('broadcast') && submissions++ > 0;
+        return network.transport(isLater ? { ...request, url: request.url.replace('current', 'full') } : request);
+      };
+      return pay(connect(['current'], { transport: failing(thenFull, (count) => count === 0) }), options);
+    });
+    for (const { times, report } of await run(Promise.all([...lasting, ...refused].map(reportedTimes))))
+      assert.deepEqual(times, [0, 1], report);
+  });
+}
+
+test('a refusal is final behind a node or a proxy that lacks the waiting route', async (context) => {
+  const { connect, run } = setUp(context);
+  for (const backend of ['released', 'refusing'])
+    await assert.rejects(run(connect([backend]).send(key, message, { maxFee: 1n })), { code: 'TX_REFUSED' });
+});
+
 test('concurrent first calls share their reads, and each later payment is one request', async (context) => {
   const { connect, requestsOf } = setUp(context);
   const client = connect(['current']);
@@ -140,6 +239,27 @@ test('waits take at most half of the connections', async (context) => {
   const client = connect(['current'], { connections: 6 });
   const requests = await requestsOf(...Array.from({ length: 8 }, () => client.send(key, message)));
   assert.equal(requests.filter((route) => route === COMMIT).length, 3);
+});
+
+test('payments do not queue behind waits in a transport that does not state its few connections', async (context) => {
+  const { network, connect, run } = setUp(context);
+  for (const [sockets, mostBlocks] of [
+    [8, 1],
+    [4, 1],
+    [2, 2],
+    [1, 4],
+  ] as const) {
+    const active = new Set<Promise<unknown>>();
+    const transport: Transport = async (request) => {
+      while (active.size >= sockets) await Promise.race(active);
+      const response = network.transport(request).finally(() => active.delete(response));
+      active.add(response);
+      return response;
+    };
+    const client = connect(['current'], { transport });
+    const paid = await run(Promise.all(Array.from({ length: 40 }, () => client.send(key, message))));
+    assert.ok(new Set(paid.map(({ height }) => height)).size <= mostBlocks, `${sockets} sockets`);
+  }
 });
 
 test('a stale value costs at most one refusal, and none after a pause', async (context) => {

@@ -36,8 +36,8 @@ export function isTimeout({ code }: CodedError): boolean {
 export function isOutage(error: unknown): boolean {
   if (!(error instanceof CodedError)) return false;
   const { status = 0 } = error.data as { status?: number };
-  // 429 comes from a proxy.
-  return status >= 500 || status === 429 || OUTAGE_CODES.includes(error.code);
+  // 408 follows a stall of either side, and 429 comes from a proxy.
+  return status >= 500 || status === 408 || status === 429 || OUTAGE_CODES.includes(error.code);
 }
 
 /** True if a proxy has responded in place of a node that is down. */
