@@ -8,10 +8,11 @@ import type { NodePosition } from '../core/node-position.ts';
 import { parseRequest } from '../core/parse-request.ts';
 import type { ApiOptions } from './context.ts';
 import { registerCors } from './cors.ts';
-import { sendError, sendMalformedHttpError } from './error-responses.ts';
+import { sendError } from './error-responses.ts';
 import { isWebSocketRequest } from './live/upgrades.ts';
 import { registerOpenApi } from './openapi/document.ts';
 import type { RequestGate } from './request-gate.ts';
+import { RequestTimeouts } from './request-timeouts.ts';
 
 /** Largest body of any route but the batch. A transaction of the largest size fits as hex. */
 const SMALL_BODY_BYTES = 64 * 1024;
@@ -23,6 +24,7 @@ const REQUESTS_PER_SOCKET = 10_000;
 /** The HTTP server: limits, errors and the OpenAPI document; routes are added to it. */
 export async function createServer(options: ApiOptions, gate: RequestGate): Promise<FastifyInstance> {
   const { config } = options;
+  const timeouts = new RequestTimeouts();
   const app = Fastify({
     logger: false,
     bodyLimit: SMALL_BODY_BYTES,
@@ -42,11 +44,12 @@ export async function createServer(options: ApiOptions, gate: RequestGate): Prom
       // Other upgrade offers are ignored (RFC 9110, 7.8). Spread, because the types of Node 20 lack the option.
       ...{ shouldUpgradeCallback: isWebSocketRequest },
     },
-    clientErrorHandler: sendMalformedHttpError,
+    clientErrorHandler: timeouts.onClientError,
     frameworkErrors: (error, _request, reply) => sendError(options, reply, error),
   });
   app.server.maxConnections = gate.maxSockets;
   app.server.on('connection', (socket) => gate.track(socket));
+  app.server.on('request', timeouts.onRequest);
   app.server.on('drop', () => options.metrics.connections.inc());
   app.removeContentTypeParser('text/plain');
   app.setValidatorCompiler(({ schema }) => validator(schema as z.ZodType, options.addressPrefix));
