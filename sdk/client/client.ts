@@ -33,6 +33,7 @@ export class Client extends QueryClient {
 
   /** The current fee of a message in uPOKT, without the price of state growth. `dryRun` gives the full cost. */
   async fee(message: Message, options?: RequestOptions): Promise<bigint> {
+    refuseHeight(options);
     const { feeOf, prepareTransaction } = await loadTransactions();
     return feeOf(await prepareTransaction(this, message, options), await this.params(options));
   }

@@ -133,16 +133,19 @@ test('an old height gets the answer that it got as the latest', async () => {
   assert.deepEqual(await askAll(OLD), whenOldWasLatest);
 });
 
-test('height 0 is the latest in the API, refused by the client, and genesis in SQL', async () => {
+test('height 0 is the latest in the API and the client, and genesis in SQL', async () => {
   // The routes of IBC take it for the latest checkpoint, or refuse it.
-  const names = /^(?!sql|client|.v1.ibc)/;
+  const names = /^(?!sql|.v1.ibc)/;
   assert.deepEqual(await askAll(0, names), await askAll(LATEST, names));
   assert.deepEqual(await askAll(0, /^sql/), atGenesis);
   const proven = [ALICE.hex, { kind: 'block', hash: new Uint8Array(32) }];
   const verified = { verifiedBalance: proven, verifiedDelegations: proven, verifiedReferendum: [1, proven[1]] };
-  for (const [name, args] of Object.entries({ ...METHODS, ...WITHOUT_HEIGHT, ...verified }))
-    assert.equal(await callMethod(name, args, 0), 'ARGUMENT_INVALID', name);
-  await assert.rejects(client.balanceChanges({ toHeight: 0n }).next(), { code: 'ARGUMENT_INVALID' });
+  const { subscribe: _, prepare, ...repeatable } = WITHOUT_HEIGHT;
+  for (const [name, args] of Object.entries({ ...repeatable, ...verified }))
+    assert.deepEqual(await callMethod(name, args, 0), await callMethod(name, args), name);
+  assert.deepEqual(Object(await callMethod('prepare', prepare, 0)).message, SEND);
+  const changesTo = (toHeight: number) => collect(client.balanceChanges({ address: ALICE.hex, toHeight }));
+  assert.deepEqual(await changesTo(0), await changesTo(LATEST));
 });
 
 test('a query of the state without a height reads the latest block', async () => {

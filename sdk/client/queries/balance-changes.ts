@@ -1,7 +1,7 @@
 import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
 import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { type BalanceChangesOptions, toBlockHeight, toJsonHeight } from './options.ts';
+import { type BalanceChangesOptions, toJsonHeight } from './options.ts';
 import { toBalanceEntry } from './results.ts';
 import type { BalanceEntry } from './types.ts';
 
@@ -11,13 +11,13 @@ export async function* readBalanceChanges(
   options: BalanceChangesOptions,
 ): AsyncGenerator<BalanceEntry, void> {
   const { reason, type, direction, cursor, sort = 'asc' } = options;
-  const bound = (name: 'height' | 'fromHeight' | 'toHeight' | 'fromTimeMs' | 'toTimeMs', convert = toJsonHeight) =>
-    options[name] === undefined ? undefined : convert(name, options[name]);
+  const bound = (name: 'height' | 'fromHeight' | 'toHeight' | 'fromTimeMs' | 'toTimeMs') =>
+    options[name] === undefined ? undefined : toJsonHeight(name, options[name]);
   const request = {
     address,
-    height: bound('height', toBlockHeight),
+    height: bound('height'),
     from_height: bound('fromHeight'),
-    to_height: bound('toHeight', toBlockHeight),
+    to_height: bound('toHeight'),
     from_time_ms: bound('fromTimeMs'),
     to_time_ms: bound('toTimeMs'),
     reason,

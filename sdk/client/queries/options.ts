@@ -5,7 +5,7 @@ import type { Hex } from '../arguments.ts';
 import type { ChainEvent, ReferendumStatus } from './types.ts';
 
 export interface QueryOptions extends RequestOptions {
-  /** Queries the state after this block, from 1 on. Default: the latest. */
+  /** Queries the state after this block. Default, and 0: the latest. */
   readonly height?: bigint | number | undefined;
 }
 
@@ -48,11 +48,11 @@ export interface HistoryOptions extends RequestOptions {
 export interface BalanceChangesOptions extends RequestOptions {
   /** Only this account. Its list begins with its balance in the genesis. */
   readonly address?: Hex | undefined;
-  /** Only this block, from 1 on. */
+  /** Only this block. 0 means the latest. */
   readonly height?: bigint | number | undefined;
   /** The first block. */
   readonly fromHeight?: bigint | number | undefined;
-  /** From 1 on. Default: the latest block when the first page is read. */
+  /** Default, and 0: the latest block when the first page is read. */
   readonly toHeight?: bigint | number | undefined;
   /** Only blocks at or after this time, in ms since 1970. */
   readonly fromTimeMs?: number | undefined;
@@ -98,20 +98,12 @@ export function toJsonHeight(name: string, height: bigint | number): number {
   return Number(height);
 }
 
-/** The API reads 0 as the latest block, but a caller who took it from a history or a loop means the genesis. */
-export function toBlockHeight(name: string, height: bigint | number): number {
-  const json = toJsonHeight(name, height);
-  checkArgument(json > 0, name, '1 or more, or left out for the latest block. The genesis state cannot be queried');
-  return json;
-}
-
 /** The field of a request, in which 0 means the latest block. */
 export function atHeight(options: QueryOptions = {}): { height: number } {
-  const height = options.height ?? null;
-  return { height: height === null ? 0 : toBlockHeight('height', height) };
+  return { height: toJsonHeight('height', options.height ?? 0) };
 }
 
 /** For a method that takes no height. A program without types would otherwise mistake the latest answer for an old one. */
 export function refuseHeight(options: object = {}): void {
-  checkArgument(((options as QueryOptions).height ?? null) === null, 'height', 'left out: this method takes none');
+  checkArgument(!(options as QueryOptions).height, 'height', 'left out: this method takes none');
 }

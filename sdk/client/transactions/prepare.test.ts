@@ -92,3 +92,11 @@ test('a mnemonic is refused as a memo, however it is written, and the error does
   for (const memo of [words.slice(1).join(' '), 'Thank you for the useful work this year, and all good luck next year'])
     assert.equal((await prepare(node, { memo })).memo, memo);
 });
+
+test('a height among the options is refused only where it would choose the prices', async () => {
+  const node = nodeWith(1, 0);
+  const at = (height: number, maxFee?: bigint) => ({ height, maxFee });
+  assert.equal((await prepare(node, at(0))).maxFee, (await prepare(node)).maxFee);
+  assert.equal((await prepare(node, at(3, 9n))).maxFee, 9n);
+  await assert.rejects(prepare(node, at(3)), { code: 'ARGUMENT_INVALID' });
+});

@@ -52,7 +52,6 @@ export async function prepareTransaction(
   checkArgument(Number.isSafeInteger(validForBlocks) && validForBlocks > 0, 'validForBlocks', 'a whole number above 0');
   checkArgument(typeof memo === 'string', 'memo', 'a string');
   checkMemos(message, memo);
-  refuseHeight(options);
   checkArgument(
     (maxFee ?? null) === null || (typeof maxFee === 'bigint' && maxFee > 0n),
     'maxFee',
@@ -80,10 +79,10 @@ export async function prepareTransaction(
     );
   }
   if (maxFee === null || signerOf(message) === null) return transaction;
-  return {
-    ...transaction,
-    maxFee: maxFee ?? defaultMaxFee(transaction, await chain.params(options), stateSize.bytePrice),
-  };
+  if (maxFee !== undefined) return { ...transaction, maxFee };
+  // The parameters would be those of that height.
+  refuseHeight(options);
+  return { ...transaction, maxFee: defaultMaxFee(transaction, await chain.params(options), stateSize.bytePrice) };
 }
 
 function defaultMaxFee(

@@ -51,10 +51,7 @@ async function fetchBond(
 ): Promise<Bond> {
   const subject: Subject = { route: proveBond, request: { address: toHex(validator) }, tree: 'bond', key: validator };
   const sameBlock: Trust = { kind: 'block', hash: header.hash };
-  const { value } = await fetchProven(node, subject, sameBlock, {
-    ...options,
-    height: header.header.height || undefined,
-  });
+  const { value } = await fetchProven(node, subject, sameBlock, { ...options, height: header.header.height });
   invariant(value?.tree === 'bond', 'every position has a bond');
   return value.bond;
 }
