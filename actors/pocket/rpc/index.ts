@@ -86,7 +86,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
       ...listen(persistenceProtocol, {
         committed: (block) => {
           memory.onCommit(block);
-          options.position.onCommit(block.height);
+          options.position.onCommit(block.height, block.params !== null);
           hub.onCommit(block.height);
           commits.onCommit(block);
           void checkOutput();

@@ -436,7 +436,7 @@ test('every response names the network, and the height once it is known, also to
   const { headers } = await call(`${open.url}/v1/version`, { headers: { origin: 'https://explorer.example' } });
   assert.equal(
     headers.get('access-control-expose-headers'),
-    'potoroo-network, potoroo-height, potoroo-syncing, retry-after',
+    'potoroo-network, potoroo-height, potoroo-syncing, potoroo-params-height, retry-after',
   );
 });
 

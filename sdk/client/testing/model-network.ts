@@ -4,6 +4,7 @@ import {
   scriptedTransport,
 } from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
 import type { Transport } from '../../../actors/pocket/api/client/transport.ts';
+import { PARAMS_HEADER } from '../../../actors/pocket/api/routes/route.ts';
 import * as codes from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { decodeTransaction, type SignedTransaction } from '../transactions/sign.ts';
@@ -39,6 +40,8 @@ export class ModelNetwork {
   id = 'test';
   height = 20;
   fee = 10n;
+  /** Set if the nodes name the block that changed the fee. */
+  paramsHeight: number | undefined;
   /** The share of requests, responses and pending transactions that are lost. */
   lossRate = 0;
   /** What the client gets for a request or response that is lost. */
@@ -120,7 +123,10 @@ export class ModelNetwork {
   ): Promise<Scripted> {
     const { from, to } = this.#blocksOf(backend);
     const reply = (json: object, height = to) => ({
-      ...atHeight(height, this.id),
+      headers: {
+        ...atHeight(height, this.id).headers,
+        ...(this.paramsHeight && { [PARAMS_HEADER]: `${this.paramsHeight}` }),
+      },
       json,
       status: typeof Object(json).code === 'string' ? 404 : 200,
     });

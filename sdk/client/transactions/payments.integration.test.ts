@@ -278,6 +278,16 @@ test('a stale value costs at most one refusal, and none after a pause', async (c
   }
 });
 
+test('a client signs for a new fee once any response has named its block', async (context) => {
+  const { network, connect, requestsOf } = setUp(context);
+  const client = connect(['current']);
+  await requestsOf(client.send(key, message));
+  [network.fee, network.paramsHeight] = [network.fee * 9n, ++network.height];
+  await requestsOf(client.height());
+  assert.deepEqual(await requestsOf(client.send(key, message)), ['all_chain_params', COMMIT]);
+  assert.deepEqual(await requestsOf(client.send(key, message)), [COMMIT]);
+});
+
 test('a client never signs for a network that has replaced its first one', async (context) => {
   const { network, connect, run } = setUp(context);
   const [client, first] = [connect(['current']), network.id];

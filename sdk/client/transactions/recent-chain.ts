@@ -22,6 +22,7 @@ export class RecentChain {
   readonly #health = new SharedRead<Health>();
   readonly #params = new SharedRead<ReadonlyMap<string, string>>();
   #signedNetwork: string | undefined;
+  #paramsHeight: number | undefined;
   #resets = 0;
 
   private constructor(node: QueryClient) {
@@ -53,6 +54,9 @@ export class RecentChain {
   }
 
   params(options: RequestOptions = {}): Promise<ReadonlyMap<string, string>> {
+    const { paramsHeight } = this.#node.observed;
+    if (paramsHeight !== this.#paramsHeight) this.#params.forget();
+    this.#paramsHeight = paramsHeight;
     return this.#params.get(this.#maxAgeMs(), options, () => this.#node.params(options));
   }
 

@@ -2,6 +2,7 @@ import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import {
   HEIGHT_HEADER,
   NETWORK_HEADER,
+  PARAMS_HEADER,
   type RequestOf,
   type ResponseOf,
   type ResponseSchema,
@@ -390,6 +391,7 @@ function positionOf(response: TransportResponse): NodePosition {
   return {
     network: headerOf(response, NETWORK_HEADER),
     height: toHeight(headerOf(response, HEIGHT_HEADER)),
+    paramsHeight: toHeight(headerOf(response, PARAMS_HEADER)),
     isSyncing: headerOf(response, SYNCING_HEADER) !== undefined,
   };
 }

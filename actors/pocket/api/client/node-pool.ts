@@ -20,6 +20,7 @@ export class NodePool {
   readonly #isConfigured: boolean;
   #height = 0;
   #heightSeenMs = Number.NEGATIVE_INFINITY;
+  #paramsHeight: number | undefined;
   #resets = 0;
   #survey: Promise<void> | undefined;
   #surveyedMs = Number.NEGATIVE_INFINITY;
@@ -44,7 +45,13 @@ export class NodePool {
 
   get observed(): ObservedChain {
     const heightAgeMs = performance.now() - this.#heightSeenMs;
-    return { network: this.#network, height: this.#height, heightAgeMs, resets: this.#resets };
+    return {
+      network: this.#network,
+      height: this.#height,
+      heightAgeMs,
+      paramsHeight: this.#paramsHeight,
+      resets: this.#resets,
+    };
   }
 
   get hasResponded(): boolean {
@@ -67,10 +74,11 @@ export class NodePool {
    * Records a response's position, and returns the reason to prefer another node, if there is one.
    * @param minHeight the pool's height when the request was sent. Later responses must not make this one look old.
    */
-  check(url: string, { network, height, isSyncing }: NodePosition, minHeight: number): CodedError | null {
+  check(url: string, { network, height, paramsHeight, isSyncing }: NodePosition, minHeight: number): CodedError | null {
     this.#network ??= network;
     if ((network ?? this.#network) === this.#network && height !== undefined && height >= this.#height) {
       this.#height = height;
+      this.#paramsHeight = paramsHeight ?? this.#paramsHeight;
       this.#heightSeenMs = isSyncing ? Number.NEGATIVE_INFINITY : performance.now();
     }
     return checkPosition(url, { network, height }, this.#network, minHeight);

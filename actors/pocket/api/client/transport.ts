@@ -70,6 +70,7 @@ export type NodeUrls = string | readonly string[] | (() => string | readonly str
 export interface NodePosition {
   readonly network?: string | undefined;
   readonly height?: number | undefined;
+  readonly paramsHeight?: number | undefined;
   readonly isSyncing?: boolean | undefined;
 }
 
@@ -80,6 +81,8 @@ export interface ObservedChain {
   readonly height: number;
   /** The time since a node reported that height. Infinity if none has, or if it was syncing. */
   readonly heightAgeMs: number;
+  /** The latest block that changed a parameter, if a node has named one. */
+  readonly paramsHeight?: number | undefined;
   /** How often the client has followed a node to a lower height or another network. */
   readonly resets: number;
 }

@@ -6,6 +6,8 @@ export const NETWORK_HEADER = 'potoroo-network';
 export const HEIGHT_HEADER = 'potoroo-height';
 /** Present while the node knows that it is not in sync. */
 export const SYNCING_HEADER = 'potoroo-syncing';
+/** The latest block that changed a parameter. Absent unless the node has committed one since it started. */
+export const PARAMS_HEADER = 'potoroo-params-height';
 /** A request header by which a node recognizes its own extensions. */
 export const EXTENSION_HEADER = 'potoroo-extension';
 

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../../runtime/clock.ts';
-import { HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
+import { HEIGHT_HEADER, NETWORK_HEADER, PARAMS_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
 import type { SharedTip } from '../../persistence/shared-tip.ts';
 
 /** Requests make the node check its sync state at most this often. None waits for the result. */
@@ -11,6 +11,7 @@ export class NodePosition {
   readonly #networkId: string;
   /** Invariant: never above the stored chain. It stands in while persistence hides the tip. */
   #height: bigint | null = null;
+  #paramsHeight: bigint | null = null;
   readonly #clock: Clock;
   readonly #checkSyncing: () => Promise<boolean>;
   #isSyncing = false;
@@ -33,17 +34,20 @@ export class NodePosition {
     if (this.#clock.monotonicMs() - this.#checkedMs >= SYNC_CHECK_MS) void this.#check();
     const headers: Record<string, string> = { [NETWORK_HEADER]: this.#networkId };
     if (this.#height !== null) headers[HEIGHT_HEADER] = String(this.#height);
+    if (this.#paramsHeight !== null) headers[PARAMS_HEADER] = String(this.#paramsHeight);
     if (this.#isSyncing) headers[SYNCING_HEADER] = 'true';
     return headers;
   }
 
-  onCommit(height: bigint): void {
+  onCommit(height: bigint, hasChangedParams: boolean): void {
+    if (hasChangedParams) this.#paramsHeight = height;
     if (this.#height === null || height > this.#height) this.#height = height;
   }
 
   /** Forgets the height, because the database may now hold a shorter chain. */
   clear(): void {
     this.#height = null;
+    this.#paramsHeight = null;
   }
 
   /** The last result stands while consensus does not respond. */
