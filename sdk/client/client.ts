@@ -86,6 +86,7 @@ export class Client extends QueryClient {
    * @throws NODE_SYNCING, NETWORK_UNKNOWN, TX_UNKNOWN_MESSAGE
    */
   async prepare(message: Message, options: PrepareOptions = {}): Promise<UnsignedTransaction> {
+    refuseHeight(options);
     const { checkPrefixes, prepareTransaction } = await loadTransactions();
     await this.waitUntilReady(options);
     await checkPrefixes(message, () => this.addressPrefix(options));

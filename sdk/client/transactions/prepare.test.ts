@@ -93,10 +93,10 @@ test('a mnemonic is refused as a memo, however it is written, and the error does
     assert.equal((await prepare(node, { memo })).memo, memo);
 });
 
-test('a height among the options is refused only where it would choose the prices', async () => {
+test('signing refuses a height only where it would choose the prices', async () => {
   const node = nodeWith(1, 0);
-  const at = (height: number, maxFee?: bigint) => ({ height, maxFee });
+  const at = (height: number, maxFee?: bigint) => ({ height, maxFee, networkId: 'test' });
   assert.equal((await prepare(node, at(0))).maxFee, (await prepare(node)).maxFee);
-  assert.equal((await prepare(node, at(3, 9n))).maxFee, 9n);
-  await assert.rejects(prepare(node, at(3)), { code: 'ARGUMENT_INVALID' });
+  await node.sign(signer, message, at(3, 9n));
+  await assert.rejects(node.sign(signer, message, at(3)), { code: 'ARGUMENT_INVALID' });
 });
