@@ -1,6 +1,6 @@
 import { Connection, type ConnectionOptions, type RequestOptions } from '../../actors/pocket/api/client/connection.ts';
 import type { NodeUrls } from '../../actors/pocket/api/client/transport.ts';
-import { parseStateProof } from '../../actors/pocket/chain/proofs/parse-state-proof.ts';
+import { parseProofResponse } from '../../actors/pocket/chain/proofs/parse-state-proof.ts';
 import type { Proven, Trust } from '../../actors/pocket/chain/proofs/state-proof.ts';
 import { followAndVerify } from './follow-validators.ts';
 
@@ -27,7 +27,7 @@ export class LightClient extends Connection {
   async prove(route: string, request: object, options?: RequestOptions): Promise<Proven> {
     // Read before the request, because a concurrent call may move it past this proof.
     const trust = this.#trust;
-    const proof = parseStateProof(await this.postJson(`/v1/proof/${route}`, request, options));
+    const proof = parseProofResponse(await this.postJson(`/v1/proof/${route}`, request, options));
     const proven = await followAndVerify(this, proof, trust, options);
     if (this.#trust.kind !== 'header' || this.#trust.trusted.header.height < proven.header.header.height)
       this.#trust = { kind: 'header', trusted: proven.header };

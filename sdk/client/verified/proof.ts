@@ -1,14 +1,14 @@
 import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { parseStateProof } from '../../../actors/pocket/chain/proofs/parse-state-proof.ts';
+import { parseProofResponse } from '../../../actors/pocket/chain/proofs/parse-state-proof.ts';
 import type { Proven, StateProof, Trust } from '../../../actors/pocket/chain/proofs/state-proof.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { followAndVerify } from '../follow-validators.ts';
 import { atHeight, toJsonHeight } from '../queries/options.ts';
 import type { Verified, VerifyOptions } from './types.ts';
 
-/** parseStateProof validates a proof, with codes that name the fault. */
+/** parseProofResponse validates a proof, with codes that name the fault. */
 const ANY_JSON = { safeParse: (data: unknown) => ({ success: true, data }) as const };
 
 /** A value of the state, and the request for its proof. */
@@ -46,7 +46,7 @@ export async function fetchProven(
     ...options,
     isInsufficient,
   });
-  const proven = await verifyProofOf(node, parseStateProof(json), subject, trust, options);
+  const proven = await verifyProofOf(node, parseProofResponse(json), subject, trust, options);
   const { height } = proven.header.header;
   if (height >= minHeight && (wanted === 0 || height === BigInt(wanted))) return proven;
   const expected = height < minHeight ? `${minHeight} or later` : wanted;

@@ -13,8 +13,45 @@ import { stateProofJsonSchema } from './state-proof-schema.ts';
  */
 export function parseStateProof(json: unknown): StateProof {
   const claimed = checkForm(json);
-  const { tree, key, value, proof, header, commit_qc, validators } = claimed;
-  const read: StateProof = {
+  const read = readBytes(claimed);
+  // The bytes may hold values that a document cannot represent, such as a height too large for a JSON number.
+  requireSame(claimed, checkForm(stateProofJson(read)));
+  return read;
+}
+
+const encodedSchema = stateProofJsonSchema
+  .omit({ decoded: true })
+  .extend({ validators: stateProofJsonSchema.shape.validators.element.strip().array() })
+  .strip();
+
+/**
+ * As `parseStateProof`, for a response of which only the result is used. It ignores the fields that a later node has
+ * added: nobody reads them, so they cannot mislead.
+ */
+export function parseProofResponse(json: unknown): StateProof {
+  const encoded = encodedSchema.safeParse(json).data;
+  return parseStateProof(encoded ? withFieldsOf(stateProofJson(readBytes(encoded)), json) : json);
+}
+
+/** Drops the fields that the model lacks, at any depth. */
+function withFieldsOf(model: unknown, json: unknown): unknown {
+  if (typeof model !== 'object' || model === null || typeof json !== 'object' || json === null) return json;
+  if (Array.isArray(json)) return json.map((item, index) => withFieldsOf(Reflect.get(model, index), item));
+  return Object.fromEntries(
+    Object.entries(model).map(([name, field]) => [name, withFieldsOf(field, Reflect.get(json, name))]),
+  );
+}
+
+function readBytes({
+  tree,
+  key,
+  value,
+  proof,
+  header,
+  commit_qc,
+  validators,
+}: Omit<StateProofJson, 'decoded'>): StateProof {
+  return {
     tree,
     key: keyBytes(tree, key),
     value: value === null ? null : fromHex(value),
@@ -23,9 +60,6 @@ export function parseStateProof(json: unknown): StateProof {
     commitQc: fromHex(commit_qc),
     validators: parseVoters(validators),
   };
-  // The bytes may hold values that a document cannot represent, such as a height too large for a JSON number.
-  requireSame(claimed, checkForm(stateProofJson(read)));
-  return read;
 }
 
 export function parseVoters(validators: StateProofJson['validators']): Voter[] {

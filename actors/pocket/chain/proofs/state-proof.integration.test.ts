@@ -34,7 +34,7 @@ import { encodeSessionStart, sessionKey } from '../state/relays/session-start.ts
 import { stateHashOf } from '../state/state-root.ts';
 import { decodeStateValue, PROVABLE_TREES, type ProvableTree, trieKeyOf } from '../state/state-values.ts';
 import { TEST_NETWORK, testGenesis, testHeader, testHeaderQc, testValidators } from '../testing/fixtures.ts';
-import { parseStateProof } from './parse-state-proof.ts';
+import { parseProofResponse, parseStateProof } from './parse-state-proof.ts';
 import { encodeTrieProof, type StateProof, type Trust, trustGenesis, verifyStateProof } from './state-proof.ts';
 import { stateProofJson } from './state-proof-json.ts';
 
@@ -220,6 +220,19 @@ describe('a state proof', () => {
     assert.ok(actor !== null && 'actor' in actor);
     assert.equal(actor.actor.stakedAmount, own!.stakedAmount);
     assert.equal(actor.actor.pausedHeight, -1n);
+  });
+
+  test('may have unknown fields as a response, but not as a document', () => {
+    const grow = (_name: string, json: unknown) => (json?.constructor === Object ? { ...json, later: 1 } : json);
+    for (const tree of PROVABLE_TREES) {
+      for (const [key] of values[tree]) {
+        const document = text(proofOf(tree, key));
+        const later = JSON.parse(document, grow);
+        assert.deepEqual(parseProofResponse(later), parseStateProof(JSON.parse(document)));
+        assert.throws(() => parseStateProof(later), { code: 'PROOF_MALFORMED' });
+        assert.throws(() => parseProofResponse({ ...later, height: 8 }), { code: 'PROOF_MISMATCH' });
+      }
+    }
   });
 
   test('proves absence in a trie that the header omits because it is empty', () => {
