@@ -8,7 +8,7 @@ export const RPC_ERRORS = {
   ADDRESS_INVALID: 'A Bech32 address is mistyped, or belongs to another network (400).',
   HEX_INVALID: 'A hex string is malformed (400).',
   BAD_HTTP: 'The request is not valid HTTP, or its headers are too large (400, 431).',
-  REQUEST_TIMEOUT: 'The request was not received in time (408).',
+  REQUEST_TIMEOUT: 'The request was not received in time, and was not executed (408). Repeat it.',
   ROUTE_NOT_FOUND: 'No such path or method (404). See /v1/openapi.json.',
   BLOCK_NOT_FOUND: 'No block is committed at this height yet, or no stored block has this hash (404).',
   HEIGHT_PRUNED:
