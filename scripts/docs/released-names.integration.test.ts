@@ -42,7 +42,8 @@ function listFields(json: string): string[] {
     if (Array.isArray(node)) return node.flatMap((item) => visit(item, item?.in ? `${path}?${item.name}` : path));
     return Object.entries(node).flatMap(([key, value]) => {
       // An empty string means "not set", and is not a name.
-      if (key === 'const' || key === 'enum') return [value].flat().flatMap((one) => (one ? `${path}=${one}` : []));
+      if (['const', 'enum', 'x-extensible-enum'].includes(key))
+        return [value].flat().flatMap((one) => (one ? `${path}=${one}` : []));
       // Alternatives may be added, such as null, and do not change the path.
       if (['anyOf', 'oneOf', 'allOf'].includes(key)) return visit(value, path);
       if (!['paths', 'properties'].includes(key)) return visit(value, `${path}.${key}`);

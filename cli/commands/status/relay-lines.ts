@@ -45,14 +45,18 @@ function gatewayLines(gateway: GatewayStatus): string[] {
 }
 
 function fishermanLine({ state, pid, samples }: FishermanStatus): string {
-  if (state !== 'ready') return `fisherman ${STATE_TEXTS[state]}`;
+  if (state !== 'ready') return `fisherman ${STATE_TEXTS[state] ?? state}`;
   const counts = Object.entries(samples).map(([result, count]) => `${count} ${result}`);
   return `fisherman running${pid === null ? '' : `; process ${pid}`}; samples: ${counts.join(', ') || 'none'}`;
 }
 
 function roleText({ state, pid, readiness }: ServicerStatus | GatewayStatus): string {
   const height = readiness?.node.height ?? -1;
-  return STATE_TEXTS[state] + (height < 0 ? '' : ` at height ${height}`) + (pid === null ? '' : `; process ${pid}`);
+  return (
+    (STATE_TEXTS[state] ?? state) +
+    (height < 0 ? '' : ` at height ${height}`) +
+    (pid === null ? '' : `; process ${pid}`)
+  );
 }
 
 function trafficText({ traffic }: ServicerStatus | GatewayStatus, service: string, what: string): string {

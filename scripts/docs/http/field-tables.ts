@@ -39,7 +39,7 @@ export class FieldTables {
   }
 
   response(schema: JsonSchema): string {
-    const isElsewhere = this.#isShared(schema) || this.#resolve(schema).oneOf !== undefined;
+    const isElsewhere = this.#isShared(schema) || this.#resolve(schema).anyOf !== undefined;
     return isElsewhere ? `Fields: ${this.#typeOf(schema)}.` : table('Response', this.#rows(schema, ''));
   }
 
@@ -70,13 +70,13 @@ export class FieldTables {
 
   #typeOf(schema: JsonSchema): string {
     if (this.#isShared(schema)) return this.#link(schema);
-    const { type, items, enum: values, anyOf, oneOf = anyOf } = this.#resolve(schema);
-    if (oneOf?.every(({ $ref }) => $ref))
-      return `one of ${oneOf
+    const { type, items, 'x-extensible-enum': known, enum: values = known, anyOf } = this.#resolve(schema);
+    if (anyOf?.every(({ $ref }) => $ref))
+      return `one of ${anyOf
         .map((one) => this.#link(one))
         .sort()
         .join(', ')}`;
-    if (oneOf) return oneOf.map((one) => this.#typeOf(one)).join(' or ');
+    if (anyOf) return anyOf.map((one) => this.#typeOf(one)).join(' or ');
     if (values && values.length <= MAX_LISTED_VALUES) return values.map(code).join(', ');
     return items ? `list of ${this.#typeOf(items)}` : [type].flat().join(' or ');
   }

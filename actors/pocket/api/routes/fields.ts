@@ -82,7 +82,6 @@ export const latestRequest = z.strictObject({
   ...pageFields,
   sort: z
     .literal('desc', 'must be desc: only newest first is supported')
-    .meta({ title: 'NewestFirst' })
     .default('desc')
     .describe('Always newest first.'),
 });

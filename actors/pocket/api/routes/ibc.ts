@@ -10,7 +10,10 @@ import { defineRoute } from './route.ts';
 const MAX_PROOF_KEYS = 64;
 const MAX_ITEMS = 1_000;
 
-const key = z.string().regex(IBC_KEY, 'must be 1 to 512 printable ASCII characters, without spaces or backslashes');
+const NOT_A_KEY = 'must be 1 to 512 printable ASCII characters, without spaces or backslashes';
+const key = z.string().regex(IBC_KEY, NOT_A_KEY);
+/** One pattern, because generators cannot give a union a default. */
+const keyPrefix = z.string().regex(new RegExp(`^$|${IBC_KEY.source}`), NOT_A_KEY);
 const limit = z.int().min(1).max(MAX_ITEMS).default(100);
 const CURSOR = 'The `next_cursor` of the previous page.';
 
@@ -54,7 +57,7 @@ export const listIbcEntries = defineRoute({
   summary: 'List raw entries of the latest IBC state.',
   request: z.strictObject({
     tree: z.enum(IBC_TREES).default('ibc').describe('The trie.'),
-    prefix: key.or(z.literal('')).default('').describe('Only keys that start with this text.'),
+    prefix: keyPrefix.default('').describe('Only keys that start with this text.'),
     keys: listField(key, MAX_ITEMS, 'keys', 'Only these keys. Absent ones are left out of the response.').optional(),
     cursor: key.optional().describe(CURSOR),
     limit: limit.describe('The most entries. A page also ends after 1 MB of values.'),

@@ -21,6 +21,19 @@ test('every response accepts unknown fields, except a proof', () => {
   assert.deepEqual(strict, proofs);
 });
 
+test('every response accepts unknown values, except a proof', () => {
+  for (const { path, summary, response } of ALL_ROUTES.values()) {
+    if (summary.includes('potoroo verify')) continue;
+    z.toJSONSchema(response as z.ZodType, {
+      unrepresentable: 'any',
+      override({ zodSchema, jsonSchema }) {
+        assert.ok(!(zodSchema instanceof z.ZodEnum), `${path} needs openEnum`);
+        delete jsonSchema.documentedAs;
+      },
+    });
+  }
+});
+
 test('the health of an earlier or a later node is accepted', () => {
   const health = { live: true, ready: true, degraded: false, reasons: [], height: 3, peers: 1, syncing: false };
   const parsed = getHealth.response.parse({ ...health, sync_state: 'dreaming', mood: 'good' });

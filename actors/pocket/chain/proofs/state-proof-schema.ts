@@ -32,7 +32,7 @@ const accountJson = z
 const actorJson = z
   .strictObject({
     address: hexOf(20, 'Actor address.'),
-    actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)).meta({ title: 'ActorType' }),
+    actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)),
     public_key: hexOf(32, 'Public key.'),
     chains: z.array(z.string()).describe('Relay chains that it serves or uses.'),
     service_url: z.string(),

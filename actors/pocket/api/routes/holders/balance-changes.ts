@@ -37,7 +37,7 @@ export const balanceEntry = z
     timestamp_ms: integer('Time of its block, ms since the epoch.'),
     address: hex('The account.'),
     amount: z.string().describe('uPOKT, base 10. Negative for a debit.'),
-    reason: openEnum(CHANGE_REASONS).meta({ title: 'BalanceReason' }),
+    reason: openEnum(CHANGE_REASONS),
     counterparty: hex('The other account or the actor, depending on the reason. May be empty.'),
     foreign_address: z.string().optional().describe('For an IBC transfer: the account on the other chain.'),
     detail: z.string().describe('The service, channel, actor type, offence or referendum. May be empty.'),

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { openEnum } from '../fields.ts';
 import { defineRoute } from '../route.ts';
 
 const amount = z.string().describe('uPOKT.');
@@ -86,7 +87,7 @@ const traffic = z
 export type Traffic = z.infer<typeof traffic>;
 
 const role = {
-  state: z.enum(['stopped', 'starting', 'silent', 'not_ready', 'ready']).meta({ title: 'RoleState' }),
+  state: openEnum(['stopped', 'starting', 'silent', 'not_ready', 'ready']).meta({ title: 'RoleState' }),
   pid: z.int().nullable().describe('Null unless it runs as a separate process.'),
   traffic: traffic.nullable().describe('Counts since it started. Null if its metrics are unavailable.'),
   problems: z.array(problem),

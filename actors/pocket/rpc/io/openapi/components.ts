@@ -56,7 +56,7 @@ function share(schemas: Schemas, inline: JsonSchema, place: string, isField = fa
 }
 
 function shareParts(schemas: Schemas, schema: JsonSchema, name: string): JsonSchema {
-  const { properties, additionalProperties: values, items, anyOf, oneOf } = schema;
+  const { properties, additionalProperties: values, items, anyOf } = schema;
   const shareItem = (item: JsonSchema) => share(schemas, item, name.replace(/s$/, ''));
   const fields = Object.entries(properties ?? {}).map(([key, field]) => [
     key,
@@ -68,7 +68,6 @@ function shareParts(schemas: Schemas, schema: JsonSchema, name: string): JsonSch
     ...(typeof values === 'object' && { additionalProperties: shareItem(values) }),
     ...(items && { items: shareItem(items) }),
     ...(anyOf && { anyOf: anyOf.toSorted(mostFieldsFirst).map((one) => share(schemas, one, name)) }),
-    ...(oneOf && { oneOf: oneOf.map((one) => share(schemas, one, name)) }),
   };
 }
 

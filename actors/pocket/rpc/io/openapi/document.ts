@@ -3,11 +3,13 @@ import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
 import { BINARY_TYPE, HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../../api/routes/route.ts';
 import { shareComponents } from './components.ts';
+import { openResponse } from './open-responses.ts';
 import { EXAMPLES } from './recorded-examples.ts';
-import type { Document, Example, Operation } from './types.ts';
+import type { Document, Example, JsonSchema, Operation } from './types.ts';
 
 const DESCRIPTION =
   'Pocket Network V1 routes and shapes. Every error is {code, message}; the codes are in errors.md. ' +
+  'Later releases add fields, values and forms to responses: x-extensible-enum lists the values so far. ' +
   'Examples are from a local network. In responses, lists are cut to their first items, and hex above 64 bytes to 16 bytes. ' +
   `The response header ${NETWORK_HEADER} names the network, and ${HEIGHT_HEADER} a height that the node had committed when the request arrived. ${SYNCING_HEADER} is present while the node knows that it is not in sync.`;
 
@@ -47,15 +49,16 @@ function withBinaryBody({ binaryRequest, ...schema }: FastifySchema & { binaryRe
 
 /** Replaces each zod schema in the description of a route with its JSON schema. */
 function convertSchemas(value: unknown, io: 'input' | 'output'): unknown {
-  if (value instanceof z.core.$ZodType) return jsonSchema(value, io);
+  if (value instanceof z.core.$ZodType)
+    return io === 'output' ? openResponse(jsonSchema(value, io)) : jsonSchema(value, io);
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(
     Object.entries(value).map(([key, inner]) => [key, convertSchemas(inner, key === 'response' ? 'output' : io)]),
   );
 }
 
-/** The document describes what this version sends. Clients accept more: see `recentField` and `txMessage`. */
-function jsonSchema(schema: z.core.$ZodType, io: 'input' | 'output'): object {
+/** What this version sends or accepts. Our clients accept more: see `recentField` and `txMessage`. */
+function jsonSchema(schema: z.core.$ZodType, io: 'input' | 'output'): JsonSchema {
   const metaOf = (inner: z.core.$ZodType) => z.globalRegistry.get(inner) ?? {};
   const { $schema: _, ...converted } = z.toJSONSchema(schema, {
     io,
@@ -71,9 +74,10 @@ function jsonSchema(schema: z.core.$ZodType, io: 'input' | 'output'): object {
       }
       // Without a format, many generators choose 32 bits, which hold no time in ms.
       if (json.type === 'integer' && json.maximum === Number.MAX_SAFE_INTEGER) json.format = 'int64';
+      if (io === 'output' && json.type === 'number') json.format = 'double';
       delete json.documentedAs;
       delete json.isAlwaysSent;
     },
   });
-  return converted;
+  return converted as JsonSchema;
 }

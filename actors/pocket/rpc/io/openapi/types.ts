@@ -6,6 +6,8 @@ export interface JsonSchema {
   description?: string;
   type?: string | string[];
   enum?: unknown[];
+  /** The values so far. A later release may add others. */
+  'x-extensible-enum'?: unknown[];
   default?: unknown;
   maximum?: number;
   required?: string[];
