@@ -4,6 +4,7 @@ import {
   scriptedTransport,
 } from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
 import type { Transport } from '../../../actors/pocket/api/client/transport.ts';
+import { PARAMS_HEADER } from '../../../actors/pocket/api/routes/route.ts';
 import * as codes from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { decodeTransaction, type SignedTransaction } from '../transactions/sign.ts';
@@ -18,13 +19,33 @@ const LAG_BLOCKS = 12;
 /** A node, or a current one behind a proxy that refuses or cuts a waiting submission. */
 export const BACKENDS = ['current', 'released', 'lagging', 'pruned', 'full', 'refusing', 'cutting'] as const;
 
+/** What a client can get in place of a response, whether or not a node has served the request. */
+export const FAULTS: Readonly<Record<string, Scripted>> = {
+  'a lost connection': undefined,
+  'a timeout': { parts: [], hangs: true },
+  'a truncated body': { parts: ['{"code":0,"ha'] },
+  'other JSON': { json: { code: 1, message: 'Try again' } },
+  "a node's 408": { status: 408, json: { code: 'REQUEST_TIMEOUT', message: '' } },
+  "a proxy's coded error": { status: 403, json: { code: 'FORBIDDEN', message: '' } },
+  ...Object.fromEntries(
+    [200, 302, 307, 400, 401, 403, 404, 405, 408, 413, 429, 499, 500, 501, 502, 503, 504].map((status) => [
+      `a page with status ${status}`,
+      { status, parts: ['<html>'] },
+    ]),
+  ),
+};
+
 /** A model of a chain and its nodes. A URL such as `http://current.pruned.invalid` is a balancer before those two. */
 export class ModelNetwork {
   id = 'test';
   height = 20;
   fee = 10n;
+  /** Set if the nodes name the block that changed the fee. */
+  paramsHeight: number | undefined;
   /** The share of requests, responses and pending transactions that are lost. */
   lossRate = 0;
+  /** What the client gets for a request or response that is lost. */
+  fault = (): Scripted => undefined;
   /** The last segment of each request's path. */
   readonly requests: string[] = [];
   readonly #pending = new Map<string, SignedTransaction>();
@@ -41,8 +62,10 @@ export class ModelNetwork {
     const backend = backends[Math.floor(this.#random.fraction() * backends.length)]!;
     const route = pathname.split('/').at(-1)!;
     this.requests.push(route);
-    const response = this.#isLost() ? undefined : await this.#respond(backend, route, JSON.parse(String(request.body)));
-    return scriptedTransport(() => (this.#isLost() ? undefined : response))(request);
+    const response = this.#isLost()
+      ? this.fault()
+      : await this.#respond(backend, route, JSON.parse(String(request.body)));
+    return scriptedTransport(() => (this.#isLost() ? this.fault() : response))(request);
   };
 
   commitBlock(): void {
@@ -100,7 +123,10 @@ export class ModelNetwork {
   ): Promise<Scripted> {
     const { from, to } = this.#blocksOf(backend);
     const reply = (json: object, height = to) => ({
-      ...atHeight(height, this.id),
+      headers: {
+        ...atHeight(height, this.id).headers,
+        ...(this.paramsHeight && { [PARAMS_HEADER]: `${this.paramsHeight}` }),
+      },
       json,
       status: typeof Object(json).code === 'string' ? 404 : 200,
     });
@@ -112,6 +138,7 @@ export class ModelNetwork {
     const waits = route === 'broadcast_tx_commit';
     if (waits && backend === 'released') return reply(ROUTE_NOT_FOUND);
     if (waits && backend === 'refusing') return { status: 403, parts: ['Forbidden'] };
+    if (!body.raw_hex_bytes) return { status: 400, json: { code: 'INVALID_REQUEST', message: '' } };
     const transaction = decodeTransaction(body.raw_hex_bytes);
     const result = { code: this.#admit(backend, transaction), hash: transaction.hash, message: '' };
     if (!waits || !codes.isAccepted(result.code)) return reply(result);
