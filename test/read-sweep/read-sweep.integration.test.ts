@@ -6,7 +6,7 @@ import { type Fault, sweep } from './sweep.ts';
 import { startWorld } from './world.ts';
 
 /** Pruning removes the first, and the restore removes the second. */
-const [EARLY, LATE] = [13, 37];
+const [EARLY, LATE] = [13, 41];
 
 const gate = new StatementGate();
 const world = await startWorld(gate);

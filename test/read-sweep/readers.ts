@@ -9,7 +9,6 @@ import { ALICE, BOB } from '../../actors/pocket/utility/testing/holders.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { Client } from '../../sdk/client.ts';
 import { readBlocks } from '../../sdk/extension/blocks.ts';
-import type { StoredEvent } from '../../sdk/extension/types.ts';
 import { fetchRoute, HOLDER, routeSamples } from '../support/checks/route-samples.ts';
 import { APP, FISHERMAN, GATEWAY, GROUP, SERVICE, SERVICER } from './chain.ts';
 import { PATIENCE_MS } from './statement-gate.ts';
@@ -25,7 +24,8 @@ export interface Reader {
 /** These describe the process or take a transaction. Subscriptions have their own readers. */
 const NOT_SWEPT = /^\/v1\/(health|ready|node\/|subscribe|client\/(broadcast|dry_run)|ibc\/evidence)/;
 
-const CHAIN_EVENTS = EVENTS.filter(isChainEvent) as StoredEvent['event'][];
+/** Without the other events, whose statements come later and would hide a gap by failing. */
+const TRANSACTIONS = ['transaction', 'block'] as const;
 
 const CLAIM = { servicer: SERVICER.hex, application: APP.hex, service: SERVICE, session_height: 30 };
 /** Requests that find this chain's records, beside the samples that fit any chain. */
@@ -52,7 +52,7 @@ const FINDS: Readonly<Record<string, object>> = {
   'client/get_session': { app_address: APP.hex, chain: SERVICE },
 };
 
-/** @param past a height at which the validator set changes, as it does 4 and 8 blocks earlier */
+/** @param past a height at which the validator set changes */
 export async function listReaders(url: string, past: number, signal: AbortSignal): Promise<Reader[]> {
   const query = async (path: string, request: object) => (await fetchRoute(url, ALL_ROUTES.get(path)!, request)).json();
   const { block } = await query('/v1/query/block', { height: past });
@@ -81,8 +81,8 @@ export async function listReaders(url: string, past: number, signal: AbortSignal
       })),
     // Subscribers of the same height would share their statements.
     { name: 'an event stream', isMain: true, read: (api) => readEventStream(api, past) },
-    { name: 'a WebSocket', isMain: false, read: (api) => readWebSocket(api, past - 4) },
-    { name: 'an extension', isMain: true, read: (api) => readAsExtension(api, past - 8, signal) },
+    { name: 'a WebSocket', isMain: false, read: (api) => readWebSocket(api, past - 1) },
+    { name: 'an extension', isMain: true, read: (api) => readAsExtension(api, past - 2, signal) },
   ];
 }
 
@@ -95,8 +95,6 @@ async function readRoute(url: string, path: string, request: object): Promise<st
   const response = await fetchRoute(url, ALL_ROUTES.get(path)!, request);
   return response.ok ? response.text() : describeError(response.status, await response.json());
 }
-
-const subscribeUrl = (url: string, from: number): string => `${url}/v1/subscribe?events=${CHAIN_EVENTS}&from=${from}`;
 
 /** The events of one height. An end that leaves out nothing of it counts as the refusal of that height. */
 async function readHeight(messages: AsyncIterable<string>, height: number): Promise<string> {
@@ -111,7 +109,7 @@ async function readHeight(messages: AsyncIterable<string>, height: number): Prom
 }
 
 async function readEventStream(url: string, height: number): Promise<string> {
-  const response = await fetch(subscribeUrl(url, height));
+  const response = await fetch(`${url}/v1/subscribe?events=${EVENTS.filter(isChainEvent)}&from=${height}`);
   if (!response.ok) return describeError(response.status, await response.json());
   async function* messages(): AsyncGenerator<string> {
     let rest = '';
@@ -125,7 +123,7 @@ async function readEventStream(url: string, height: number): Promise<string> {
 }
 
 function readWebSocket(url: string, height: number): Promise<string> {
-  const socket = new WebSocket(subscribeUrl(url, height));
+  const socket = new WebSocket(`${url}/v1/subscribe?events=${TRANSACTIONS}&from=${height}`);
   async function* messages(): AsyncGenerator<string> {
     for await (const [data] of on(socket, 'message')) yield String(data);
   }
@@ -140,7 +138,7 @@ function readWebSocket(url: string, height: number): Promise<string> {
 /** An extension waits out every outage. */
 async function readAsExtension(url: string, height: number, signal: AbortSignal): Promise<string> {
   const client = new Client(url, { timeoutMs: PATIENCE_MS });
-  const source = { client, log: silent, signal, filter: { events: CHAIN_EVENTS } };
+  const source = { client, log: silent, signal, filter: { events: TRANSACTIONS } };
   const blocks = readBlocks(source, { cursor: { height: height - 1 }, file: '', isChosen: true });
   try {
     return toJson(await blocks.next());

@@ -28,8 +28,10 @@ export interface HeldStatement {
 
 export class StatementGate {
   /** Set within an answer. Background work is never held. */
-  readonly #answering = new AsyncLocalStorage<true>();
+  readonly #answering = new AsyncLocalStorage<boolean>();
   readonly #clients = new WeakMap<Sql, Sql>();
+  /** The pools of each API that has run a query, and whether its statements can still be held. */
+  readonly #isWatched = new Map<Database, boolean>();
   #onStatement: ((statement: HeldStatement) => void) | null = null;
 
   /** Takes over the pools of this process permanently. A mock would record every call. */
@@ -38,7 +40,8 @@ export class StatementGate {
     const { query } = Database.prototype;
     const { use } = Pool.prototype;
     Database.prototype.query = function (name, run) {
-      return gate.watch(() => query.call(this, name, run)) as never;
+      if (!gate.#isWatched.has(this)) gate.#isWatched.set(this, true);
+      return gate.#answering.run(gate.#isWatched.get(this)!, () => query.call(this, name, run)) as never;
     };
     Pool.prototype.use = function (_, work) {
       if (!gate.#answering.getStore()) return use.call(this, PATIENCE_MS, work) as never;
@@ -56,6 +59,11 @@ export class StatementGate {
   /** Runs a part of an answer, whose statements may be held. */
   watch<T>(work: () => T): T {
     return this.#answering.run(true, work);
+  }
+
+  /** A held subscriber reconnects after a while. Its statements must not be taken for those of a later API's answer. */
+  ignoreEarlierApis(): void {
+    for (const database of this.#isWatched.keys()) this.#isWatched.set(database, false);
   }
 
   /** Lets `position` statements of an answer pass, and holds the next. Null if the answer ends first. */

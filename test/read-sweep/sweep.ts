@@ -88,6 +88,7 @@ async function holdAll(world: World, gate: StatementGate, readers: readonly Read
   const trials: Trial[] = [];
   const undisturbed = new Map<Reader, string>();
   for (let position = 0; undisturbed.size < readers.length; position++) {
+    gate.ignoreEarlierApis();
     const api = await world.startApi(server);
     for (const reader of readers.filter((one) => !undisturbed.has(one))) {
       const answer = reader.read(api.url);

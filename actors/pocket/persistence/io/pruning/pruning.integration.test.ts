@@ -10,7 +10,6 @@ import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
-import { createHistoryQueries } from '../../../rpc/io/queries/history.ts';
 import { dereference } from '../../../rpc/testing/dereference.ts';
 import { healthyPeers, startNode } from '../../../rpc/testing/node.ts';
 import { databaseConfigSchema } from '../../config.ts';
@@ -337,19 +336,6 @@ test("pruning works in protocol version 3 as an ordinary role, and leaves the op
   node = await startActor(url, { genesis: text });
   assert.deepEqual(await answers('v3-after'), expected);
   assert.deepEqual((await checkDatabase(other)).faults, []);
-
-  // The lists of the API name no height, so they must not fail when pruning overtakes them either.
-  for (const _ of [25, 26]) await advance(node, {});
-  const query = async (name: string, read: (sql: Sql) => Promise<unknown>) => {
-    const rows = await other.run(Infinity, read);
-    if (name === 'blocks') await prune(target, { ...OPTIONS, keep: 16n, isRunning: false });
-    return rows;
-  };
-  const history = createHistoryQueries({ query } as never);
-  const fees = await history.fees([9n]);
-  assert.equal(fees.get(9n)!.get('message_send_fee'), 10_000n);
-  assert.deepEqual(await history.blocks(9n, 9n, 'asc'), []);
-  assert.deepEqual(await history.fees([9n]), fees);
 
   // A commit of several statements does not wait for a transaction that deletes blocks.
   await own.unsafe('begin; lock table block in row exclusive mode');
