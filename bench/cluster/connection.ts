@@ -61,6 +61,15 @@ export class Connection {
     const length = /\ncontent-length: (\d+)/i.exec(this.#received)?.[1];
     const body = this.#received.slice(end + HEADERS_END.length);
     if (length === undefined) this.close();
-    else if (body.length >= Number(length)) this.#resolve({ status: Number(this.#received.split(' ', 2)[1]), body });
+    else if (body.length >= Number(length)) this.#finish({ status: Number(this.#received.split(' ', 2)[1]), body });
+  }
+
+  #finish(response: Response): void {
+    // A node ends a connection after 10,000 requests. The next request opens another.
+    if (/\nconnection: close/i.test(this.#received.slice(0, -response.body.length))) {
+      this.#socket?.removeAllListeners('close').destroy();
+      this.#socket = null;
+    }
+    this.#resolve(response);
   }
 }
