@@ -28,6 +28,8 @@ function needsOf({ gateway, servicer, rpc, utility, database }: NodeConfig): Nee
     need('gateway', 'gateway.max_buffered_bytes', gateway.max_buffered_bytes, { external: 3 }),
     need('servicer', 'servicer.max_buffered_bytes', servicer.max_buffered_bytes, { external: 3 }),
     need('rpc', 'rpc.max_buffered_bytes', rpc.max_buffered_bytes, { heap: 2, external: 1 }),
+    // A dropped copy may not be collected before the next one is made.
+    need('rpc', 'rpc.balance_copy_mb', rpc.balance_copy_mb * 2 ** 20, { external: 2 }),
     need('utility', 'utility.max_bytes', utility.max_bytes, { heap: 3, external: 3, usual: 3 }),
     need('persistence', 'database.proof_memory_mb', database.proof_memory_mb * 2 ** 20, { external: 2, usual: 1 }),
   ];

@@ -152,6 +152,7 @@ async function pay(client: Client, alice: LocalSigner): Promise<Requests> {
     ...each('getBlock listBlockTxs', { height }),
     ...each('listTxs listBlocks', { per_page: 1 }),
     listBalanceChanges: { address: SHOP, sort: 'asc' },
+    getAccountBalances: { addresses: [SHOP, alice.address] },
     getTx: { hash: sent.hash },
     subscribeEvents: { events: 'block', from: height },
     dryRunTx: { sign_bytes: toHex(signedBytes(await client.prepare(transfer))) },

@@ -52,6 +52,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         read: (body) => readState(store, body),
         balances: (body) =>
           store.sharedTip.height === null ? commits.run(() => readBalances(store, body)) : readBalances(store, body),
+        balancePage: ({ first, count }) => store.chain.state.balancePage(first, count),
         topBalances: ({ count }) => store.chain.state.topBalances(count),
         results: ({ height }) => ({ results: store.results.get(height) }),
         stage: (body, envelope) => stageBlock(store, body, envelope),

@@ -23,7 +23,7 @@ import { CHECKPOINT_REQUESTS } from './checkpoint-protocol.ts';
 import { READER_REQUESTS } from './reader-protocol.ts';
 
 export { PAGE_TRANSACTIONS } from './core/history/layout.ts';
-export type { BlockResults, TipBalances } from './reader-protocol.ts';
+export type { BalancePage, BlockResults, TipBalances } from './reader-protocol.ts';
 
 /** The most transactions in the mempool journal, and the most that a rollback returns to it. */
 export const MAX_JOURNAL = 200_000;

@@ -13,6 +13,14 @@ export interface TipBalances {
   total: bigint;
 }
 
+/** Some of the accounts at the tip. Until a restart or a restore, they keep their order, and new ones come last. */
+export interface BalancePage {
+  height: bigint;
+  /** The number of all accounts. */
+  accounts: number;
+  balances: BalanceList;
+}
+
 /** What the signer of one transaction paid beside the fee. */
 export interface ExtraCharges extends Omit<Charges, 'fee'> {
   index: number;
@@ -37,6 +45,12 @@ export const READER_REQUESTS = {
    * the shared tip is hidden for another reason.
    */
   balances: request<{ accounts: Uint8Array }, { tip: TipBalances | null }>('bulk', TIMEOUT_MS, ['accounts'], ['tip']),
+  balancePage: request<{ first: number; count: number }, BalancePage>(
+    'bulk',
+    TOP_TIMEOUT_MS,
+    ['first', 'count'],
+    ['height', 'accounts', 'balances'],
+  ),
   /** The largest balances at the tip, largest first. `count` is at most 500. SQL cannot replace this request. */
   topBalances: request<{ count: number }, { height: bigint; balances: BalanceList }>(
     'bulk',

@@ -78,6 +78,14 @@ export const rpcConfigSchema = z.strictObject({
     .describe(
       'Longest wait of a small submission for others, with which it shares a disk flush. A submission to an idle node does not wait. With 0, submissions wait only while eight others are being validated.',
     ),
+  balance_copy_mb: z
+    .int()
+    .min(0)
+    .max(2_048)
+    .default(128)
+    .describe(
+      'Memory for a copy of all balances, which the API keeps while clients read at least 1,000 a minute. An account takes up to 58 bytes. Balances of a larger state are read more slowly.',
+    ),
   max_concurrent_proofs: z
     .int()
     .min(1)

@@ -88,7 +88,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
           memory.onCommit(block);
           options.position.onCommit(block.height, block.params !== null);
           hub.onCommit(block.height);
-          commits.onCommit(block);
+          commits.onCommit(block.height);
           void checkOutput();
         },
       }),

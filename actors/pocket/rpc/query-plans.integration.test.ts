@@ -137,6 +137,7 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['account_txs', { address: NOBODY }, LOOKUP],
   ['address', { address: addressOf(7) }, LOOKUP],
   ['account', { address: addressOf(7) }, LOOKUP],
+  ['account_balances', { addresses: [addressOf(7), NOBODY], height: 3 }, 2 * LOOKUP],
   ['balance', { address: addressOf(7), height: 3 }, LOOKUP],
   ['balances', { address: addressOf(7) }, 4 * LOOKUP],
   ['balances', { address: addressOf(7), cursor: '10-0' }, 4 * LOOKUP],

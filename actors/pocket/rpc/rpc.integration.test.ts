@@ -569,7 +569,7 @@ for (const cors_origins of [[], ['*'], ['https://a.example'], ['https://b.exampl
       for (const [path, body] of [SINGLE, BATCH, COMMIT, '/v1/query/address'].flatMap((path) =>
         bodies.map((body) => [path, body] as const),
       )) {
-        const expected = await send(general, path, body, 'application/json; charset=utf-8');
+        const expected = await send(general, `${path}?general`, body, 'application/json');
         assert.deepEqual(await send(fast, path, body, 'application/json'), expected, `${path} ${body.slice(0, 40)}`);
       }
     }

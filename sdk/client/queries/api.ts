@@ -12,7 +12,13 @@ export {
   listProposals,
 } from '../../../actors/pocket/api/routes/governance/groups.ts';
 export { getReferendum } from '../../../actors/pocket/api/routes/governance/referenda.ts';
-export { getAccount, getSupply, listBalances } from '../../../actors/pocket/api/routes/holders/accounts.ts';
+export {
+  getAccount,
+  getAccountBalances,
+  getSupply,
+  listBalances,
+  MAX_BALANCE_ADDRESSES,
+} from '../../../actors/pocket/api/routes/holders/accounts.ts';
 export { listTokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
 export { getHealth, getRetention } from '../../../actors/pocket/api/routes/node.ts';
 export { getSession, listClaims } from '../../../actors/pocket/api/routes/relays/relays.ts';

@@ -107,6 +107,28 @@ export class QueryClient extends Connection {
     return toBigInt(coins[0]?.amount ?? 0);
   }
 
+  /** The balances of any number of addresses in uPOKT, in their order and at one height. Nodes up to 0.8.0 lack the route. */
+  async balancesOf(addresses: readonly Hex[], options?: QueryOptions): Promise<bigint[]> {
+    checkArgument(Array.isArray(addresses), 'addresses', 'an array');
+    const { getAccountBalances, MAX_BALANCE_ADDRESSES, toBigInt } = await loadApi();
+    const rest: string[] = [];
+    for (const address of addresses) rest.push(await this.resolveAddress(address, options));
+    const amounts: bigint[] = [];
+    for (let { height } = atHeight(options); rest.length > 0; ) {
+      const page = await this.call(
+        getAccountBalances,
+        { addresses: rest.splice(0, MAX_BALANCE_ADDRESSES), height },
+        options,
+      );
+      // Genesis has no height to ask for, so the first block can come between two requests.
+      if (amounts.length > 0 && height === 0 && page.height > 0)
+        return this.balancesOf(addresses, { ...options, height: page.height });
+      height = page.height;
+      amounts.push(...page.balances.map(({ amount }) => toBigInt(amount)));
+    }
+    return amounts;
+  }
+
   /** The balance in uPOKT, followed by those of the account's IBC vouchers. Anyone can send it any number of kinds. */
   async *tokenBalances(address: Hex, options?: QueryOptions): AsyncGenerator<TokenBalance, void> {
     const { followCursor, listTokenBalances, toTokenBalance } = await loadApi();

@@ -107,6 +107,7 @@ function stateRequests({ validator }: Chain): Record<string, Variants> {
     ...each('query', 'address app servicer fisherman validator gateway group', { '': { address: validator } }),
     ...each('query', 'apps servicers fishermen validators gateways', { '': {}, ascending: { sort: 'asc' } }),
     ...each('query', 'param param_history', { '': { param_name: 'message_send_fee' } }),
+    'query/account_balances': { '': { addresses: [HOLDER, NOBODY, validator] } },
     'query/delegations': {
       'of a delegator': { delegator: HOLDER },
       'of both': { delegator: HOLDER, validator },

@@ -141,14 +141,24 @@ export class BalanceTable implements LeafTable {
     return equalWords(this.#view, entry * VALUE_BYTES, source, at, AMOUNT_BYTES);
   }
 
+  /** At most `count` balances, from the entry `first` on. */
+  page(first: number, count: number): BalanceList {
+    const entries = new Uint32Array(Math.max(0, Math.min(count, this.size - first)));
+    return this.#listOf(entries.map((_, row) => first + row));
+  }
+
   trieEntries(entries: Uint32Array): BalanceEntries {
+    return new BalanceEntries(this.#listOf(entries));
+  }
+
+  #listOf(entries: Uint32Array): BalanceList {
     const list = new Uint8Array(entries.length * BALANCE_BYTES);
     const view = viewOf(list);
     for (let row = 0; row < entries.length; row++) {
       this.addresses.copyKey(entries[row]!, list, row * BALANCE_BYTES);
       this.copyValue(entries[row]!, view, row * BALANCE_BYTES + ADDRESS_BYTES);
     }
-    return new BalanceEntries(list);
+    return list;
   }
 
   /** The entry of each row. New addresses are added. */

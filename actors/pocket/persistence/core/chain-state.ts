@@ -16,7 +16,7 @@ import { type StakeRecords, type StakeRequest, selectStakeRecords } from '../../
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
 import type { IbcRequest } from '../protocol.ts';
-import type { TipBalances } from '../reader-protocol.ts';
+import type { BalancePage, TipBalances } from '../reader-protocol.ts';
 import { BalanceEntries } from './balance-entries.ts';
 import { type DelegatorWrites, readDelegatorWrites } from './delegation/delegator-writes.ts';
 import { accountEntries, actorEntries, ibcEntries, valueEntries } from './entries.ts';
@@ -107,6 +107,11 @@ export class ChainState {
   tipBalances(addresses: Uint8Array): TipBalances {
     const { accounts } = this.#index;
     return { height: this.#tip.header.height, amounts: accounts.amountsOf(addresses), total: accounts.total };
+  }
+
+  balancePage(first: number, count: number): BalancePage {
+    const { accounts } = this.#index;
+    return { height: this.#tip.header.height, accounts: accounts.size, balances: accounts.page(first, count) };
   }
 
   /** The largest balances at the tip. */

@@ -16,10 +16,14 @@ export class Limiter {
     return this.#used;
   }
 
+  /** An item larger than the limit fits when nothing else is in flight. Otherwise it could never run. */
+  hasRoom(cost = 1): boolean {
+    return this.#used === 0 || this.#used + cost <= this.#limit;
+  }
+
   /** Reserves capacity and returns an idempotent release function. @throws RPC_BUSY */
   acquire(cost = 1): () => void {
-    // An item larger than the limit is admitted when nothing else is in flight. Otherwise it could never run.
-    if (this.#used > 0 && this.#used + cost > this.#limit) throw tooManyRequests(this.#key, this.#limit);
+    if (!this.hasRoom(cost)) throw tooManyRequests(this.#key, this.#limit);
     this.#used += cost;
     let held = true;
     return () => {

@@ -44,8 +44,8 @@ interface Api {
 }
 
 export async function createApi(options: ApiOptions): Promise<Api> {
-  const { config, metrics, database, tip } = options;
-  const memory = new TipMemory(tip, options.persistence);
+  const { config, metrics, database } = options;
+  const memory = new TipMemory({ ...options, maxCopyBytes: config.balance_copy_mb * 2 ** 20 });
   const queries = createQueries(database, memory);
   const context = { ...options, queries };
   const gate = new RequestGate(config, metrics);
@@ -64,7 +64,7 @@ export async function createApi(options: ApiOptions): Promise<Api> {
     registerDiagnosticRoutes(app, context, stats, recorder);
     registerBroadcastRoutes(app, context);
   }
-  const commits = new CommitWatch(context.clock);
+  const commits = new CommitWatch(context.clock, memory.transactions);
   const submitter = new Submitter(context);
   app.addHook('preClose', async () => {
     submitter.flush();
@@ -72,8 +72,8 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   });
   registerClientRoutes(app, submitter, new CommitSubmitter(context, submitter, commits, gate), config.max_body_bytes);
   registerDryRunRoute(app, context);
-  registerChainRoutes(app, context, memory.blocks);
-  registerAccountRoutes(app, context);
+  registerChainRoutes(app, context, memory);
+  registerAccountRoutes(app, context, memory);
   registerHistoryRoutes(app, context);
   registerActorRoutes(app, queries);
   registerRelayRoutes(app, context);

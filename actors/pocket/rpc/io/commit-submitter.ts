@@ -1,10 +1,12 @@
 import type { ServerResponse } from 'node:http';
-import type { broadcastTxCommit, SubmitResult } from '../../api/routes/transactions/broadcast.ts';
+import type { SubmitResult } from '../../api/routes/transactions/broadcast.ts';
 import type { ByteList } from '../../chain/encoding/byte-list.ts';
+import { fromHex } from '../../chain/encoding/hex.ts';
 import { isAccepted, RESULT_COMMITTED } from '../../chain/transactions/submission-codes.ts';
-import { type Reply, toJson } from '../core/json.ts';
-import { type Fees, type IndexedTransaction, renderIndexed } from '../core/render.ts';
+import { toJson } from '../core/json.ts';
+import type { Fees, IndexedTransaction } from '../core/render.ts';
 import type { CommitWatch, WaitEnd } from '../core/submit/commit-watch.ts';
+import { transactionJson } from '../core/transaction-json.ts';
 import type { ApiContext } from './context.ts';
 import type { JsonReply } from './register.ts';
 import type { RequestGate } from './request-gate.ts';
@@ -70,7 +72,7 @@ export class CommitSubmitter {
     const timeoutMs = response.destroyed ? 0 : Math.ceil(deadlineMs - this.#context.clock.monotonicMs());
     let hangUp!: () => void;
     const ended = new Promise<WaitEnd>((resolve) => {
-      hangUp = this.#commits.watch(hash, timeoutMs, resolve);
+      hangUp = this.#commits.watch(fromHex(hash), timeoutMs, resolve);
     });
     response.on('close', hangUp);
     const end = await ended;
@@ -81,5 +83,5 @@ export class CommitSubmitter {
 
 /** The promises of a long wait are in the old generation, where they would keep these objects alive. */
 function committedJson({ code, hash, message }: SubmitResult, row: IndexedTransaction, fees: Fees): string {
-  return toJson({ code, hash, message, committed: renderIndexed(row, fees) } satisfies Reply<typeof broadcastTxCommit>);
+  return `{"code":${code},"hash":"${hash}","message":${JSON.stringify(message)},"committed":${transactionJson(row, fees)}}`;
 }

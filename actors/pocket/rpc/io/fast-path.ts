@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
+import { attempt } from '../../../../runtime/util/attempt.ts';
 import { listTxHashes, MAX_HASH_BLOCKS } from '../../api/routes/blocks.ts';
 import { BINARY_TYPE, type Route } from '../../api/routes/route.ts';
 import { parseRequest } from '../core/parse-request.ts';
@@ -15,6 +16,7 @@ import type { RequestGate } from './request-gate.ts';
 /** Bodies that arrive with their headers. For a larger one, the cost of the framework no longer matters. */
 const MAX_BODY_BYTES = 16 * 1024;
 const HASHES_URL = new RegExp(`^${listTxHashes.path}\\?from=(0|[1-9]\\d{0,14})&to=(0|[1-9]\\d{0,14})$`);
+const JSON_TYPES = /^application\/json(?:; ?charset=(?:utf|UTF)-8)?$/;
 /** Fastify's parser has rules for `__proto__` and `prototype`, also if they are escaped, and for invalid UTF-8. */
 const UNUSUAL_JSON = /proto|[\\\x80-\xff]/;
 
@@ -56,8 +58,8 @@ export class FastPath {
     } else if (request.method === 'GET' && found.route.request === undefined) {
       void this.#serve(found.route, response, null, (reply) => found.handler(undefined, reply));
     } else if (request.method === 'POST' && this.#isSmall(request)) {
-      // By then, the parser has read whatever came with the headers, and no `close` event has been missed.
-      setImmediate(() => this.#post(found, request, response));
+      // By then, the parser has read whatever came with the headers.
+      process.nextTick(() => this.#post(found, request, response));
     } else {
       this.#fastify(request, response);
     }
@@ -82,22 +84,46 @@ export class FastPath {
     return Number(headers['content-length']) <= Math.min(MAX_BODY_BYTES, this.#options.config.max_body_bytes);
   }
 
-  #post({ route, handler }: JsonRoute, request: IncomingMessage, response: ServerResponse): void {
-    const body: Buffer | null = request.complete && request.readableLength > 0 ? request.read() : null;
-    const parsed = body === null ? null : this.#parse(route, request.headers['content-type'], body);
+  #post(found: JsonRoute, request: IncomingMessage, response: ServerResponse): void {
+    const { route, handler } = found;
+    const { readableLength, headers } = request;
+    const body: Buffer | null =
+      readableLength > 0 && readableLength === Number(headers['content-length']) ? request.read() : null;
+    const parsed = body === null ? null : this.#parse(route, headers['content-type'], body);
     if (body === null || parsed === null) {
       if (body !== null) request.unshift(body);
-      this.#fastify(request, response);
-      return;
+      // By then, the parser has marked a whole request as complete, and no `close` event has been missed.
+      setImmediate(this.#fastify, request, response);
+    } else if (!this.#answerAtOnce(found, parsed, response, body.length)) {
+      void this.#serve(route, response, body.length, (reply) => handler(parsed, reply));
     }
-    void this.#serve(route, response, body.length, (reply) => handler(parsed, reply));
+  }
+
+  /** False if the request needs its handler. */
+  #answerAtOnce(
+    { route, fromMemory }: JsonRoute,
+    request: unknown,
+    response: ServerResponse,
+    bodyBytes: number,
+  ): boolean {
+    const { gate, position } = this.#options;
+    if (fromMemory === undefined || !gate.canAnswerAtOnce(response, bodyBytes)) return false;
+    const startMs = performance.now();
+    // Read first, because persistence commits on another thread.
+    const headers = position.headers();
+    // The handler reports an error.
+    const json = attempt(() => fromMemory(request)) ?? null;
+    if (json === null) return false;
+    this.#send(response, 200, headers, json);
+    gate.countAnswered(route.path, performance.now() - startMs);
+    return true;
   }
 
   /** Null unless the body is valid. */
   #parse({ request, binaryRequest }: Route, type: string | undefined, body: Buffer): unknown {
     if (type === BINARY_TYPE) return binaryRequest !== undefined && findListError(body) === null ? body : null;
     const text = body.toString('latin1');
-    if (type !== 'application/json' || request === undefined || UNUSUAL_JSON.test(text)) return null;
+    if (!JSON_TYPES.test(type ?? '') || request === undefined || UNUSUAL_JSON.test(text)) return null;
     try {
       return parseRequest(request as z.ZodType, JSON.parse(text), this.#options.addressPrefix);
     } catch {
@@ -112,7 +138,7 @@ export class FastPath {
     handle: (reply: JsonReply) => string | Promise<string>,
     headers = this.#options.position.headers(),
   ): Promise<void> {
-    const { config, gate } = this.#options;
+    const { gate } = this.#options;
     let status = 200;
     let json: string;
     gate.count(path, response);
@@ -125,6 +151,11 @@ export class FastPath {
       status = failure.status;
       json = JSON.stringify(failure.body);
     }
+    this.#send(response, status, headers, json);
+  }
+
+  #send(response: ServerResponse, status: number, headers: Record<string, string>, json: string): void {
+    const { config, gate } = this.#options;
     addCorsHeaders(headers, config.cors_origins, response.req.headers.origin);
     if (gate.isStopping) headers.connection = 'close';
     headers['content-type'] = JSON_TYPE;

@@ -23,6 +23,12 @@ type Handler<R extends Route, Result, Outgoing = JsonReply> = (
 export interface JsonRoute {
   readonly route: Route;
   readonly handler: (request: unknown, reply: JsonReply) => string | Promise<string>;
+  readonly fromMemory: ((request: unknown) => string | null) | undefined;
+}
+
+interface JsonOptions<R extends Route> extends RouteShorthandOptions {
+  /** Gives the handler's JSON without waiting, or null. The text must be short, because no limit counts it. */
+  readonly fromMemory?: (request: ParsedRequestOf<R>) => string | null;
 }
 
 declare module 'fastify' {
@@ -40,7 +46,7 @@ export function register<R extends Route>(
   app: FastifyInstance,
   route: R,
   handler: Handler<R, Reply<R>>,
-  options?: RouteShorthandOptions,
+  options?: JsonOptions<R>,
 ): void {
   registerJson(
     app,
@@ -55,11 +61,11 @@ export function registerJson<R extends Route>(
   app: FastifyInstance,
   route: R,
   handler: Handler<R, string>,
-  options: RouteShorthandOptions = {},
+  { fromMemory, ...options }: JsonOptions<R> = {},
 ): void {
   // The fast path would skip a hook, such as a guard.
   const isPlain = Object.keys(options).every((name) => name === 'bodyLimit');
-  const fastPath = { route, handler: handler as JsonRoute['handler'] };
+  const fastPath = { route, handler, fromMemory } as JsonRoute;
   const all = isPlain ? { ...options, config: { fastPath } } : options;
   registerRaw(app, route, (request, reply) => handler(request, reply.type(JSON_TYPE)), all);
 }

@@ -70,6 +70,18 @@ export class RequestGate {
     return socket !== null && this.#waiters.has(socket);
   }
 
+  /** True if `admit` would accept a read, and its response would not wait behind another. It then needs no reservation. */
+  canAnswerAtOnce({ socket }: ServerResponse, bodyBytes: number): boolean {
+    const isTracked = socket !== null && (this.#connections.has(socket) || this.#waiters.has(socket));
+    return isTracked && !this.#isStopping && this.#requests.hasRoom() && this.#bodies.hasRoom(bodyBytes);
+  }
+
+  /** Counts a request that was answered at once. */
+  countAnswered(route: string, tookMs: number): void {
+    this.#metrics.requests.inc({ route, status: '200' });
+    this.#metrics.duration.observe({ route }, tookMs / 1_000);
+  }
+
   /** Counts a request when it ends. A streaming one is not timed. */
   count(route: string, response: ServerResponse, isStreaming = false): void {
     const { requests, duration, inWork } = this.#metrics;

@@ -4,11 +4,13 @@ import {
   addressHeightRequest,
   amount,
   coin,
+  heightField,
   heightRequest,
   hex,
   historyCursor,
   historyRequest,
   integer,
+  listField,
   paged,
   prunedBelow,
 } from '../fields.ts';
@@ -37,6 +39,30 @@ export const getBalance = defineRoute({
       balance: integer('uPOKT. It exceeds 64 bits above 9.2 trillion POKT: /v1/query/account has it as a string.'),
     })
     .describe('Balance as an exact integer.'),
+});
+
+export const MAX_BALANCE_ADDRESSES = 1_000;
+
+export const getAccountBalances = defineRoute({
+  operationId: 'getAccountBalances',
+  method: 'POST',
+  path: '/v1/query/account_balances',
+  summary: 'Get the balances of many accounts at one height. Extension of V1.',
+  request: z.strictObject({
+    addresses: listField(
+      addressField('An account.'),
+      MAX_BALANCE_ADDRESSES,
+      'addresses',
+      'Addresses in hex or Bech32.',
+    ),
+    height: heightField,
+  }),
+  response: z
+    .object({
+      height: integer('The height of all these balances.'),
+      balances: z.array(z.object({ address: hex('20 bytes.'), amount }).meta({ title: 'AccountBalance' })),
+    })
+    .describe('Balances in the order of the request. An address that never received funds has 0.'),
 });
 
 const balanceChange = z

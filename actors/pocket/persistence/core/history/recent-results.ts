@@ -9,7 +9,7 @@ import type { ExecutedBlock } from '../staging.ts';
 
 /** Of bodies: about 20,000 transfers. The newest block is kept whatever its size. */
 const MAX_BYTES = 6_000_000;
-/** A lookup probes each block. */
+/** Clients look for a transaction soon after its commit. */
 const MAX_BLOCKS = 100n;
 
 /** The transactions of the latest committed blocks. It holds no block that pruning may have deleted. */

@@ -1,8 +1,6 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { type HashList, hexHashes } from '../../../chain/encoding/hash-list.ts';
+import type { RecentTransactions } from '../tip/recent-transactions.ts';
 
-/** A block may be announced before the submission of its transaction is answered. */
-const KEPT_BLOCKS = 3;
 /** Most transactions are committed within this many blocks. */
 export const OVERDUE_BLOCKS = 5;
 /** Waiters that are woken in one turn of the event loop, so that other requests are served in between. */
@@ -12,7 +10,7 @@ const WOKEN_AT_ONCE = 256;
 export type WaitEnd = 'committed' | 'overdue' | 'ended';
 
 interface Waiter {
-  readonly hash: string;
+  readonly hash: Uint8Array;
   blocksLeft: number;
   readonly cancelTimer: () => void;
   readonly wake: (end: WaitEnd) => void;
@@ -22,17 +20,19 @@ interface Waiter {
 export class CommitWatch {
   readonly #clock: Clock;
   readonly #waiters = new Set<Waiter>();
-  /** Oldest first. Nothing is indexed unless somebody waits. */
-  #blocks: { readonly height: bigint; readonly hashes: HashList; index?: Set<string> }[] = [];
+  readonly #recent: Pick<RecentTransactions, 'has'>;
+  #height: bigint | null = null;
   #isStopped = false;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, recent: Pick<RecentTransactions, 'has'>) {
     this.#clock = clock;
+    this.#recent = recent;
   }
 
   /** Calls `wake` once. @returns a function that ends the wait */
-  watch(hash: string, timeoutMs: number, wake: Waiter['wake']): () => void {
-    const isCommitted = this.#has(hash);
+  watch(hash: Uint8Array, timeoutMs: number, wake: Waiter['wake']): () => void {
+    // A block may be announced before the submission of its transaction is answered.
+    const isCommitted = this.#recent.has(hash);
     if (isCommitted || this.#isStopped || timeoutMs <= 0) {
       wake(isCommitted ? 'committed' : 'ended');
       return () => {};
@@ -45,17 +45,17 @@ export class CommitWatch {
     return end;
   }
 
-  onCommit({ height, hashes }: { height: bigint; hashes: HashList }): void {
-    const previous = this.#blocks.at(-1);
-    if (previous !== undefined && height !== previous.height + 1n) this.reset();
-    if (this.#blocks.push({ height, hashes }) > KEPT_BLOCKS) this.#blocks.shift();
-    this.#wakeIf('committed', ({ hash }) => this.#has(hash));
+  /** Call it once the index has the block. */
+  onCommit(height: bigint): void {
+    if (this.#height !== null && height !== this.#height + 1n) this.reset();
+    this.#height = height;
+    this.#wakeIf('committed', ({ hash }) => this.#recent.has(hash));
     this.#wakeIf('overdue', (waiter) => --waiter.blocksLeft === 0);
   }
 
   /** Call it when events may have been lost, or the chain may have been rolled back. */
   reset(): void {
-    this.#blocks = [];
+    this.#height = null;
     this.#wakeIf('overdue', () => true);
   }
 
@@ -63,13 +63,6 @@ export class CommitWatch {
   stop(): void {
     this.#isStopped = true;
     this.#wakeIf('ended', () => true);
-  }
-
-  #has(hash: string): boolean {
-    return this.#blocks.some((block) => {
-      block.index ??= new Set(hexHashes(block.hashes));
-      return block.index.has(hash);
-    });
   }
 
   #remove(waiter: Waiter): boolean {

@@ -35,7 +35,7 @@ test('any number of readers give persistence one bounded request at a time, made
   }
   assert.deepEqual(
     await Promise.all(reads),
-    reads.map((_, n) => ({ height: BigInt(Math.ceil(n / 1_024)), amount: BigInt(n % 256), total: 0n })),
+    reads.map((_, n) => ({ height: BigInt(Math.ceil(n / 1_024)), amounts: [BigInt(n % 256)], total: 0n })),
   );
 });
 
@@ -53,5 +53,5 @@ test('after a failure, readers go to SQL at once until persistence answers again
   assert.equal(await read(5), null);
   await turn();
   asked[1]!.answer(5n);
-  assert.equal((await probe)?.amount, 4n);
+  assert.equal((await probe)?.amounts[0], 4n);
 });

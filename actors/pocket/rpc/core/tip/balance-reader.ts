@@ -1,18 +1,14 @@
 import { concatBytes } from '../../../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import type { TipBalances } from '../../../persistence/protocol.ts';
 import type { SharedTip } from '../../../persistence/shared-tip.ts';
 
-/** Addresses in one request. They take persistence less than a millisecond. */
+/** A request ends at this many addresses. They take persistence less than a millisecond. */
 const MAX_BATCH = 1_024;
 
-/** One balance, and the sum of all, at the tip. */
-interface TipBalance extends Omit<TipBalances, 'amounts'> {
-  readonly amount: bigint;
-}
-
 interface Read {
-  readonly address: Uint8Array;
-  readonly resolve: (balance: TipBalance | null) => void;
+  readonly addresses: Uint8Array;
+  readonly resolve: (balances: TipBalances | null) => void;
 }
 
 /**
@@ -39,12 +35,12 @@ export class BalanceReader {
     this.#ask = ask;
   }
 
-  /** Null if only the database knows. It never rejects. */
-  read(address: Uint8Array): Promise<TipBalance | null> {
+  /** The balances of concatenated addresses. Null if only the database knows. It never rejects. */
+  read(addresses: Uint8Array): Promise<TipBalances | null> {
     // After a failure, nobody waits for a commit that hangs, and only one reader finds out if persistence is back.
     if (this.#hasFailed && (this.#isAsking || this.#tip.height === null)) return Promise.resolve(null);
     return new Promise((resolve) => {
-      this.#waiting.push({ address, resolve });
+      this.#waiting.push({ addresses, resolve });
       if (!this.#isAsking) void this.#drain();
     });
   }
@@ -53,20 +49,32 @@ export class BalanceReader {
     this.#isAsking = true;
     while (this.#waiting.length > 0) {
       await new Promise<void>(this.#defer);
-      await this.#answer(this.#waiting.splice(0, MAX_BATCH));
+      await this.#answer(this.#takeBatch());
     }
     this.#isAsking = false;
   }
 
+  /** A read is never split, so its balances have one height. */
+  #takeBatch(): Read[] {
+    let count = 0;
+    for (let bytes = 0; count < this.#waiting.length && bytes < MAX_BATCH * ADDRESS_BYTES; count++)
+      bytes += this.#waiting[count]!.addresses.length;
+    return this.#waiting.splice(0, count);
+  }
+
   async #answer(batch: readonly Read[]): Promise<void> {
-    const accounts = concatBytes(batch.map(({ address }) => address));
+    const accounts = concatBytes(batch.map(({ addresses }) => addresses));
     const tip = await this.#ask(accounts).catch(() => null);
     this.#hasFailed = tip === null;
     if (tip === null) {
       for (const { resolve } of [...batch, ...this.#waiting.splice(0)]) resolve(null);
       return;
     }
-    const { height, amounts, total } = tip;
-    for (const [index, { resolve }] of batch.entries()) resolve({ height, amount: amounts[index]!, total });
+    let first = 0;
+    for (const { addresses, resolve } of batch) {
+      const end = first + addresses.length / ADDRESS_BYTES;
+      resolve({ ...tip, amounts: tip.amounts.slice(first, end) });
+      first = end;
+    }
   }
 }

@@ -14,6 +14,8 @@ interface Span {
 
 interface Slot<T> {
   value?: Promise<T> | undefined;
+  /** Once it has been read. */
+  known?: T;
 }
 
 /** Keeps the parameters and fees that SQL has returned, until a block changes one or a block is missed. */
@@ -43,7 +45,13 @@ export class ParamCache {
   /** The fees that the block of a height charges. */
   fees(height: bigint, read: () => Promise<Fees>): Promise<Fees> {
     const span = this.#spanOf(height);
-    return span === null ? read() : fill(height === span.first ? span.firstFees : span.fees, read);
+    return span === null ? read() : fill(feesOf(span, height), read);
+  }
+
+  /** The same, if they need no read. */
+  knownFees(height: bigint): Fees | undefined {
+    const span = this.#spanOf(height);
+    return span === null ? undefined : feesOf(span, height).known;
   }
 
   #spanOf(height: bigint): Span | null {
@@ -53,15 +61,25 @@ export class ParamCache {
   }
 }
 
+function feesOf(span: Span, height: bigint): Slot<Fees> {
+  return height === span.first ? span.firstFees : span.fees;
+}
+
 function spanAt(height: bigint): Span {
   return { first: height, last: height, params: {}, fees: {}, firstFees: {} };
 }
 
 /** Concurrent callers share one read. A failure is not kept. */
 function fill<T>(slot: Slot<T>, read: () => Promise<T>): Promise<T> {
-  slot.value ??= read().catch((error: unknown) => {
-    slot.value = undefined;
-    throw error;
-  });
+  slot.value ??= read().then(
+    (value) => {
+      slot.known = value;
+      return value;
+    },
+    (error: unknown) => {
+      slot.value = undefined;
+      throw error;
+    },
+  );
   return slot.value;
 }

@@ -17,19 +17,25 @@ interface Committed {
 type RowReader = (index: number) => IndexedTransaction;
 
 interface RecentBlock extends Committed {
-  /** Positions by hash. */
-  table?: KeyTable;
-  rows?: Promise<RowReader | null> | undefined;
+  fetching?: Promise<void> | undefined;
+  rowAt?: RowReader | null;
 }
 
 /**
- * Finds transactions in the blocks that persistence has in memory. A block is indexed when it is first searched, and
- * fetched once, when the first of its transactions is wanted. Without readers it costs nothing.
+ * One index of the transactions in the blocks that persistence has in memory. A block joins it at the next search, and
+ * is fetched once, when the first of its transactions is wanted. Without readers it costs nothing.
  */
 export class RecentTransactions {
   readonly #fetch: (height: bigint) => Promise<BlockResults | null>;
-  /** Newest first. */
-  #blocks: RecentBlock[] = [];
+  /** Oldest first. */
+  readonly #blocks: RecentBlock[] = [];
+  /** So many of the first blocks are in the table. */
+  #indexed = 0;
+  /** A chain repeats no transaction. */
+  readonly #table = KeyTable.ofDigests();
+  /** By entry of the table. */
+  readonly #blockOf: (RecentBlock | undefined)[] = [];
+  readonly #indexOf: number[] = [];
 
   constructor(fetch: (height: bigint) => Promise<BlockResults | null>) {
     this.#fetch = fetch;
@@ -37,43 +43,65 @@ export class RecentTransactions {
 
   /** @param lowest the first height that persistence still has */
   onCommit({ height, timestamp_ms, hashes }: Committed, lowest = height + 1n): void {
-    if (hashes.length > 0) this.#blocks.unshift({ height, timestamp_ms, hashes });
-    this.#blocks = this.#blocks.filter((block) => block.height >= lowest);
+    if (hashes.length > 0) this.#blocks.push({ height, timestamp_ms, hashes });
+    while (this.#blocks.length > 0 && this.#blocks[0]!.height < lowest) this.#dropOldest();
   }
 
   clear(): void {
-    this.#blocks = [];
+    while (this.#blocks.length > 0) this.#dropOldest();
+  }
+
+  has(hash: Uint8Array): boolean {
+    return this.#entryOf(hash) !== ABSENT;
+  }
+
+  /** Null unless its block has been fetched. */
+  get(hash: Uint8Array): IndexedTransaction | null {
+    const entry = this.#entryOf(hash);
+    return entry === ABSENT ? null : (this.#blockOf[entry]!.rowAt?.(this.#indexOf[entry]!) ?? null);
   }
 
   /** Null if only the database knows. */
   async find(hash: Uint8Array): Promise<IndexedTransaction | null> {
-    for (const block of this.#blocks) {
-      block.table ??= tableOf(block.hashes);
-      const index = block.table.find(hash);
-      if (index === ABSENT) continue;
-      block.rows ??= this.#fetchRows(block);
-      return (await block.rows)?.(index) ?? null;
+    const entry = this.#entryOf(hash);
+    if (entry === ABSENT) return null;
+    const [block, index] = [this.#blockOf[entry]!, this.#indexOf[entry]!];
+    block.fetching ??= this.#fetchRows(block);
+    await block.fetching;
+    return block.rowAt?.(index) ?? null;
+  }
+
+  #entryOf(hash: Uint8Array): number {
+    while (this.#indexed < this.#blocks.length) this.#index(this.#blocks[this.#indexed++]!);
+    return this.#table.find(hash);
+  }
+
+  #index(block: RecentBlock): void {
+    for (let index = 0; index * HASH_BYTES < block.hashes.length; index++) {
+      const entry = this.#table.add(block.hashes, index * HASH_BYTES);
+      this.#blockOf[entry] = block;
+      this.#indexOf[entry] = index;
     }
-    return null;
+  }
+
+  #dropOldest(): void {
+    const { hashes } = this.#blocks.shift()!;
+    if (this.#indexed === 0) return;
+    this.#indexed--;
+    for (let at = 0; at < hashes.length; at += HASH_BYTES) this.#blockOf[this.#table.delete(hashes, at)] = undefined;
   }
 
   /** A failure is not kept, or every client that waits for this block would go on to use SQL. */
-  #fetchRows(block: RecentBlock): Promise<RowReader | null> {
+  #fetchRows(block: RecentBlock): Promise<void> {
     return this.#fetch(block.height).then(
-      (results) => results && rowReader(block, results),
+      (results) => {
+        block.rowAt = results && rowReader(block, results);
+      },
       () => {
-        block.rows = undefined;
-        return null;
+        block.fetching = undefined;
       },
     );
   }
-}
-
-/** A block repeats no transaction, so the entry numbers are the positions. */
-function tableOf(hashes: HashList): KeyTable {
-  const table = KeyTable.ofDigests(hashes.length / HASH_BYTES);
-  for (let at = 0; at < hashes.length; at += HASH_BYTES) table.add(hashes, at);
-  return table;
 }
 
 function rowReader({ height, timestamp_ms }: Committed, results: BlockResults): RowReader {

@@ -6,6 +6,7 @@ import { actorOptionsJson, parseActorOptionsJson } from '../../../chain/state/ac
 import type { Param } from '../../../chain/state/state-values.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Fees } from '../../core/render.ts';
+import type { Balances } from '../../core/tip/balance-copy.ts';
 import type { Database, Sql } from '../database.ts';
 import type { HeightQueries } from './heights.ts';
 import type { SortedPage } from './list-rows.ts';
@@ -29,20 +30,28 @@ interface ActorRow extends Omit<Serializable<StakedActor>, 'chains' | 'output_ad
 /** The SQL for the state at a height: accounts, staked actors and parameters. */
 export function stateQueries(database: Database, { tip, resolve }: HeightQueries, memory: TipMemory) {
   /** Null unless the height is that of the tip, or 0, and memory can answer. */
-  const readAtTip = async (address: Uint8Array, height: bigint) => {
+  const readAtTip = async (addresses: Uint8Array, height: bigint) => {
     if (height !== 0n && height !== memory.tip.height) return null;
-    const found = await memory.balances.read(address);
+    memory.copy.onMiss(addresses.length / ADDRESS_BYTES);
+    const found = await memory.balances.read(addresses);
     return height === 0n || found?.height === height ? found : null;
   };
 
-  const storedBalance = async (address: string, at: bigint): Promise<bigint> => {
+  const storedBalances = async (addresses: readonly string[], height: bigint): Promise<Balances> => {
     const rows = await database.query(
-      'balance',
-      (sql) =>
-        sql<{ amount: string }[]>`select coalesce((select amount from account_at(${address}, ${at})), 0) as amount`,
+      addresses.length === 1 ? 'balance' : 'account_balances',
+      (sql) => sql<{ amounts: string }[]>`
+      select string_agg(coalesce((select amount from account_at(wanted, ${height})), 0)::text, ',' order by n) as amounts
+      from unnest(string_to_array(${addresses.join()}, ',')) with ordinality a (wanted, n)`,
     );
-    return BigInt(firstRow(rows).amount);
+    return { height, amounts: firstRow(rows).amounts.split(',').map(BigInt) };
   };
+
+  /** Balances at one height; 0 for an address that never received anything. */
+  const balances = async (addresses: readonly string[], height: bigint): Promise<Balances> =>
+    memory.copiedBalances(addresses, height) ??
+    (await readAtTip(fromHex(addresses.join('')), height)) ??
+    storedBalances(addresses, await resolve(height));
 
   /** All parameters at a stored height, by name, each with the height that set it. */
   const paramsAt = (at: bigint): Promise<readonly Param[]> =>
@@ -57,16 +66,11 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
     paramsAt,
     params: async (): Promise<readonly Param[]> => paramsAt(await tip()),
 
-    /** Balance at a height; 0 for an address that never received anything. */
-    async balance(address: string, height: bigint): Promise<bigint> {
-      const known = await readAtTip(fromHex(address), height);
-      return known?.amount ?? storedBalance(address, await resolve(height));
-    },
+    balances,
 
-    /** The same for a height that is resolved, so 0 is genesis. */
+    /** One balance at a height that is resolved, so 0 is genesis. */
     async balanceAt(address: string, at: bigint): Promise<bigint> {
-      const known = await readAtTip(fromHex(address), at);
-      return known?.height === at ? known.amount : storedBalance(address, at);
+      return (await (at === 0n ? storedBalances : balances)([address], at)).amounts[0]!;
     },
 
     async supply(height: bigint): Promise<{ pools: PoolRecord[]; accounts: bigint }> {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { after, mock, test } from 'node:test';
 import fc from 'fast-check';
-import { messages } from '../../../../../sdk/client.ts';
+import { addressToBech32, Client, messages } from '../../../../../sdk/client.ts';
 import { until } from '../../../../../test/support/command.ts';
 import { checkAndRollBack, pruneAll, RealLedger } from '../../../../../test/support/real-ledger.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
@@ -30,18 +30,19 @@ import { serviceOf } from '../../../utility/testing/service-network.ts';
 import { signedBy } from '../../testing/ledger-api.ts';
 import { healthyPeers, startNode } from '../../testing/node.ts';
 
-/** Two APIs read one chain. One has the memory of persistence, and the other only SQL. They must not differ. */
+/** Two APIs read one chain. One has the fast path and memory, and the other only Fastify and SQL. They must not differ. */
 
 /** So many accounts fill half of the state, where growth has a price. */
 const RECIPIENTS = Array.from({ length: 400 }, (_, n) => (n + 1).toString(16).padStart(40, '7'));
 const GENESIS = holderGenesis({ max_state_bytes: '180000', state_byte_price: '1' });
 const FEE = 'message_send_fee';
-const SNAPSHOT_BLOCKS = 50;
+const SNAPSHOT_BLOCKS = 56;
 
+const newcomers: string[] = [];
 const send = ({ hex: from }: TestKey, to: string, amount = 5n) => messages.send({ from, to, amount });
 const ACTIONS: ((n: number) => [TestKey, Message])[] = [
   (n) => [ALICE, send(ALICE, BOB.hex, BigInt(n))],
-  (n) => [BOB, send(BOB, n.toString(16).padStart(40, 'e'))],
+  (n) => [BOB, send(BOB, newcomers[newcomers.push(n.toString(16).padStart(40, 'e')) - 1]!)],
   () => [ALICE, batchMessageOf(ALICE, [send(ALICE, BOB.hex), send(ALICE, OWNER.hex)])],
   () => [BOB, delegateOf(BOB, A, 10n * POKT)],
   () => [BOB, undelegateOf(BOB, A)],
@@ -56,7 +57,7 @@ const ACTIONS: ((n: number) => [TestKey, Message])[] = [
 const databases = await testDatabases();
 const sharedTip = SharedTip.createMemory();
 const peers = { ...healthyPeers(), sharedTip };
-for (const name of ['balances', 'results'] as const) {
+for (const name of ['balances', 'balancePage', 'results'] as const) {
   Object.assign(peers.persistence, { [name]: (body: never) => ledger.persistence.ask[name](body) });
 }
 const startApi = (own = healthyPeers()) => startNode(own, {}, databases.url, '', NETWORK);
@@ -114,22 +115,32 @@ async function compare(transactions = hashes.slice(-ACTIONS.length)): Promise<st
     ]),
     ['account', { address: ALICE.hex }],
     ['balance', { address: 'ab'.repeat(20) }],
+    [
+      'account_balances',
+      { addresses: [A.hex, OWNER.hex, addressToBech32(BOB.hex, 'test'), A.hex, ...newcomers.slice(-5)] },
+    ],
     ['supply', {}],
     ['governance', {}],
     ...transactions.map((hash): [string, object] => ['tx', { hash }]),
   ];
   const texts = await Promise.all(
     requests.map(async ([route, body]) => {
-      const [actual, expected] = await Promise.all([node, oracle].map((one) => one.post(`/v1/query/${route}`, body)));
-      assert.equal(actual!.text, expected!.text, `${route} ${JSON.stringify(body)} at height ${tip}`);
-      assert.ok(actual!.status < 500 && !/INVALID_REQUEST|ROUTE_NOT_FOUND/.test(actual!.text), actual!.text);
-      return actual!.text;
+      const path = `/v1/query/${route}`;
+      const [actual, expected] = await Promise.all([node.post(path, body), oracle.post(`${path}?general`, body)]);
+      // The first request fetches what lets the second be answered at once.
+      assert.equal((await node.post(path, body)).text, actual.text);
+      assert.equal(actual.text, expected.text, `${route} ${JSON.stringify(body)} at height ${tip}`);
+      assert.ok(actual.status < 500 && !/INVALID_REQUEST|ROUTE_NOT_FOUND/.test(actual.text), actual.text);
+      return actual.text;
     }),
   );
   return texts.join();
 }
 
-/** Fails if the common reads of a new block reach the database. */
+/** Enough to make the API copy all balances. */
+const readManyBalances = () => node.query('account_balances', { addresses: Array(1_000).fill(BOB.hex) });
+
+/** Fails if the common reads of a new block reach the database, or if a balance needs persistence. */
 async function assertFromMemory(): Promise<void> {
   const countQueries = async () =>
     (await node.metrics.metrics()).match(/^\w+_count{query="(balance|supply|tx|fees|params)".*/gm);
@@ -138,9 +149,13 @@ async function assertFromMemory(): Promise<void> {
   await compare();
   const before = await countQueries();
   assert.ok(before);
+  await readManyBalances();
   await commit(act(ACTIONS.slice(0, 1)));
   assert.equal((await node.query('tx', { hash: hashes.at(-1) })).height, blocks.length);
+  const asked = mock.method(ledger.persistence.ask, 'balances').mock;
   assert.ok((await node.query('balance', { address: BOB.hex })).balance > 0);
+  asked.restore();
+  assert.equal(asked.callCount(), 0);
   assert.ok((await node.query('supply')).accounts);
   assert.ok((await node.query('param', { param_name: FEE })).parameter_value);
   assert.deepEqual(await countQueries(), before);
@@ -180,6 +195,7 @@ test('random blocks give equal answers across lost events, restarts and a rollba
     await incident();
     await compare();
     for (const actions of draws.splice(0, 2)) {
+      await readManyBalances();
       await commit(act(actions));
       await compare();
     }
@@ -187,12 +203,36 @@ test('random blocks give equal answers across lost events, restarts and a rollba
   }
 });
 
+test('the client reads any number of balances at one height', async (context) => {
+  await commit(act(ACTIONS.slice(0, 1)));
+  const client = new Client(node.url);
+  const addresses = [
+    addressToBech32(BOB.hex, 'test'),
+    ...Array(1_000).fill('ab'.repeat(20)),
+    `0x${BOB.hex.toUpperCase()}`,
+  ];
+  const balance = await client.balance(BOB.hex);
+  const call = client.call.bind(client);
+  context.mock.method(client, 'call', (...args: Parameters<typeof call>) =>
+    call(...args).finally(() => commit(act(ACTIONS.slice(0, 1)))),
+  );
+  const found = await client.balancesOf(addresses.toReversed());
+  assert.deepEqual(found, [found[0], ...Array(1_000).fill(0n), found[0]]);
+  assert.ok(found[0]! >= balance);
+  assert.deepEqual(await client.balancesOf([]), []);
+  for (const bad of [[], addresses, [7], 'a'])
+    assert.equal((await node.post('/v1/query/account_balances', { addresses: bad })).status, 400);
+});
+
 test('a block that persistence failed to send is read from SQL, and requested again', async (context) => {
   await commit(act(ACTIONS.slice(0, 1)));
   const { mock } = context.mock.method(ledger.persistence.ask, 'results');
   mock.mockImplementationOnce(() => Promise.reject(new Error('too late')));
   for (const requests of [1, 2, 2]) {
-    await compare(hashes.slice(-1));
+    assert.deepEqual(
+      await node.query('tx', { hash: hashes.at(-1) }),
+      await oracle.query('tx', { hash: hashes.at(-1) }),
+    );
     assert.equal(mock.callCount(), requests);
   }
 });

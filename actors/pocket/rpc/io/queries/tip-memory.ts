@@ -1,26 +1,37 @@
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import { afterIo } from '../../../../../runtime/clock.ts';
+import { afterIo, type Clock } from '../../../../../runtime/clock.ts';
 import type { MessageOf } from '../../../../../runtime/messaging/protocol.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import type { SharedTip } from '../../../persistence/shared-tip.ts';
 import { RecentBlocks } from '../../core/recent-blocks.ts';
+import { BalanceCopy, type Balances } from '../../core/tip/balance-copy.ts';
 import { BalanceReader } from '../../core/tip/balance-reader.ts';
 import { ParamCache } from '../../core/tip/param-cache.ts';
 import { RecentTransactions } from '../../core/tip/recent-transactions.ts';
+
+interface MemoryOptions {
+  readonly tip: SharedTip;
+  readonly clock: Clock;
+  readonly persistence: Peer<PersistenceProtocol>;
+  readonly maxCopyBytes: number;
+}
 
 /** What queries know about the end of the chain without SQL. Each part gives exactly what SQL would, or nothing. */
 export class TipMemory {
   readonly tip: SharedTip;
   readonly balances: BalanceReader;
+  readonly copy: BalanceCopy;
   readonly blocks: RecentBlocks;
   readonly params: ParamCache;
   readonly transactions: RecentTransactions;
 
-  constructor(tip: SharedTip, persistence: Peer<PersistenceProtocol>) {
+  constructor({ tip, clock, persistence, maxCopyBytes }: MemoryOptions) {
     this.tip = tip;
     this.balances = new BalanceReader(tip, afterIo, async (accounts) =>
       persistence.ready ? (await persistence.ask('balances', { accounts })).tip : null,
     );
+    const fetch = (first: number, count: number) => persistence.ask('balancePage', { first, count });
+    this.copy = new BalanceCopy({ tip, clock, maxBytes: maxCopyBytes, fetch });
     this.blocks = new RecentBlocks(tip);
     this.params = new ParamCache(tip);
     this.transactions = new RecentTransactions(async (height) =>
@@ -28,7 +39,15 @@ export class TipMemory {
     );
   }
 
+  /** Null unless the height is that of the tip, or 0, and the copy is there. */
+  copiedBalances(addresses: readonly string[], height: bigint): Balances | null {
+    if (height !== 0n && height !== this.tip.height) return null;
+    const found = this.copy.read(addresses);
+    return height === 0n || found?.height === height ? found : null;
+  }
+
   onCommit(block: MessageOf<PersistenceProtocol['emit']['committed']>): void {
+    this.copy.onCommit(block);
     this.blocks.add(block);
     this.params.onCommit(block.height, block.params !== null);
     this.transactions.onCommit(block, block.resultsFrom);
@@ -36,6 +55,7 @@ export class TipMemory {
 
   /** Forgets everything, because the database may now hold another chain. */
   clear(): void {
+    this.copy.clear();
     this.blocks.clear();
     this.params.clear();
     this.transactions.clear();

@@ -1,24 +1,32 @@
 import type { FastifyInstance } from 'fastify';
 import { getBlock, listTxHashes } from '../../../api/routes/blocks.ts';
 import { getHeight } from '../../../api/routes/height.ts';
-import { getAccount, getAddress, getBalance, getSupply } from '../../../api/routes/holders/accounts.ts';
+import {
+  getAccount,
+  getAccountBalances,
+  getAddress,
+  getBalance,
+  getSupply,
+} from '../../../api/routes/holders/accounts.ts';
 import { getRetention } from '../../../api/routes/node.ts';
 import { getTx, listBlockTxs, listUnconfirmedTxs } from '../../../api/routes/transactions/transactions.ts';
 import { toBech32 } from '../../../chain/encoding/address-text.ts';
+import { fromHex } from '../../../chain/encoding/hex.ts';
 import { upokt } from '../../../chain/transactions/rows/row.ts';
+import { type Reply, toJson } from '../../core/json.ts';
 import { paginate, rangeOf } from '../../core/paging.ts';
-import type { RecentBlocks } from '../../core/recent-blocks.ts';
 import { renderBlock, renderIndexed, renderTransaction } from '../../core/render.ts';
+import { transferJson } from '../../core/transaction-json.ts';
 import type { ApiContext } from '../context.ts';
 import { JSON_TYPE } from '../error-responses.ts';
+import type { TipMemory } from '../queries/tip-memory.ts';
 import { register, registerRaw } from '../register.ts';
 
+/** The longest list of addresses, also in Bech32 and indented. */
+const ADDRESSES_BODY_BYTES = 128 * 1024;
+
 /** Routes that read blocks, transactions and the mempool. */
-export function registerChainRoutes(
-  app: FastifyInstance,
-  { queries, utility }: ApiContext,
-  recent: RecentBlocks,
-): void {
+export function registerChainRoutes(app: FastifyInstance, { queries, utility }: ApiContext, memory: TipMemory): void {
   register(app, getHeight, async () => ({ height: await queries.tip() }));
   register(app, getRetention, async () => {
     const { from_snapshot, ...extent } = await queries.extent();
@@ -26,7 +34,7 @@ export function registerChainRoutes(
   });
   registerRaw(app, listTxHashes, ({ from, to }, reply) => {
     reply.type(JSON_TYPE);
-    return recent.hashesJson(from, to) ?? queries.hashes(from, to);
+    return memory.blocks.hashesJson(from, to) ?? queries.hashes(from, to);
   });
   register(app, getBlock, async ({ height, hash }) => {
     const block = hash === undefined ? await queries.block(height) : await queries.blockByHash(hash);
@@ -40,10 +48,21 @@ export function registerChainRoutes(
     const rows = await queries.blockTransactions(height, { ...rangeOf(request), sort: request.sort });
     return { transactions: rows.map((row) => renderIndexed(row, fees)), total_txs: total, ...page };
   });
-  register(app, getTx, async ({ hash }) => {
-    const row = await queries.transaction(hash);
-    return renderIndexed(row, await queries.fees(row.height));
-  });
+  register(
+    app,
+    getTx,
+    async ({ hash }) => {
+      const row = await queries.transaction(hash);
+      return renderIndexed(row, await queries.fees(row.height));
+    },
+    {
+      fromMemory({ hash }) {
+        const row = memory.transactions.get(fromHex(hash));
+        const fees = row && memory.params.knownFees(row.height);
+        return row && fees ? transferJson(row, fees) : null;
+      },
+    },
+  );
   register(app, listUnconfirmedTxs, async (request) => {
     const { transactions, total } = await utility.ask('pending', { page: request.page, perPage: request.per_page });
     const page = paginate(request, total);
@@ -55,12 +74,37 @@ export function registerChainRoutes(
   });
 }
 
-export function registerAccountRoutes(app: FastifyInstance, { queries, addressPrefix }: ApiContext): void {
-  register(app, getAccount, async ({ address, height }) => ({
-    address,
-    coins: [upokt(await queries.balance(address, height))],
-  }));
-  register(app, getBalance, async ({ address, height }) => ({ balance: await queries.balance(address, height) }));
+export function registerAccountRoutes(
+  app: FastifyInstance,
+  { queries, addressPrefix }: ApiContext,
+  memory: TipMemory,
+): void {
+  const registerBalance = (
+    route: typeof getAccount | typeof getBalance,
+    render: (address: string, amount: bigint) => Reply<typeof route>,
+  ) =>
+    register(
+      app,
+      route,
+      async ({ address, height }) => render(address, (await queries.balances([address], height)).amounts[0]!),
+      {
+        fromMemory({ address, height }) {
+          const found = memory.copiedBalances([address], height);
+          return found && toJson(render(address, found.amounts[0]!));
+        },
+      },
+    );
+  registerBalance(getAccount, (address, amount) => ({ address, coins: [upokt(amount)] }));
+  registerBalance(getBalance, (_, balance) => ({ balance }));
+  register(
+    app,
+    getAccountBalances,
+    async (request) => {
+      const { height, amounts } = await queries.balances(request.addresses, request.height);
+      return { height, balances: request.addresses.map((address, at) => ({ address, amount: String(amounts[at]) })) };
+    },
+    { bodyLimit: ADDRESSES_BODY_BYTES },
+  );
   register(app, getSupply, async ({ height }) => {
     const { pools, accounts } = await queries.supply(height);
     return {
