@@ -107,6 +107,9 @@ function createHost({ config, key, gate, topics }: HostOptions): Promise<Host> {
     connectionEncrypters: [createEncrypter()],
     streamMuxers: [createMuxer(MAX_STREAMS)],
     connectionGater: relaxAfterHandshake(gate),
+    // By default a connected peer is forgotten after six hours without a new stream, and gossipsub is then not told of
+    // its disconnection. `prunePeerStore` bounds the store.
+    peerStore: { maxPeerAge: Number.POSITIVE_INFINITY },
     // A ping queues behind data already in flight, such as blocks that a peer is fetching.
     connectionMonitor: {
       pingInterval: PING_MS,
