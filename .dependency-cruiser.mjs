@@ -94,9 +94,9 @@ const rules = [
     },
   },
   {
-    name: 'wasm-imports-only-errors-and-paths',
-    from: { path: '^wasm/' },
-    to: { path: '^runtime/', pathNot: '^runtime/(errors|built|build-identity|v8-flags)\\.ts$' },
+    name: 'wasm-imports-only-errors-clock-and-paths',
+    from: { path: '^wasm/', pathNot: TEST_CODE },
+    to: { path: '^runtime/', pathNot: '^runtime/(errors|clock|built|build-identity|v8-flags)\\.ts$' },
   },
   {
     name: 'core-does-no-io',

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { VirtualClock } from '../../runtime/testing/virtual-clock.ts';
 import { hashMany } from '../hash/hash-many.ts';
 import { concatBytes, toArrays } from '../slices.ts';
 import { publicKeyOf, sign, verifySlices } from './ed25519.ts';
@@ -35,7 +36,7 @@ const valid = (count: number): SignedSlices => pack(Array.from({ length: count }
 const ones = (count: number): Uint8Array => new Uint8Array(count).fill(1);
 
 function poolFor(context: TestContext, options: Partial<VerifyPoolOptions> = {}): VerifyPool {
-  const pool = new VerifyPool({ threads: 2, onFailure: assert.ifError, ...options });
+  const pool = new VerifyPool({ threads: 2, clock: new VirtualClock(), onFailure: assert.ifError, ...options });
   context.after(() => pool.close());
   return pool;
 }
@@ -90,6 +91,14 @@ test('a full queue rejects work, and signals this in advance', async (context) =
   await assert.rejects(pool.verify(valid(1)), { code: 'VERIFY_POOL_CLOSED' });
 });
 
+test('a suspension of the process does not count against the threads', async (context) => {
+  const clock = new VirtualClock();
+  const result = poolFor(context, { clock }).verify(valid(1));
+  // A process that resumes runs its overdue timer before its threads can respond.
+  clock.step();
+  assert.deepEqual(await result, ones(1));
+});
+
 /** A worker module with this text until `repair` is called, and the real one afterwards. */
 function faultyWorker(context: TestContext, source: string) {
   const directory = mkdtempSync(join(tmpdir(), 'verify-pool-'));
@@ -111,20 +120,20 @@ const FAULTY_WORKERS: [string, string, boolean?][] = [
 
 for (const [how, source, isSilent] of FAULTY_WORKERS) {
   test(`if a thread ${how}, all pending work is rejected, and the pool works again after a pause`, async (context) => {
-    context.mock.timers.enable({ apis: ['setTimeout'] });
+    const clock = new VirtualClock();
     const { worker, repair } = faultyWorker(context, source);
     const failures: string[] = [];
-    const pool = poolFor(context, { worker, onFailure: ({ code }) => failures.push(code) });
+    const pool = poolFor(context, { worker, clock, onFailure: ({ code }) => failures.push(code) });
     // More tasks than threads, so that some wait in a queue.
     const work = [pool.verify(valid(130)), pool.hash('sha256', slices(5_000))];
     const rejected = Promise.all(work.map((one) => assert.rejects(one, { code: 'VERIFY_POOL_FAILED' })));
-    if (isSilent) context.mock.timers.tick(10_000);
+    if (isSilent) await clock.advance(10_000);
     await rejected;
     assert.deepEqual([pool.ready, failures], [false, ['VERIFY_POOL_FAILED']]);
     await assert.rejects(pool.verify(valid(1)), { code: 'VERIFY_POOL_FAILED' });
 
     repair();
-    context.mock.timers.tick(30_000);
+    await clock.advance(30_000);
     assert.equal(pool.ready, true);
     assert.deepEqual(await pool.verify(valid(130)), ones(130));
   });

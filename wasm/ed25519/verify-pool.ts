@@ -1,5 +1,6 @@
 import { Piscina } from 'piscina';
 import { EXTENSION } from '../../runtime/built.ts';
+import { afterAwake, type Clock } from '../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 import type { SliceAlgorithm } from '../hash/hash-slices.ts';
 import { concatBytes, type GappedSlices, type Slices } from '../slices.ts';
@@ -31,6 +32,7 @@ const YOUNG_HEAP_MB = 3;
 export interface VerifyPoolOptions {
   /** Maximum number of threads: the cores that the actors leave free. */
   readonly threads: number;
+  readonly clock: Clock;
   /** Called with VERIFY_POOL_FAILED when the pool pauses. */
   readonly onFailure: (error: CodedError) => void;
   /** The worker module. Tests substitute one that fails. */
@@ -60,7 +62,7 @@ export class VerifyPool {
   #pendingBytes = 0;
   /** Why the pool takes no work: it is paused or closed. */
   #refusal: CodedError | null = null;
-  #pause: NodeJS.Timeout | undefined;
+  #cancelPause: (() => void) | undefined;
   /** Rejects each unfinished batch. */
   readonly #batches = new Set<(reason: CodedError) => void>();
 
@@ -90,7 +92,7 @@ export class VerifyPool {
 
   /** Stops the threads. Unfinished tasks fail with VERIFY_POOL_CLOSED. */
   close(): Promise<void> {
-    clearTimeout(this.#pause);
+    this.#cancelPause?.();
     return this.#shut(new CodedError('VERIFY_POOL_CLOSED', 'The signature verification pool is closed.'));
   }
 
@@ -128,7 +130,7 @@ export class VerifyPool {
     const message = `A thread that verifies signatures failed: ${toErrorRecord(cause).message}`;
     const error = new CodedError('VERIFY_POOL_FAILED', message, { pause_ms: PAUSE_MS }, { cause });
     void this.#shut(error);
-    this.#pause = setTimeout(() => this.#open(), PAUSE_MS).unref();
+    this.#cancelPause = this.#options.clock.after(PAUSE_MS, () => this.#open());
     this.#options.onFailure(error);
     return error;
   }
@@ -139,7 +141,9 @@ export class VerifyPool {
     const [items, bytes] = [whole.starts.length, whole.bytes.length];
     this.#reserve(items, bytes);
     const size = Math.min(TASK_ITEMS_MAX, Math.max(taskMin, Math.ceil(items / this.#lanes.length)));
-    const deadline = setTimeout(() => this.#fail(new Error(`no result within ${DEADLINE_MS} ms`)), DEADLINE_MS);
+    const cancelDeadline = afterAwake(this.#options.clock, DEADLINE_MS, () =>
+      this.#fail(new Error(`no result within ${DEADLINE_MS} ms`)),
+    );
     let abort!: (reason: CodedError) => void;
     const aborted = new Promise<never>((_, reject) => {
       abort = reject;
@@ -154,7 +158,7 @@ export class VerifyPool {
       throw this.#fail(error);
     } finally {
       this.#batches.delete(abort);
-      clearTimeout(deadline);
+      cancelDeadline();
       this.#pendingItems -= items;
       this.#pendingBytes -= bytes;
     }

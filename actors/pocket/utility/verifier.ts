@@ -61,7 +61,7 @@ export class Verifier {
     this.#networkId = networkId;
     const onFailure = (error: CodedError): void =>
       log.warn({ error: toErrorRecord(error) }, 'verifying signatures without worker threads for a while');
-    this.#pool = threads > 0 ? new VerifyPool({ threads, onFailure }) : undefined;
+    this.#pool = threads > 0 ? new VerifyPool({ threads, clock, onFailure }) : undefined;
   }
 
   /** True while worker threads take work. */

@@ -72,6 +72,16 @@ describe('a framed stream', () => {
     assert.equal(stream.status, 'aborted');
   });
 
+  it('does not blame the peer for a suspension of this process', () => {
+    const { stream, received, clock } = framed();
+    const frame = encodeFrame(1, new Uint8Array(500));
+    stream.receive(frame.subarray(0, 100));
+    // A process that resumes runs its overdue timer before it reads its sockets.
+    clock.step();
+    stream.receive(frame.subarray(100));
+    assert.deepEqual(received, ['frame 1']);
+  });
+
   it('writes a large frame with backpressure', async () => {
     const { stream, received, framed: writer } = framed();
     writer.write(new Uint8Array(5 * 65_536 + 10));

@@ -1,6 +1,6 @@
 import '../../util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
-import type { Clock } from '../../clock.ts';
+import { afterAwake, type Clock } from '../../clock.ts';
 import { hasCode } from '../../errors.ts';
 import { type Frame, FrameReader } from '../../formats/frame.ts';
 
@@ -129,7 +129,7 @@ export class FramedStream {
     }
     if (this.#cancelTimeout !== undefined) return;
     this.#receivedThen = this.#received;
-    this.#cancelTimeout = this.#clock.after(FRAME_TIMEOUT_MS, () => {
+    this.#cancelTimeout = afterAwake(this.#clock, FRAME_TIMEOUT_MS, () => {
       this.#cancelTimeout = undefined;
       if (this.#received - this.#receivedThen >= MIN_PROGRESS_BYTES) this.#watch(true);
       else this.#break('frame_timeout', undefined);
