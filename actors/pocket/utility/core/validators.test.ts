@@ -171,6 +171,21 @@ test('a pause cannot end before its minimum duration, and ending it resets the m
   assert.deepEqual([c.validator(alice).pausedHeight, c.validator(alice).missedBlocks], [NO_HEIGHT, 0n]);
 });
 
+test('a pause or an unpause that overtakes an edit of the stake changes the result of neither', () => {
+  for (const verb of ['Pause', 'Unpause'] as const) {
+    const messages = [editOf(alice, 2n * STAKE), actorMessageOf(verb, alice)];
+    const [inOrder, overtaken] = [messages, messages.toReversed()].map((order) => {
+      const c = chain();
+      if (verb === 'Unpause') c.do(actorMessageOf('Pause', alice));
+      c.to(2n);
+      for (const message of order) assert.deepEqual(c.do(message), [0]);
+      const { pausedHeight, ...validator } = c.validator(alice);
+      return { ...validator, isPaused: pausedHeight !== NO_HEIGHT };
+    });
+    assert.deepEqual(overtaken, inOrder);
+  }
+});
+
 test('a validator that stays paused too long begins unstaking, once', () => {
   const c = chain();
   c.do(actorMessageOf('Pause', alice));

@@ -40,7 +40,10 @@ export class Lanes {
     return this.#all.flatMap((lane) => lane.entries());
   }
 
-  /** An exit must not overtake its sender's earlier messages, which could then fail. */
+  /**
+   * An exit must not overtake its sender's earlier messages, which could then fail. A pause or an unpause may: it is
+   * urgent, and an edit of the stake has the same result before and after it.
+   */
   #openTo(prepared: PreparedTransaction, isFirst: boolean) {
     if (isFirst) return this.#all;
     if (statusChangeOf(prepared)?.type === 'utility.MessageUnstake') return [];
