@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { checkFile } from './check-file.ts';
 import { Tally } from './tally.ts';
 
-const file = process.env.PROTOCOL_5_VECTORS ?? '../shared/vectors/protocol-5.json';
-const skip = existsSync(file) ? false : 'PROTOCOL_5_VECTORS names no file of vectors';
-
-test('epochs, leaders, delegations and tallies equal those of an independent model', { skip }, () => {
+test('epochs, leaders, delegations and tallies equal those of an independent model', () => {
   const tally = new Tally();
-  checkFile(file, tally);
+  checkFile(new URL('../../../test/vectors/protocol-5.json', import.meta.url), tally);
   assert.deepEqual(tally.failures, []);
   assert.deepEqual(
     [...tally.counts.keys()],
