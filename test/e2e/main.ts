@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { CACHE } from '../support/cache.ts';
 import { ROOT } from '../support/pages.ts';
+import { PUBLIC_DATA } from '../support/public-data.ts';
 import { hasChanged, hasCommit } from './git.ts';
 import { HELP, type Options, parseOptions, UsageError } from './options.ts';
 import { type Job, planJobs } from './plan.ts';
@@ -18,7 +19,12 @@ const EXIT_INTERRUPTED = 130;
 /** A scenario fails by itself when its progress stops. These limits are for one that hangs in spite of that. */
 const LIMIT_SECONDS = { short: 30 * 60, full: 4 * 60 * 60 };
 
-async function runAll(jobs: readonly Job[], { full, args, strict, budgetSeconds }: Options): Promise<number> {
+function printMissingData(): void {
+  for (const { skip } of Object.values(PUBLIC_DATA))
+    if (skip) console.log(`Tests were skipped, because ${skip}. See test/vectors/README.md.`);
+}
+
+async function runAll(jobs: readonly Job[], { names, full, args, strict, budgetSeconds }: Options): Promise<number> {
   const interrupt = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort(signal));
   const announce = (name: string, text: string) => console.log(`=== ${formatTime(process.uptime())} ${name}: ${text}`);
@@ -47,6 +53,7 @@ async function runAll(jobs: readonly Job[], { full, args, strict, budgetSeconds 
   };
   const results = await runJobs(jobs, machine);
 
+  if (names.length === 0) printMissingData();
   const summary = formatSummary(jobs, results, process.uptime());
   if (hasLogs) writeFileSync(join(LOGS, 'summary.txt'), `${summary}\n`);
   console.log(`\n${summary}`);

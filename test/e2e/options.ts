@@ -23,7 +23,7 @@ Options:
   --list             Print the scenarios and run nothing
   --full             Use the full sizes, and add the repetitions that precede a release. That takes hours
   --since COMMIT     Run the long Kubernetes scenario if operator/ or deploy/ differs from this commit
-  --strict           Fail if a scenario or one of its tests is skipped
+  --strict           Fail if a scenario is left out, or it or one of its tests lacks a program
   --budget SECONDS   Start no scenario after this time, except those that run test files
   -- ARGUMENT…       Run one scenario with these arguments in place of those of its size
   -h, --help         Print this text

@@ -39,6 +39,6 @@ export function formatSummary(jobs: readonly Job[], results: readonly Result[], 
     ...scenarios
       .filter(({ outcome }) => outcome !== 'passed')
       .map((result) => `${result.outcome.toUpperCase()}. Repeat it with: ${jobOf(result)!.repeat}`),
-    `${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`,
+    `${count('passed')} passed, ${count('failed')} failed, ${count('skipped') + count('left out') + count('no data')} skipped`,
   ].join('\n');
 }

@@ -1,5 +1,4 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../support/pages.ts';
 import { findChromium, findProgram } from '../support/programs.ts';
@@ -45,9 +44,4 @@ export const valkey: Requirement = () =>
 export const python: Requirement = () => {
   const check = 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 11))';
   return spawnSync('python3', ['-c', check]).status === 0 ? null : 'Python 3.11 or later, with venv';
-};
-
-export const byronFixtures: Requirement = () => {
-  const directory = process.env.BYRON_FIXTURES;
-  return directory && existsSync(join(directory, 'mainnet')) ? null : 'main-net blocks in BYRON_FIXTURES';
 };

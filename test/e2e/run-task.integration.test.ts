@@ -61,6 +61,16 @@ describe('a task', { concurrency: true }, () => {
     assert.equal(await skipping('it', 'true'), 'passed');
   });
 
+  it('passes if a test lacks only public data', async () => {
+    const script = `process.env = {};
+      import('./dist/test/support/public-data.js').then(({ PUBLIC_DATA }) => {
+        for (const { skip } of Object.values(PUBLIC_DATA)) require('node:test').it('a', { skip }, () => {});
+      })`;
+    const { exit, output } = start(script);
+    assert.equal((await exit).outcome, 'passed');
+    assert.match(output(), /IBC_FIXTURES is not set: .* from github.com/);
+  });
+
   it('passes an interrupt on to its processes', async () => {
     const child = `process.on('SIGINT', () => { console.log('stopped'); process.exit(); }); console.log('up'); ${HANG}`;
     const parent = `process.on('SIGINT', () => {});

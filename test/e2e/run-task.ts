@@ -9,7 +9,7 @@ import type { Result } from './schedule.ts';
 /** Time for a scenario to stop its nodes before it is killed. What it leaves behind gets the same time again. */
 const GRACE_MS = 15_000;
 /** How the spec reporter prints a test or a suite that was skipped because the machine lacks something. */
-const SKIPPED_TEST = /^\s*﹣ .* # (.*(?:needs|missing|installed|not found|names no directory).*)$/m;
+const SKIPPED_TEST = /^\s*﹣ .* # (.*(?:needs|missing|installed|not found).*)$/m;
 
 export interface RunOptions {
   readonly timeoutSeconds: number;

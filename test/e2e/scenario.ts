@@ -1,3 +1,5 @@
+import type { PublicData } from '../support/public-data.ts';
+
 /** Stands for the path of a built checkout of this commit. The runner builds it from the Git history. */
 export interface Release {
   readonly commit: string;
@@ -35,6 +37,8 @@ export interface Scenario extends Task {
   /** It fills two cores by itself, so nothing runs beside it. */
   readonly isAlone?: true;
   readonly needs?: readonly Requirement[];
+  /** Without these files it does not run, which does not fail even a strict run. */
+  readonly data?: PublicData;
   /** They run before it, in this order. A `Release` among the arguments needs no entry. */
   readonly prepare?: readonly Task[];
 }

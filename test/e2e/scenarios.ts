@@ -1,6 +1,7 @@
 /** The table of `npm run test:e2e`. See docs/internals/testing.md. */
 import { randomInt } from 'node:crypto';
-import { byronFixtures, chromium, goFor, linux, mountNamespace, programs, python, valkey } from './requirements.ts';
+import { PUBLIC_DATA } from '../support/public-data.ts';
+import { chromium, goFor, linux, mountNamespace, programs, python, valkey } from './requirements.ts';
 import { preparation, type Release, type Scenario } from './scenario.ts';
 
 /** The last release whose local network has relays and protocol version 1. */
@@ -233,7 +234,8 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'The Byron proxy with the legacy transport of python-cardano',
     command: ['dist/test/peers/legacy.js'],
     cpuSeconds: 35,
-    needs: [python, programs('cc'), byronFixtures],
+    needs: [python, programs('cc')],
+    data: PUBLIC_DATA.byron,
     prepare: [byronPeer('python-cardano', 'installPythonCardano')],
   },
 

@@ -49,12 +49,22 @@ test('a job that lacks a program fails only a strict run', async () => {
   assert.deepEqual([starts, hasPassed(results, false), hasPassed(results, true)], [[], true, false]);
 });
 
-test('after the deadline, only test files run, and the summary names the rest', async () => {
-  const { starts, summary } = await run(
+test('after the deadline, only test files run, and the rest are named and fail a strict run', async () => {
+  const { starts, results, summary } = await run(
     { a: {}, b: {}, files: { command: ['scripts/test.mjs'], isAlone: true } },
     [],
     1,
   );
   assert.deepEqual(starts, ['a', 'files']);
   assert.match(summary, /LEFT OUT. Repeat it with: npm run test:e2e -- b/);
+  assert.deepEqual([hasPassed(results, false), hasPassed(results, true)], [true, false]);
+});
+
+test('a job without its public data is named, and passes a strict run', async () => {
+  const { starts, results, summary } = await run({
+    a: { data: { directory: '', skip: 'BLOCKS is not set' } },
+    b: { data: { directory: 'blocks', skip: false } },
+  });
+  assert.deepEqual([starts, hasPassed(results, true)], [['b'], true]);
+  assert.match(summary, /^a +no data .* BLOCKS is not set$/m);
 });

@@ -3,7 +3,7 @@ import type { Task } from './scenario.ts';
 
 export interface Result {
   readonly task: Task;
-  readonly outcome: 'passed' | 'failed' | 'skipped' | 'left out';
+  readonly outcome: 'passed' | 'failed' | 'skipped' | 'left out' | 'no data';
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly reason?: string;
@@ -25,6 +25,8 @@ export async function runJobs(jobs: readonly Job[], machine: Machine): Promise<R
   const results: Result[] = [];
 
   async function runJob(job: Job): Promise<Result> {
+    const { data } = job.scenario;
+    if (data?.skip) return { ...NOT_RUN, task: job, outcome: 'no data', reason: data.skip };
     const missing = machine.findMissing(job);
     if (missing.length > 0)
       return { ...NOT_RUN, task: job, outcome: 'skipped', reason: `it needs ${missing.join('; ')}` };
@@ -49,5 +51,6 @@ export async function runJobs(jobs: readonly Job[], machine: Machine): Promise<R
 }
 
 export function hasPassed(results: readonly Result[], isStrict: boolean): boolean {
-  return !results.some(({ outcome }) => outcome === 'failed' || (isStrict && outcome === 'skipped'));
+  const failing: Result['outcome'][] = isStrict ? ['failed', 'skipped', 'left out'] : ['failed'];
+  return !results.some(({ outcome }) => failing.includes(outcome));
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -22,10 +22,9 @@ import { OldNode } from '../../actors/byron/legacy/testing/old-node.ts';
 import { startNode } from '../../actors/byron/testing/node.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { until } from '../support/command.ts';
+import { PUBLIC_DATA } from '../support/public-data.ts';
 
-const fixtures = process.env.BYRON_FIXTURES ?? '';
-const hasFixtures = existsSync(join(fixtures, 'legacy'));
-const options = { skip: hasFixtures ? false : 'BYRON_FIXTURES names no directory with legacy/session.json' };
+const { directory: fixtures, ...options } = PUBLIC_DATA.byron;
 
 const MAGIC = 764_824_073;
 /** The peer data of the recorded programs, which support other conversations than the proxy. */

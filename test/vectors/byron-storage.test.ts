@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { splitBlocks } from '../../actors/byron/chain/block-stream.ts';
@@ -9,10 +9,10 @@ import { ChainReader } from '../../actors/byron/storage/reader.ts';
 import { openChain } from '../../actors/byron/storage/testing/chains.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../wasm/bytes.ts';
+import { PUBLIC_DATA } from '../support/public-data.ts';
 
 /** A directory with mainnet blocks and genesis files, which are not part of the project. */
-const fixtures = process.env.BYRON_FIXTURES ?? '';
-const options = { skip: existsSync(join(fixtures, 'mainnet')) ? false : 'BYRON_FIXTURES names no directory of blocks' };
+const { directory: fixtures, ...options } = PUBLIC_DATA.byron;
 
 test('2,301 mainnet objects are stored on disk in the known layout, and survive a restart', options, async (t) => {
   const genesis = readGenesis(readFileSync(join(fixtures, 'genesis/mainnet-byron-genesis.json'), 'utf8'));

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -9,6 +9,7 @@ import { genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
 import { encodeFrame, FrameReader } from '../../actors/byron/network/core/frame.ts';
 import { startNode } from '../../actors/byron/testing/node.ts';
 import { toHex } from '../../wasm/bytes.ts';
+import { PUBLIC_DATA } from '../support/public-data.ts';
 import { readVectors } from './read.ts';
 
 /** A recorded exchange between two third-party programs. */
@@ -23,8 +24,7 @@ const { sessions } = readVectors(VECTORS) as { sessions: [{ frames: Recorded[] }
 const MAIN_MAGIC = 764_824_073;
 
 /** A directory with mainnet blocks and genesis files, which are not part of the project. */
-const fixtures = process.env.BYRON_FIXTURES ?? '';
-const options = { skip: existsSync(join(fixtures, 'mainnet')) ? false : 'BYRON_FIXTURES names no directory of blocks' };
+const { directory: fixtures, ...options } = PUBLIC_DATA.byron;
 
 /** Everything that one side sent in a protocol, in hex. */
 function sentBy(frames: readonly Recorded[], from: Recorded['from'], protocol: number): string {

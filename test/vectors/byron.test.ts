@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { decodeBlock } from '../../actors/byron/chain/block.ts';
@@ -18,12 +18,10 @@ import { UtxoDiff } from '../../actors/byron/ledger/core/utxo.ts';
 import { encodeUpdateState } from '../../actors/byron/storage/core/update-state.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { verify } from '../../wasm/ed25519/ed25519.ts';
+import { PUBLIC_DATA } from '../support/public-data.ts';
 
 /** A directory with mainnet blocks and genesis files, which are not part of the project. */
-const directory = process.env.BYRON_FIXTURES ?? '';
-const options = {
-  skip: existsSync(join(directory, 'mainnet')) ? false : 'BYRON_FIXTURES names no directory of blocks',
-};
+const { directory, ...options } = PUBLIC_DATA.byron;
 
 const bytesOf = (name: string): Uint8Array => new Uint8Array(readFileSync(join(directory, name)));
 const jsonOf = (name: string) => JSON.parse(readFileSync(join(directory, name), 'utf8'));

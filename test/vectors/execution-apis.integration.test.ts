@@ -1,15 +1,12 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
+import { PUBLIC_DATA } from '../support/public-data.ts';
 import { RelayWorld } from '../support/relays/relay-world.ts';
 import { type RecordedExchange, RecordedNode, readExchanges } from './recorded-node.ts';
 
-const directory = process.env.EXECUTION_APIS_FIXTURES ?? '';
-const skip = existsSync(join(directory, 'eth_blockNumber'))
-  ? false
-  : 'EXECUTION_APIS_FIXTURES names no directory of recorded Ethereum calls';
+const { directory, skip } = PUBLIC_DATA.executionApis;
 
 /** Sends each request in turn. */
 async function replay(url: string, exchanges: readonly RecordedExchange[]) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { create } from '@bufbuild/protobuf';
@@ -14,10 +14,10 @@ import { fromNs, NS_PER_MS } from '../../actors/pocket/chain/ibc/tendermint/time
 import { consensusStateOf, verifyUpdate } from '../../actors/pocket/chain/ibc/tendermint/verify-header.ts';
 import { commitResult, validatorsResult } from '../../actors/pocket/ibc-relayer/core/cosmos/comet-json.ts';
 import { listDirectory } from '../../runtime/util/list-directory.ts';
+import { PUBLIC_DATA } from '../support/public-data.ts';
 
 /** The public vectors are not part of the project. */
-const directory = process.env.IBC_FIXTURES ?? '';
-const skip = existsSync(join(directory, 'ics23')) ? false : 'IBC_FIXTURES names no directory of IBC vectors';
+const { directory, skip } = PUBLIC_DATA.ibc;
 
 /** The light client vectors are in the JSON of tendermint-rs. These are CometBFT's spellings of its null values. */
 const EMPTY: Record<string, unknown> = {
