@@ -4,9 +4,10 @@ import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { dereference } from '../../actors/pocket/rpc/testing/dereference.ts';
 import { hasCommit } from '../../test/e2e/git.ts';
+import { LATEST_RELEASE } from '../../test/e2e/scenarios.ts';
 import { ROOT, readPage } from '../../test/support/pages.ts';
 
-const LAST_RELEASE = '5cf04651';
+const LAST_RELEASE = LATEST_RELEASE.commit;
 const skip = !hasCommit(ROOT, LAST_RELEASE) && `it needs commit ${LAST_RELEASE} in the Git history`;
 
 const captures = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map((match) => match[1]!);

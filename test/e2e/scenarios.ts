@@ -8,8 +8,9 @@ import { preparation, type Release, type Scenario } from './scenario.ts';
 const RELEASE_0_1: Release = { commit: '836d28e9' };
 const RELEASE_0_5: Release = { commit: 'f55cd62b' };
 const RELEASE_0_6: Release = { commit: '10af3116' };
-/** Benchmarks compare with it too. */
-export const LATEST_RELEASE: Release = { commit: '5cf04651' };
+const RELEASE_0_7: Release = { commit: '5cf04651' };
+/** Its programs must keep working, and benchmarks compare with it. */
+export const LATEST_RELEASE: Release = { commit: '847d6c34' };
 const RELEASED_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--latest', LATEST_RELEASE];
 
 const INTEGRATION_FILES = ['scripts/test.mjs', '--integration'];
@@ -266,6 +267,23 @@ export const SCENARIOS: readonly Scenario[] = [
     short: [RELEASE_0_6, ...RELEASED_PROGRAMS],
     // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
     full: [RELEASE_0_1, ...RELEASED_PROGRAMS, '--client', RELEASE_0_5],
+  },
+  {
+    name: 'upgrade-0.7',
+    summary: 'The same upgrade, beside a node of 0.7.0',
+    command: ['dist/test/upgrade/main.js'],
+    cpuSeconds: 240,
+    short: [RELEASE_0_6, '--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--latest', RELEASE_0_7],
+    isFullOnly: true,
+  },
+  {
+    name: 'compatibility',
+    summary: "The last release's library tests, examples and recipes pass unchanged on this build",
+    command: ['dist/test/compatibility/main.js'],
+    cpuSeconds: 230,
+    short: [LATEST_RELEASE],
+    full: [LATEST_RELEASE, '--full'],
+    needs: [python],
   },
   {
     name: 'relay-compatibility',

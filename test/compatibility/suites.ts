@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { runExamples } from './examples.ts';
+import { runManual, runTestFile } from './run-tests.ts';
+import { checkTypes } from './types.ts';
+import type { FailedTest } from './verdict.ts';
+
+export interface Suite {
+  readonly name: string;
+  readonly isFullOnly?: boolean;
+  run(): Promise<FailedTest[]>;
+}
+
+/** The release's test files, by the start of their paths. */
+const LIBRARY_TESTS = [
+  'runtime/library/',
+  'test/actor-contract/',
+  'sdk/client/',
+  'actors/pocket/chain/blocks/beacon',
+  'actors/pocket/chain/blocks/light-client',
+  'actors/pocket/chain/proofs/state-proof',
+];
+/** It passes public values to internal functions, whose types are narrower. */
+const UNTYPED_TEST = 'sdk/client/client.test.ts';
+/** These run the guides' programs on a real node. */
+const NODE_TESTS = ['test/node/proofs', 'test/node/extensions'];
+const FULL_ONLY_TESTS = ['test/node/extensions'];
+
+const SHORT_RECIPES = ['readme', 'keys', 'offline', 'pay', 'governance', 'start'];
+
+/** @param files the release's source files */
+export function listSuites(workspace: string, files: readonly string[]): Suite[] {
+  const testsAt = (start: string): string[] => {
+    const found = files.filter((file) => file.startsWith(start) && file.endsWith('.test.ts'));
+    assert.ok(found.length > 0, `The release has no test at ${start}. Update test/compatibility/suites.ts.`);
+    return found;
+  };
+  const fullOnly = FULL_ONLY_TESTS.flatMap(testsAt);
+  const typed = LIBRARY_TESTS.flatMap(testsAt).filter((file) => file !== UNTYPED_TEST);
+  return [
+    { name: 'types', run: () => checkTypes(workspace, typed) },
+    ...[...LIBRARY_TESTS, ...NODE_TESTS].flatMap(testsAt).map((name) => ({
+      name,
+      isFullOnly: fullOnly.includes(name),
+      run: () => runTestFile(join(workspace, 'dist', name.replace(/\.ts$/, '.js'))),
+    })),
+    { name: 'examples', run: () => runExamples(workspace) },
+    { name: 'recipes', run: () => runManual(workspace, SHORT_RECIPES) },
+    { name: 'manual', isFullOnly: true, run: () => runManual(workspace, []) },
+  ];
+}

@@ -1,0 +1,38 @@
+/** A workspace has the sources, tests and manual of a release, around the product of this checkout. */
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { listDirectory } from '../../runtime/util/list-directory.ts';
+import { outputOf } from '../support/command.ts';
+import { ROOT } from '../support/pages.ts';
+import { redirectExports } from './redirect.ts';
+
+/** The release's own product is left out, so no test can run it by mistake. */
+const NOT_COPIED = /^(\.git|bin|dist|(.*\/)?node_modules)$/;
+const PRODUCT = ['bin', 'dist/threads', 'dist/client', 'dist/types'];
+export const TSC = 'node_modules/typescript-native/bin/tsc';
+
+export function importFrom<Module>(workspace: string, path: string): Promise<Module> {
+  return import(pathToFileURL(join(workspace, path)).href);
+}
+
+/** Returns the paths of the release's source files. @param release an installed and built checkout */
+export async function createWorkspace(release: string, workspace: string): Promise<string[]> {
+  cpSync(release, workspace, { recursive: true, filter: (path) => !NOT_COPIED.test(relative(release, path)) });
+  const files = listDirectory(workspace, { recursive: true }).filter((file) => file.endsWith('.ts'));
+  const sources = new Map(files.map((file) => [file, readFileSync(join(workspace, file), 'utf8')]));
+  for (const [file, text] of redirectExports(sources)) writeFileSync(join(workspace, file), text);
+  symlinkSync(join(release, 'node_modules'), join(workspace, 'node_modules'));
+  await compile(workspace);
+  // Inside a package, its name resolves through its own `exports`.
+  cpSync(join(ROOT, 'package.json'), join(workspace, 'package.json'));
+  for (const path of PRODUCT) symlinkSync(join(ROOT, path), join(workspace, path));
+  return files.sort();
+}
+
+/** The release's build of its tests, without the bundles of its node. Its packages get their patches and fixed seeds. */
+async function compile(cwd: string): Promise<void> {
+  await outputOf([process.execPath, TSC, '--noCheck', '--incremental', 'false', '--sourceMap', 'false'], { cwd });
+  const call = [process.execPath, join(ROOT, 'dist/test/e2e/call.js')];
+  await outputOf([...call, 'scripts/build/packages.mjs', 'bundlePackages', cwd, join(cwd, 'dist')], { cwd });
+}
