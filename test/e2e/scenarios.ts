@@ -286,6 +286,14 @@ export const SCENARIOS: readonly Scenario[] = [
     needs: [python],
   },
   {
+    name: 'go-client',
+    summary: 'A generated Go client compiles, and decodes the responses of this and a later release',
+    command: ['dist/test/api-contract/go-client/main.js'],
+    cpuSeconds: 60,
+    isFullOnly: true,
+    needs: [python, programs('java', 'go')],
+  },
+  {
     name: 'relay-compatibility',
     summary: 'Gateways and servicers work with those of 0.1.0 and 0.5.0',
     command: ['dist/test/upgrade/older-relays.js'],
