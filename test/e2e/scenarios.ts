@@ -1,14 +1,16 @@
 /** The table of `npm run test:e2e`. See docs/internals/testing.md. */
 import { randomInt } from 'node:crypto';
-import { byronFixtures, chromium, goFor, linux, mountNamespace, programs, python, valkey } from './requirements.ts';
+import { PUBLIC_DATA } from '../support/public-data.ts';
+import { chromium, goFor, linux, mountNamespace, programs, python, valkey } from './requirements.ts';
 import { preparation, type Release, type Scenario } from './scenario.ts';
 
 /** The last release whose local network has relays and protocol version 1. */
 const RELEASE_0_1: Release = { commit: '836d28e9' };
 const RELEASE_0_5: Release = { commit: 'f55cd62b' };
 const RELEASE_0_6: Release = { commit: '10af3116' };
-/** Benchmarks compare with it too. */
-export const LATEST_RELEASE: Release = { commit: '5cf04651' };
+const RELEASE_0_7: Release = { commit: '5cf04651' };
+/** Its programs must keep working, and benchmarks compare with it. */
+export const LATEST_RELEASE: Release = { commit: '847d6c34' };
 const RELEASED_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--latest', LATEST_RELEASE];
 
 const INTEGRATION_FILES = ['scripts/test.mjs', '--integration'];
@@ -233,7 +235,8 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'The Byron proxy with the legacy transport of python-cardano',
     command: ['dist/test/peers/legacy.js'],
     cpuSeconds: 35,
-    needs: [python, programs('cc'), byronFixtures],
+    needs: [python, programs('cc')],
+    data: PUBLIC_DATA.byron,
     prepare: [byronPeer('python-cardano', 'installPythonCardano')],
   },
 
@@ -264,6 +267,31 @@ export const SCENARIOS: readonly Scenario[] = [
     short: [RELEASE_0_6, ...RELEASED_PROGRAMS],
     // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
     full: [RELEASE_0_1, ...RELEASED_PROGRAMS, '--client', RELEASE_0_5],
+  },
+  {
+    name: 'upgrade-0.7',
+    summary: 'The same upgrade, beside a node of 0.7.0',
+    command: ['dist/test/upgrade/main.js'],
+    cpuSeconds: 240,
+    short: [RELEASE_0_6, '--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--latest', RELEASE_0_7],
+    isFullOnly: true,
+  },
+  {
+    name: 'compatibility',
+    summary: "The last release's library tests, examples and recipes pass unchanged on this build",
+    command: ['dist/test/compatibility/main.js'],
+    cpuSeconds: 230,
+    short: [LATEST_RELEASE],
+    full: [LATEST_RELEASE, '--full'],
+    needs: [python],
+  },
+  {
+    name: 'go-client',
+    summary: 'A generated Go client compiles, and decodes the responses of this and a later release',
+    command: ['dist/test/api-contract/go-client/main.js'],
+    cpuSeconds: 60,
+    isFullOnly: true,
+    needs: [python, programs('java', 'go')],
   },
   {
     name: 'relay-compatibility',
