@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { STEP_COMMIT, STEP_DECIDE, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
+import { STEP_COMMIT, STEP_DECIDE, STEP_PRECOMMIT, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
 import {
   block,
   certificate,
@@ -62,4 +62,15 @@ test("a flood of proposals displaces only its author's", () => {
   assert.equal(node.state.catchup?.blocks.length, 16);
   node.take(prepare(first));
   assert.equal(node.state.height, 3n);
+});
+
+test('neither an oversized block nor a QC of an earlier step is kept', () => {
+  const node = behind();
+  const justify = certificate(STEP_PREPARE, second.hash, 0, 3, 3n);
+  node.take(
+    proposeSecond({ ...second, bytes: new Uint8Array(node.state.settings.maxBlockBytes + 1) }),
+    message({ height: 3n, step: STEP_PRECOMMIT, blockHash: second.hash, justify }),
+  );
+  const { blocks, commitQcs } = node.state.catchup!;
+  assert.deepEqual([blocks.length, commitQcs.has(3n)], [0, false]);
 });
