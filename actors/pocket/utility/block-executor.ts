@@ -4,14 +4,7 @@ import { runSteps, type Steps } from '../../../runtime/util/steps.ts';
 import { ABSENT } from '../../../wasm/key-table.ts';
 import { paramsAfter } from '../chain/activation/activation.ts';
 import { findHaltReason } from '../chain/activation/halt.ts';
-import {
-  bodyRootOf,
-  encodeHeader,
-  HASH_BYTES,
-  type LocatedBlock,
-  locateBlock,
-  requireBodyRoot,
-} from '../chain/blocks/block.ts';
+import { bodyRootOf, encodeHeader, HASH_BYTES, type LocatedBlock, locateBlock } from '../chain/blocks/block.ts';
 import { type Body, fieldBytes, joinBlock } from '../chain/blocks/body.ts';
 import { splitValues } from '../chain/blocks/value-parts.ts';
 import { hexHashes } from '../chain/encoding/hash-list.ts';
@@ -136,13 +129,8 @@ export class BlockExecutor {
   }
 
   /** @throws CodedError BLOCK_INVALID, PARENT_UNKNOWN */
-  execute(
-    bytes: Uint8Array,
-    isDecided: boolean,
-    trace: string,
-    isBodyVerified = false,
-  ): Promise<{ blockHash: Uint8Array }> {
-    return this.prioritize(this.#execute(bytes, { isDecided, isBodyVerified }, trace));
+  execute(bytes: Uint8Array, isDecided: boolean, trace: string): Promise<{ blockHash: Uint8Array }> {
+    return this.prioritize(this.#execute(bytes, isDecided, trace));
   }
 
   /** Verifies the signatures of blocks that are about to be executed in one batch. It pays off for small blocks. */
@@ -182,17 +170,12 @@ export class BlockExecutor {
     return { block: joinBlock(staged.header, batch.transactions.bytes), blockHash: staged.blockHash };
   }
 
-  async #execute(
-    bytes: Uint8Array,
-    { isDecided, isBodyVerified }: { isDecided: boolean; isBodyVerified: boolean },
-    trace: string,
-  ): Promise<{ blockHash: Uint8Array }> {
+  async #execute(bytes: Uint8Array, isDecided: boolean, trace: string): Promise<{ blockHash: Uint8Array }> {
     const stop = this.#metrics.apply_seconds.startTimer();
     const sinceNs = this.#context.clock.monotonicNs();
     const block = asBlockValidation(() => locateBlock(bytes));
     const { header } = block;
     checkBlock(block, bytes.length, this.#rules.genesis);
-    if (!isBodyVerified) asBlockValidation(() => requireBodyRoot(block));
     const early = await this.previews.take(block);
     const { clock } = this.#context;
     const beganMs = clock.monotonicMs() - (early?.tookMs ?? 0);

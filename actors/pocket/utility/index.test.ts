@@ -33,8 +33,8 @@ afterEach(async () => {
   for (const { host } of running.splice(0)) await host.stop();
 });
 
-async function world(settings: object = {}, genesis = GENESIS): Promise<World> {
-  const made = new World(genesis, settings);
+async function world(settings: object = {}, genesis = GENESIS, haltHeight?: number): Promise<World> {
+  const made = new World(genesis, settings, haltHeight);
   running.push(made);
   await made.host.start();
   await made.host.advance(1_000);
@@ -123,7 +123,6 @@ test('another node executes the block to the same hash; a modified block is reje
 
   const { header, transactions } = decodeBlock(block);
   const variants: [RegExp, object][] = [
-    [/BODY_ROOT_MISMATCH/, { bodyRoot: new Uint8Array(32).fill(9) }],
     [/STATE_HASH_MISMATCH/, { stateHash: new Uint8Array(32).fill(9) }],
     [/previous state hash/, { prevStateHash: new Uint8Array(32).fill(9) }],
     [/not an active validator/, { proposerAddress: alice.address }],
@@ -138,6 +137,11 @@ test('another node executes the block to the same hash; a modified block is reje
   const orphan = encodeBlock({ header: { ...header, parentHash: new Uint8Array(32).fill(9) }, transactions });
   await assert.rejects(b.execute(orphan), { code: 'PARENT_UNKNOWN' });
   await assert.rejects(b.execute(new Uint8Array([1, 2, 3])), { code: 'BLOCK_INVALID' });
+});
+
+test('a block above the halt height is not executed', async () => {
+  const halted = await world({}, GENESIS, 0);
+  await assert.rejects(halted.execute(await otherBlock()), { code: 'HALT_HEIGHT_REACHED' });
 });
 
 test('a run has priority over admission, and ends before a block with an invalid signature', async () => {

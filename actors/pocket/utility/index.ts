@@ -53,8 +53,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
         executeRun: async ({ blocks: run }, { trace }) => ({
           executed: await blocks.prioritize(executeRun(run, context.peer(persistenceProtocol), executorFor, trace)),
         }),
-        execute: ({ block, isDecided = false, isBodyVerified = false }, { trace }) =>
-          blocks.execute(block, isDecided, trace, isBodyVerified),
+        execute: ({ block, isDecided = false }, { trace }) => blocks.execute(block, isDecided, trace),
         dryRun: ({ signBytes }, { deadlineMs }) => dryRuns.run(signBytes, deadlineMs),
         pending: ({ page, perPage }) => {
           const { mempool } = mempoolSync;

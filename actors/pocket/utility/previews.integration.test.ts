@@ -74,7 +74,6 @@ test('a draft makes no invalid block valid', async (t) => {
   for (const invalid of [
     { header: { ...header, stateHash: new Uint8Array(32) }, transactions },
     { header: { ...header, prevStateHash: new Uint8Array(32) }, transactions },
-    { header: { ...header, bodyRoot: new Uint8Array(32) }, transactions },
     { header: { ...header, bodyRoot: bodyRoot(twice) }, transactions: twice },
   ]) {
     const replica = await start(t);
@@ -94,4 +93,16 @@ test('a second draft, a late one and one for the height of another leader cost n
   );
   await quick.execute(block);
   assert.ok(!(await costs(quick, 1n)));
+});
+
+test('a draft of another network, of a distant height, or not of the height that its sender leads costs nothing', async (t) => {
+  const block = await commitBlock(await start(t), transfer(0));
+  for (const [led, changes] of [
+    [1n, { networkId: 'other' }],
+    [3n, { height: 3n }],
+    [3n, {}],
+  ] as const) {
+    const replica = await start(t);
+    assert.ok(!(await runsLedger(replica, () => replica.emitPreview(led, draftOf(block, changes)))));
+  }
 });

@@ -131,13 +131,13 @@ export const utilityProtocol = defineProtocol('utility', {
     ),
     /**
      * Executes and stages another node's block. A block that is already decided is not made durable until it is
-     * committed. With `isBodyVerified`, the caller has compared the transactions with the header's body root.
+     * committed. The caller has compared the transactions with the header's body root.
      * @throws BLOCK_INVALID (with the reason), PARENT_UNKNOWN
      */
-    execute: request<{ block: Uint8Array; isDecided?: boolean; isBodyVerified?: boolean }, { blockHash: Uint8Array }>(
+    execute: request<{ block: Uint8Array; isDecided?: boolean }, { blockHash: Uint8Array }>(
       'high',
       10_000,
-      ['block', 'isDecided', 'isBodyVerified'],
+      ['block', 'isDecided'],
       ['blockHash'],
     ),
     /**

@@ -24,7 +24,7 @@ export async function executeRun(
   const executor = executorFor(pipeline);
   try {
     if (blocks.length > 1) await executor.preverify(blocks);
-    for (const block of blocks) await executor.execute(block, true, trace, true);
+    for (const block of blocks) await executor.execute(block, true, trace);
   } catch (error) {
     // The block that failed is executed again on its own, which reports the reason.
     if (isTrap(error)) throw error;

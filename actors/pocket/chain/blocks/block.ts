@@ -120,7 +120,7 @@ export function decodeBlock(bytes: Uint8Array): Block {
 }
 
 /**
- * Accepts the same blocks as decodeBlock if `requireBodyRoot` follows, but copies nothing and makes no object for a
+ * Checks all that decodeBlock does except the body root, but copies nothing and makes no object for a
  * transaction. @throws BLOCK_*
  */
 export function locateBlock(bytes: Uint8Array): LocatedBlock {
@@ -134,14 +134,9 @@ export function locateBlock(bytes: Uint8Array): LocatedBlock {
 
 /** The header of a block that decodeBlock would accept, at a fraction of the cost. @throws BLOCK_* */
 export function verifiedHeader(bytes: Uint8Array): Header {
-  const block = locateBlock(bytes);
-  requireBodyRoot(block);
-  return block.header;
-}
-
-/** @throws BLOCK_BODY_ROOT_MISMATCH */
-export function requireBodyRoot({ header, transactions }: LocatedBlock): void {
+  const { header, transactions } = locateBlock(bytes);
   checkBodyRoot(header, bodyRootOf(transactions), transactions.starts.length);
+  return header;
 }
 
 function checkBodyRoot(header: Header, root: Uint8Array, transactions: number): void {

@@ -88,11 +88,7 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
     case 'propose':
       return { kind: 'proposed', id, block: await propose(peers, ask, trace) };
     case 'execute':
-      await peers.utility.ask(
-        'execute',
-        { block: ask.block, isDecided: ask.isDecided, isBodyVerified: true },
-        { trace },
-      );
+      await peers.utility.ask('execute', { block: ask.block, isDecided: ask.isDecided }, { trace });
       return { kind: 'executed', id };
     case 'save':
       await peers.persistence.ask('save', { blockHash: ask.blockHash }, { trace });

@@ -229,7 +229,7 @@ export class World {
   #utility: Peer<UtilityProtocol> | undefined;
   #persistence: Peer<typeof persistenceProtocol> | undefined;
 
-  constructor(genesis: string, settings: object = {}) {
+  constructor(genesis: string, settings: object = {}, haltHeight?: number) {
     this.store = new Store(genesis);
     const utilityConfig = utilityConfigSchema.parse(settings);
     const actors = [
@@ -237,7 +237,13 @@ export class World {
       { definition: this.#p2p(), config: {} },
       {
         definition: utility,
-        config: { genesis: parseGenesis(genesis), relaysFrom: null, utility: utilityConfig, ...this.disk.settings },
+        config: {
+          genesis: parseGenesis(genesis),
+          relaysFrom: null,
+          haltHeight,
+          utility: utilityConfig,
+          ...this.disk.settings,
+        },
       },
       { definition: this.#consensus(), config: {} },
     ];
