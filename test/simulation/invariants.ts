@@ -1,4 +1,5 @@
 import { fromBinary, toBinary } from '@bufbuild/protobuf';
+import { bodyRoot } from '../../actors/pocket/chain/blocks/block.ts';
 import {
   MESSAGE_VOTE,
   type SignedView,
@@ -12,7 +13,7 @@ import { BlockHeaderSchema, BlockSchema } from '../../actors/pocket/chain/gen/bl
 import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus_pb.ts';
 import type { SignRequest } from '../../actors/pocket/signer/protocol.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
-import { hexOf } from './memoize.ts';
+import { hexOf, memoize } from './memoize.ts';
 import type { Committed } from './node/disk.ts';
 
 /** What must hold at every step of every run. */
@@ -27,6 +28,8 @@ export type Invariant =
   | 'lock'
   /** An honest node votes for a block of an undecided height only when the block is on its disk. */
   | 'durability'
+  /** An honest node executes only the transactions that a header commits to. The ledger does not check that. */
+  | 'body'
   /** Honest nodes have one state at one height. */
   | 'state'
   /** Honest nodes find the same scheduled leader for a view, whether they voted, synced or restarted. */
@@ -150,6 +153,12 @@ export class InvariantChecker {
     if (step === STEP_COMMIT) this.#locks.set(node, { height, round, blockHash });
   }
 
+  /** Checks a block that a node's core passes to its ledger. */
+  executing(node: CheckedNode, block: Uint8Array) {
+    if (node.options.liar || hasOwnBody(block)) return;
+    throw new Violation('body', `${node.name} executes transactions that are not those of their header`);
+  }
+
   /** Checks a view that a node has entered. */
   entered(node: CheckedNode, { height, round, leader }: LedView) {
     if (node.options.liar) return;
@@ -237,6 +246,11 @@ export class InvariantChecker {
     return 3n * agreed > 2n * all;
   }
 }
+
+const hasOwnBody = memoize((block: Uint8Array): boolean => {
+  const { blockHeader, transactions } = fromBinary(BlockSchema, block);
+  return toHex(bodyRoot(transactions)) === toHex(blockHeader!.bodyRoot);
+});
 
 function positionOf(height: bigint, round: number, step: number, blockHash: string): string {
   return `${height}/${round}/${step}/${blockHash}`;

@@ -39,6 +39,8 @@ test('networks too small to tolerate a faulty validator stay safe and live', () 
 test('networks on slow wide-area links stay safe and live under any fault', () =>
   run(1, 4, { nodes: [4, 7], wideArea: { rttMs: [100, 300], kbitPerSecond: [100, 1_000] } }));
 
+test('no honest node executes a body that a leader has swapped', () => run(1, 12, { nodes: 4, faults: ['swap'] }));
+
 test('a fast leader does not fail every round of overloaded replicas', () =>
   run(749_920, 1, { nodes: 4, faults: ['life'] }));
 

@@ -29,6 +29,7 @@ export const FAULTS = {
   silent: 'byzantine: sends nothing in every other view',
   replay: 'byzantine: replays old messages of any validator',
   flood: 'byzantine: floods peers with junk messages',
+  swap: 'byzantine: proposes and serves other transactions under the header of a block',
   siege: 'the network helps the byzantine validators: once a block is locked, only they can make progress',
   twins: 'byzantine: two honest instances share one key, each with its own disk',
   life: 'recovery: a further, honest network has passing troubles over a long life',

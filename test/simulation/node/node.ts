@@ -118,6 +118,7 @@ export interface NodeEnvironment {
   /** Its ledger has built this block, or is about to execute it. */
   built(node: SimulatedNode, block: Uint8Array): void;
   executing(node: SimulatedNode, block: Uint8Array): void;
+  executingRun(node: SimulatedNode, blocks: readonly Uint8Array[]): void;
   fetch(from: SimulatedNode, exchange: SyncExchange): void;
   /** A signature left its signer. */
   released(node: SimulatedNode, request: SignRequest): void;
@@ -434,6 +435,7 @@ export class SimulatedNode {
       }
       case 'executeRun': {
         const blocks = ask.blocks.map(({ bytes }) => bytes);
+        this.#world.executingRun(this, blocks);
         return { ...fixed({ kind: 'executedRun', id, count: disk.executeRun(blocks) }), blocks };
       }
       case 'commit': {

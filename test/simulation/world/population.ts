@@ -118,12 +118,16 @@ function byzantineRoles(
   return roles;
 }
 
-/** One Byzantine key in five runs as twins. The others get one to four behaviours. */
+/** One Byzantine key in five runs as twins. The others get one to four behaviours, and a quarter also swap bodies. */
 function rolesOf(seed: number, index: number): Fault[] {
   const random = RandomSource.of(seed, `role ${index}`);
   if (random.happens(0.2)) return ['twins'];
   const names = Object.keys(BEHAVIOURS) as BehaviourName[];
-  const chosen = random.sample(names, random.between(1, 5));
+  const chosen = random.sample<BehaviourName>(
+    names.filter((name) => name !== 'swap'),
+    random.between(1, 5),
+  );
+  if (random.happens(0.25)) chosen.push('swap');
   return names.filter((name) => chosen.includes(name));
 }
 

@@ -230,7 +230,12 @@ export class World implements NodeEnvironment {
   }
 
   executing(node: SimulatedNode, block: Uint8Array) {
+    this.checker.executing(node, block);
     this.gossip?.links.onExecute(node, block);
+  }
+
+  executingRun(node: SimulatedNode, blocks: readonly Uint8Array[]) {
+    for (const block of blocks) this.checker.executing(node, block);
   }
 
   fetch(from: SimulatedNode, exchange: SyncExchange) {
