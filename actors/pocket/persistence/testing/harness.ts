@@ -163,6 +163,7 @@ export async function startActor(
     /** The memory of the SharedTip of an earlier incarnation. */
     sharedTip?: SharedArrayBuffer;
     onCommitted?: (event: object) => void;
+    haltHeight?: number;
     relaysFrom?: number | null;
     upgradeV2?: UpgradeV2 | undefined;
     skipUpgrades?: readonly number[] | undefined;
@@ -199,6 +200,7 @@ export async function startActor(
       genesis: parseGenesis(text),
       genesisSource: options.genesisSource ?? keptText(text),
       relaysFrom: options.relaysFrom ?? null,
+      haltHeight: options.haltHeight,
       upgradeV2: options.upgradeV2,
       skipUpgrades: options.skipUpgrades,
       snapshots,

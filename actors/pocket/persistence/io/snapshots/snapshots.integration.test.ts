@@ -342,6 +342,18 @@ describe('snapshots', () => {
     await assert.rejects(near.actor.ask.restoreBegin({ manifest }), { code: 'SNAPSHOT_NOT_NEEDED' });
   });
 
+  it('are not restored from a chunk that was damaged on disk, or with other validators than the header names', async () => {
+    const { actor, snapshots } = await start();
+    await download(origin.actor, actor, HEIGHT);
+    writeFileSync(chunkFile(join(snapshots, 'incoming'), 0), 'damaged');
+    await assert.rejects(actor.ask.restoreEnd({}), { code: 'SNAPSHOT_INCOMPLETE' });
+    const { missing } = await actor.ask.restoreBegin({
+      manifest: encoded(read, { nextValSetHash: new Uint8Array(32) }),
+    });
+    for (const index of missing) await actor.ask.restoreChunk({ index, chunk: await chunkOf(origin.actor, index) });
+    await assert.rejects(actor.ask.restoreEnd({}), { code: 'SNAPSHOT_INVALID', message: /validator set/ });
+  });
+
   it("change nothing and leave nothing behind if their rows do not match the header's state", async (t) => {
     const created = t.mock.method(StateTries, 'empty');
     const node = await start();
