@@ -89,3 +89,11 @@ test('a proposal is released when the block after it is committed', () => {
   });
   assert.deepEqual(calls, ['offer a,send a', 'offer a,pull b']);
 });
+
+test('a received message stands in only for an offer with its hash and its size', () => {
+  const { offers, take } = setUp();
+  offers.onMessage(blockOf(1));
+  offers.onOffer('a', offerOf(blockOf(2)));
+  offers.onOffer('b', { ...offerOf(blockOf(1)), size: 1 });
+  assert.deepEqual(take(), ['pull a', 'pull b']);
+});

@@ -9,7 +9,7 @@ import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { BLOCK_HASH, testDraft, testProposal, testTransactions } from '../../testing/proposals.ts';
 import { MAX_STORE_BYTES } from './batch-store.ts';
 import { CompactProposals } from './compact-proposals.ts';
-import { decodePacket } from './packets.ts';
+import { type Compact, decodePacket, encodeCompact, encodePreview, MAX_RUNS } from './packets.ts';
 
 const MAX_BYTES = 4_000_000;
 const TRANSACTIONS = testTransactions(0, 20);
@@ -203,6 +203,59 @@ describe('a preview', () => {
       leader.core.sender.send(['replica'], PROPOSAL, MAX_BYTES);
       replica.take('leader', leader.sent[0]!);
       assert.deepEqual(replica.delivered, [PROPOSAL]);
+    }
+  });
+});
+
+describe('a faulty peer', () => {
+  const packet = proposeWithoutBatch().leader.sent[0]!;
+  const compact = decodePacket(packet, MAX_BYTES) as Compact;
+  const { id } = compact;
+  const run = compact.runs[0]!;
+  const fill = PROPOSAL.subarray(run.offset, run.offset + run.length);
+  const otherId = '00'.repeat(32);
+
+  it('cannot send a packet of an unknown kind, or too many runs', () => {
+    const runs = Array(MAX_RUNS + 1).fill({ ...run, length: 0 });
+    for (const bytes of [packet.with(4, 9), encodeCompact(id, PROPOSAL, runs)]) {
+      assert.throws(() => decodePacket(bytes, MAX_BYTES), { code: 'FRAME_MALFORMED' });
+    }
+  });
+
+  it('cannot spoil a request with a fill that is early, of another peer or for another proposal', () => {
+    const { core, clock, delivered, sent, take } = proposeWithoutBatch().replica;
+    take('leader', packet);
+    core.receiver.onFill('leader', id, BATCH);
+    clock.step();
+    core.receiver.onFill('other', id, BATCH);
+    core.receiver.onFill('leader', otherId, BATCH);
+    core.receiver.onFill('leader', id, fill);
+    assert.deepEqual([sent.length, delivered], [1, [PROPOSAL]]);
+  });
+
+  it('gets no proposal delivered under another hash, or under a smaller size for its rate limit', () => {
+    for (const claim of [
+      { ...compact, id: otherId },
+      { ...compact, size: 1 },
+    ]) {
+      const { core, delivered } = proposeWithoutBatch().replica;
+      core.onPacket('before', claim);
+      core.onBatch('source', BATCH);
+      core.onPacket('after', claim);
+      assert.deepEqual([delivered, core.receiver.isExpected('after', claim.id)], [[PROPOSAL], false]);
+    }
+  });
+
+  it('gets no draft delivered whose run has a false length', () => {
+    for (const [length, expected] of [
+      [run.length, ['preview 1']],
+      [1, []],
+    ] as const) {
+      const { core, delivered, take } = createNode();
+      core.previews.onView(1n, [Buffer.from('leader')]);
+      take('leader', encodePreview(1n, PROPOSAL, [{ ...run, length }]));
+      core.onBatch('source', BATCH);
+      assert.deepEqual(delivered, expected);
     }
   });
 });

@@ -49,3 +49,8 @@ describe('announcements', () => {
     });
   }
 });
+
+it('refuses a tip in a frame of another kind', () => {
+  const payload = encodeTip({ height: 1n, blockHash: new Uint8Array(32), pushBytes: 0 });
+  assert.throws(() => new AnnouncementReader(0).read({ kind: FRAME_SYNC, payload }), { code: 'PEER_PROTOCOL' });
+});

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
+import { MAX_QC_BYTES } from '../../../chain/encoding/sizes.ts';
 import type { Body, Brief, TreeFrame } from './frames.ts';
 import { CertificateReferences, type ReferenceOutcome } from './references.ts';
 
@@ -36,6 +37,14 @@ describe('certificates by reference', () => {
     references.onBrief('sender', brief);
     assert.equal(brief.rest.length, 3);
     assert.deepEqual([delivered, outcomes, clock.next()], [[MESSAGE, MESSAGE], ['awaited', 'known'], undefined]);
+  });
+
+  it('take no body that is larger than any certificate', () => {
+    const { brief } = setUpSender();
+    const { references, delivered } = setUp();
+    references.onBrief('sender', brief);
+    references.onBody('sender', { kind: 'body', id: brief.id, body: new Uint8Array(MAX_QC_BYTES + 1) });
+    assert.equal(delivered.length, 0);
   });
 
   it('request an unknown certificate after 100 ms. It is served once, and only to a receiver of the message', () => {
