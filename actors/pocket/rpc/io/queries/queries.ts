@@ -1,11 +1,11 @@
 import type { Database } from '../database.ts';
-import { ibcStateQueries } from '../ibc/state-queries.ts';
 import { balanceChangeQueries } from './balance-changes/pages.ts';
 import { blockQueries } from './blocks.ts';
 import { claimQueries } from './claims.ts';
 import { delegationQueries } from './delegation.ts';
 import { groupQueries } from './groups.ts';
 import { heightQueries } from './heights.ts';
+import { ibcStateQueries } from './ibc.ts';
 import { referendumQueries } from './referenda.ts';
 import { serviceQueries } from './services.ts';
 import { stateQueries } from './state.ts';

@@ -4,8 +4,8 @@ import { RATE_LIMITS_PREFIX, rateLimitKey } from '../../../chain/ibc/paths.ts';
 import { type RateLimitRow, renderRateLimit } from '../../core/ibc/rate-limits.ts';
 import type { Reply } from '../../core/json.ts';
 import type { Database } from '../database.ts';
-import { present } from '../queries/heights.ts';
-import { firstRow } from '../queries/rows.ts';
+import { present } from './heights.ts';
+import { firstRow } from './rows.ts';
 
 /** A page of entries ends with the value that exceeds this. Most have under 100 bytes, and a packet up to 60 KB. */
 const PAGE_BYTES = 1_000_000;
