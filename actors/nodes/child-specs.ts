@@ -13,14 +13,13 @@ const COOLDOWN_MS = 30_000;
 
 /**
  * Young-generation size of the actors that need less than the default. A thread eventually fills its young generation,
- * and only then frees the frames that it has read.
+ * and only then frees the frames that it has read. rpc needs the default for the requests that wait for a block.
  */
 const YOUNG_HEAP_MB: Readonly<Record<string, number>> = {
   signer: 3,
   telemetry: 3,
   consensus: 3,
   p2p: 6,
-  rpc: 6,
   persistence: 6,
   utility: 6,
   fisherman: 3,

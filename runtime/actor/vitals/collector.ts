@@ -5,7 +5,7 @@ import type { FlightRecorder } from './flight-recorder.ts';
 
 /**
  * V8 lets a heap grow to a multiple of its live size, which can take hours. A collection is forced after this much growth,
- * which is more than the young generation of a node's actor. So a quiet thread is left alone, and a leak still shows.
+ * which is at least the new space of a node's actor. So a quiet thread is left alone, and a leak still shows.
  */
 const REFRESH_GROWTH_BYTES = 8 * 2 ** 20;
 /** A thread that was collected more recently is busy, and needs no help. */

@@ -5,6 +5,8 @@ import type { RecentTransactions } from '../tip/recent-transactions.ts';
 export const OVERDUE_BLOCKS = 5;
 /** Waiters that are woken in one turn of the event loop, so that other requests are served in between. */
 const WOKEN_AT_ONCE = 256;
+/** One timer ends all waits, at most this late. */
+const SWEEP_MS = 100;
 
 /** With `overdue`, the transaction may have been dropped, or be in a block that was not announced. */
 export type WaitEnd = 'committed' | 'overdue' | 'ended';
@@ -12,7 +14,7 @@ export type WaitEnd = 'committed' | 'overdue' | 'ended';
 interface Waiter {
   readonly hash: Uint8Array;
   blocksLeft: number;
-  readonly cancelTimer: () => void;
+  readonly deadlineMs: number;
   readonly wake: (end: WaitEnd) => void;
 }
 
@@ -22,6 +24,8 @@ export class CommitWatch {
   readonly #waiters = new Set<Waiter>();
   readonly #recent: Pick<RecentTransactions, 'has'>;
   #height: bigint | null = null;
+  /** Null while nobody waits. */
+  #cancelSweep: (() => void) | null = null;
   #isStopped = false;
 
   constructor(clock: Clock, recent: Pick<RecentTransactions, 'has'>) {
@@ -38,10 +42,11 @@ export class CommitWatch {
       return () => {};
     }
     const end = (): void => {
-      if (this.#remove(waiter)) wake('ended');
+      if (this.#waiters.delete(waiter)) wake('ended');
     };
-    const waiter = { hash, blocksLeft: OVERDUE_BLOCKS, cancelTimer: this.#clock.after(timeoutMs, end), wake };
+    const waiter = { hash, blocksLeft: OVERDUE_BLOCKS, deadlineMs: this.#clock.monotonicMs() + timeoutMs, wake };
     this.#waiters.add(waiter);
+    this.#cancelSweep ??= this.#sweepLater();
     return end;
   }
 
@@ -62,17 +67,21 @@ export class CommitWatch {
   /** Ends every wait, also later ones. */
   stop(): void {
     this.#isStopped = true;
+    this.#cancelSweep?.();
     this.#wakeIf('ended', () => true);
   }
 
-  #remove(waiter: Waiter): boolean {
-    waiter.cancelTimer();
-    return this.#waiters.delete(waiter);
+  #sweepLater(): () => void {
+    return this.#clock.after(SWEEP_MS, () => {
+      const nowMs = this.#clock.monotonicMs();
+      this.#wakeIf('ended', ({ deadlineMs }) => deadlineMs <= nowMs);
+      this.#cancelSweep = this.#waiters.size > 0 ? this.#sweepLater() : null;
+    });
   }
 
   #wakeIf(end: WaitEnd, isDue: (waiter: Waiter) => boolean): void {
     const due = [...this.#waiters].filter(isDue);
-    for (const waiter of due) this.#remove(waiter);
+    for (const waiter of due) this.#waiters.delete(waiter);
     const wakeSome = (): void => {
       for (const { wake } of due.splice(0, WOKEN_AT_ONCE)) wake(end);
       if (due.length > 0) this.#clock.after(0, wakeSome);

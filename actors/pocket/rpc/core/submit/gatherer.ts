@@ -18,7 +18,7 @@ const MAX_GROUP_COUNT = 1_000;
 const CROWD = 8;
 const CROWDED_MS = 100;
 /** The least time between requests for clients that wait for a block, which takes much longer. */
-const PATIENT_MS = 25;
+const PATIENT_MS = 100;
 /** A submission that follows a response this closely may come from a client that was waiting for it. */
 const REACTION_MS = 10;
 /** The most submissions that skip gathering after it has failed. */
@@ -149,11 +149,11 @@ export class Gatherer {
     const { intervalMs, maxRequests } = this.#limits;
     if (transactions >= MAX_GROUP_COUNT || bytes >= MAX_GROUP_BYTES) return 0;
     if (this.#inFlight >= CROWD) return CROWDED_MS;
+    if (isPatient) return Math.min(PATIENT_MS, intervalMs);
     // A trickle must not use up the limit of HTTP requests, which is at least `maxRequests`.
     const isEnough = transactions >= LARGE_COUNT || members.length >= maxRequests / 2;
     const isPrompted = this.#inFlight > 0 || nowMs - this.#repliedMs < REACTION_MS;
-    if (!isEnough && !isPrompted) return intervalMs;
-    return isPatient ? Math.min(PATIENT_MS, intervalMs) : 0;
+    return isEnough || isPrompted ? 0 : intervalMs;
   }
 
   #endWait(): void {

@@ -102,9 +102,9 @@ test('a crowd shares a few requests and is not refused, also after a failure', a
 test('clients that wait for a block share requests even if utility keeps up', async () => {
   const { gatherer, requests, at, run } = setUp();
   await run(
-    Promise.all(Array.from({ length: 25 }, (_, n) => at(3 * n, () => gatherer.submit(packHex(['00']), 1, true)))),
+    Promise.all(Array.from({ length: 25 }, (_, n) => at(12 * n, () => gatherer.submit(packHex(['00']), 1, true)))),
   );
-  assert.deepEqual(requests, ['0: 1', '25: 8', '50: 8', '75: 8']);
+  assert.deepEqual(requests, ['0: 1', '100: 8', '200: 8', '300: 8']);
 });
 
 test('in a crowd, the retry of a submission that has crashed utility goes alone', async () => {
