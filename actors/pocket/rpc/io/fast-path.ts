@@ -4,7 +4,7 @@ import type * as z from 'zod';
 import { attempt } from '../../../../runtime/util/attempt.ts';
 import { listTxHashes, MAX_HASH_BLOCKS } from '../../api/routes/blocks.ts';
 import { BINARY_TYPE, type Route } from '../../api/routes/route.ts';
-import { parseRequest } from '../core/parse-request.ts';
+import { parseRequest, withHexAddress } from '../core/parse-request.ts';
 import type { RecentBlocks } from '../core/recent-blocks.ts';
 import { findListError } from '../core/submit/encoding.ts';
 import type { ApiOptions } from './context.ts';
@@ -89,7 +89,7 @@ export class FastPath {
     const { readableLength, headers } = request;
     const body: Buffer | null =
       readableLength > 0 && readableLength === Number(headers['content-length']) ? request.read() : null;
-    const parsed = body === null ? null : this.#parse(route, headers['content-type'], body);
+    const parsed = body === null ? null : this.#parse(found, headers['content-type'], body);
     if (body === null || parsed === null) {
       if (body !== null) request.unshift(body);
       // By then, the parser has marked a whole request as complete, and no `close` event has been missed.
@@ -120,12 +120,19 @@ export class FastPath {
   }
 
   /** Null unless the body is valid. */
-  #parse({ request, binaryRequest }: Route, type: string | undefined, body: Buffer): unknown {
+  #parse({ route, fromMemory }: JsonRoute, type: string | undefined, body: Buffer): unknown {
+    const { request, binaryRequest } = route;
+    const { addressPrefix } = this.#options;
     if (type === BINARY_TYPE) return binaryRequest !== undefined && findListError(body) === null ? body : null;
     const text = body.toString('latin1');
     if (!JSON_TYPES.test(type ?? '') || request === undefined || UNUSUAL_JSON.test(text)) return null;
     try {
-      return parseRequest(request as z.ZodType, JSON.parse(text), this.#options.addressPrefix);
+      const value: unknown = JSON.parse(text);
+      return parseRequest(
+        request as z.ZodType,
+        fromMemory ? withHexAddress(value, addressPrefix) : value,
+        addressPrefix,
+      );
     } catch {
       return null;
     }

@@ -114,6 +114,7 @@ async function compare(transactions = hashes.slice(-ACTIONS.length)): Promise<st
       ['param', { param_name: FEE, height }],
     ]),
     ['account', { address: ALICE.hex }],
+    ...['test', 'other'].map((prefix): [string, object] => ['account', { address: addressToBech32(BOB.hex, prefix) }]),
     ['balance', { address: 'ab'.repeat(20) }],
     [
       'account_balances',
