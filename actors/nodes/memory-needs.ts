@@ -1,8 +1,10 @@
 /** The memory that actors take if they fill the caches and buffers that the configuration allows them. */
+
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import type { Machine } from '../../runtime/io/process/machine.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
+import { BALANCE_COPY_BYTES } from '../pocket/rpc/config.ts';
 
 /** What an actor uses besides the data that a key limits. */
 const BASE_MB = 48;
@@ -29,7 +31,7 @@ function needsOf({ gateway, servicer, rpc, utility, database }: NodeConfig): Nee
     need('servicer', 'servicer.max_buffered_bytes', servicer.max_buffered_bytes, { external: 3 }),
     need('rpc', 'rpc.max_buffered_bytes', rpc.max_buffered_bytes, { heap: 2, external: 1 }),
     // A dropped copy may not be collected before the next one is made.
-    need('rpc', 'rpc.balance_copy_mb', rpc.balance_copy_mb * 2 ** 20, { external: 2 }),
+    need('rpc', 'the copy of the balances', BALANCE_COPY_BYTES, { external: 2 }),
     need('utility', 'utility.max_bytes', utility.max_bytes, { heap: 3, external: 3, usual: 3 }),
     need('persistence', 'database.proof_memory_mb', database.proof_memory_mb * 2 ** 20, { external: 2, usual: 1 }),
   ];

@@ -2,6 +2,9 @@ import * as z from 'zod';
 import type { PinnedText } from '../../../runtime/io/files/pinned-text.ts';
 import { MAX_DRY_RUNS } from '../utility/protocol.ts';
 
+/** The limit of the copy of all balances: 2.3 million accounts. Those of a larger state are read from persistence. */
+export const BALANCE_COPY_BYTES = 128 * 2 ** 20;
+
 const timeoutMs = (standard: number, meaning: string) =>
   z.int().min(10).max(600_000).default(standard).describe(meaning);
 
@@ -77,14 +80,6 @@ export const rpcConfigSchema = z.strictObject({
     .default(120)
     .describe(
       'Longest wait of a small submission for others, with which it shares a disk flush. A submission to an idle node does not wait. With 0, submissions wait only while eight others are being validated.',
-    ),
-  balance_copy_mb: z
-    .int()
-    .min(0)
-    .max(2_048)
-    .default(128)
-    .describe(
-      'Memory for a copy of all balances, which the API keeps while clients read at least 1,000 a minute. An account takes up to 58 bytes. Balances of a larger state are read more slowly.',
     ),
   max_concurrent_proofs: z
     .int()

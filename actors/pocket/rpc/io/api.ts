@@ -45,7 +45,7 @@ interface Api {
 
 export async function createApi(options: ApiOptions): Promise<Api> {
   const { config, metrics, database } = options;
-  const memory = new TipMemory({ ...options, maxCopyBytes: config.balance_copy_mb * 2 ** 20 });
+  const memory = new TipMemory(options);
   const queries = createQueries(database, memory);
   const context = { ...options, queries };
   const gate = new RequestGate(config, metrics);

@@ -10,13 +10,13 @@ import { SharedTip } from '../../../persistence/shared-tip.ts';
 import { BalanceCopy, BUSY } from './balance-copy.ts';
 
 /** Two pages. */
-const ACCOUNTS = 9_000;
+const ACCOUNTS = 3_000;
 const hexOf = (n: number) => n.toString(16).padStart(40, '0');
 const listOf = (numbers: number[], amount: bigint) =>
   packBalances(numbers.map((n) => ({ address: fromHex(hexOf(n)), amount })));
 const GENESIS = listOf([...Array(ACCOUNTS).keys()], 7n);
 /** On both pages, and new. */
-const WATCHED = [0, 8_191, 8_192, 8_999, 9_000, 9_001, 9_002];
+const WATCHED = [0, 2_047, 2_048, 2_999, 3_000, 3_001, 3_002];
 
 /** A copy of persistence's table. The test decides when requests, replies and events arrive. */
 function start(maxBytes = 2 ** 20) {

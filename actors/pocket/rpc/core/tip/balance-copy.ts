@@ -12,8 +12,8 @@ import type { SharedTip } from '../../../persistence/shared-tip.ts';
 export const BUSY = { reads: 1_000, periodMs: 60_000 };
 /** An address, an amount, and at most 22 bytes of the hash table. */
 const ACCOUNT_BYTES = 58;
-/** A page takes either thread a few milliseconds. */
-const PAGE_ACCOUNTS = 8_192;
+/** The first pages are the slowest, because each account touches new memory of the hash table. */
+const PAGE_ACCOUNTS = 2_048;
 /** Room for new accounts. A full copy is replaced, because growing it would hold the thread. */
 const SPARE = { share: 0.25, accounts: 32_768 };
 

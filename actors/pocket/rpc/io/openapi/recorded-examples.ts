@@ -12,6 +12,7 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
     '{"request":{"sign_bytes":"0a600a27747970652e676f6f676c65617069732e636f6d2f7574696c6974792e4d65737361676553656e6412350a141c9016cb8d5a9e46cdab0d15880f72c2ebb597b512145e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa1a0731353030303030121836353032633531656465376165613763636366383066353522116c6f63616c6e65742d343731313135343828f40138a09c01"},"response":{"height":144,"accepted":true,"result_code":0,"error":"","cost":{"total":"10000","fee":"10000","state_growth":"0","service_fee":"0"},"balance_before":"99976983289550","balance_after":"99976981779550","created":[],"payments":[{"from":"1c9016cb8d5a9e46cdab0d15880f72c2ebb597b5","to":"5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa","amount":"1500000","denom":"upokt"}]}}',
   getAccount:
     '{"request":{"address":"5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa"},"response":{"address":"5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa","coins":[{"amount":"1500000","denom":"upokt"}]}}',
+  getAccountBalances: '{"request":{"addresses":["5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa","29754f05b6fb91ee12a3ebae3a39abb138d84ec5"]},"response":{"height":154,"balances":[{"address":"5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa","amount":"1500000"}]}}',
   getActivity:
     '{"request":{},"response":{"periods":[{"timestamp_ms":1798773990680,"duration_ms":43569,"blocks":143,"estimated":false,"transactions":173}]}}',
   getAddress:

@@ -3,6 +3,7 @@ import { afterIo, type Clock } from '../../../../../runtime/clock.ts';
 import type { MessageOf } from '../../../../../runtime/messaging/protocol.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import type { SharedTip } from '../../../persistence/shared-tip.ts';
+import { BALANCE_COPY_BYTES } from '../../config.ts';
 import { RecentBlocks } from '../../core/recent-blocks.ts';
 import { BalanceCopy, type Balances } from '../../core/tip/balance-copy.ts';
 import { BalanceReader } from '../../core/tip/balance-reader.ts';
@@ -13,7 +14,6 @@ interface MemoryOptions {
   readonly tip: SharedTip;
   readonly clock: Clock;
   readonly persistence: Peer<PersistenceProtocol>;
-  readonly maxCopyBytes: number;
 }
 
 /** What queries know about the end of the chain without SQL. Each part gives exactly what SQL would, or nothing. */
@@ -25,13 +25,13 @@ export class TipMemory {
   readonly params: ParamCache;
   readonly transactions: RecentTransactions;
 
-  constructor({ tip, clock, persistence, maxCopyBytes }: MemoryOptions) {
+  constructor({ tip, clock, persistence }: MemoryOptions) {
     this.tip = tip;
     this.balances = new BalanceReader(tip, afterIo, async (accounts) =>
       persistence.ready ? (await persistence.ask('balances', { accounts })).tip : null,
     );
     const fetch = (first: number, count: number) => persistence.ask('balancePage', { first, count });
-    this.copy = new BalanceCopy({ tip, clock, maxBytes: maxCopyBytes, fetch });
+    this.copy = new BalanceCopy({ tip, clock, maxBytes: BALANCE_COPY_BYTES, fetch });
     this.blocks = new RecentBlocks(tip);
     this.params = new ParamCache(tip);
     this.transactions = new RecentTransactions(async (height) =>
