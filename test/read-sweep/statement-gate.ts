@@ -43,6 +43,8 @@ export class StatementGate {
       if (!gate.#isWatched.has(this)) gate.#isWatched.set(this, true);
       return gate.#answering.run(gate.#isWatched.get(this)!, () => query.call(this, name, run)) as never;
     };
+    // Its own timeout is two seconds.
+    Database.prototype.queryTip = Database.prototype.query;
     Pool.prototype.use = function (_, work) {
       if (!gate.#answering.getStore()) return use.call(this, PATIENCE_MS, work) as never;
       let keepOpen: NodeJS.Timeout | undefined;

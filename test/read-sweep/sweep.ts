@@ -26,6 +26,8 @@ interface Trial {
 }
 
 const RETRY_LATER = /^50[34] \{"code":"(DATABASE_UNAVAILABLE|QUERY_TIMEOUT)"\}$/;
+/** Only a hash or a page is not found once its block is gone. A height is refused as pruned. */
+const SEARCHES = /^\/v1\/query\/(tx|block) |PAGE_NOT_FOUND/;
 
 /**
  * Injects a fault before each statement of each answer. The answer must equal the undisturbed one from before the fault,
@@ -58,7 +60,11 @@ export async function sweep(
   const before = primary.undisturbed;
   const after = fault.isOutage ? before : await readAll(readers, (await world.startApi('primary')).url);
 
-  const wrong = [...after].filter(([, text]) => text.startsWith('5')).map(([{ name }, text]) => `${name}: ${text}`);
+  const wrong = readers.flatMap((reader) => {
+    const [was, is] = [before.get(reader)!, after.get(reader)!];
+    const problem = findProblem(reader, was, is, standby.undisturbed.get(reader) ?? was);
+    return problem === null ? [] : `${reader.name}, undisturbed: ${problem}`;
+  });
   const check = ({ reader, server, held }: Trial, text: string): void => {
     const truths = [before.get(reader)!, after.get(reader)!];
     if (truths.includes(text) || (fault.isOutage && RETRY_LATER.test(text))) return;
@@ -72,6 +78,14 @@ export async function sweep(
   for (const trial of trials) check(trial, await trial.answer);
   await world.stopApis();
   return { held: trials.length, wrong: [...new Set(wrong)] };
+}
+
+/** The undisturbed answers are the oracle, so they must be plausible themselves. */
+function findProblem({ name }: Reader, before: string, after: string, onStandby: string): string | null {
+  if (onStandby !== before) return `on the standby ${difference(onStandby, before)}`;
+  if (/^(400|5\d\d) /.test(after)) return after;
+  if (name.endsWith(' found') && /^404 (?!.*PAGE_NOT_FOUND)/.test(before)) return before;
+  return after.startsWith('404') && after !== before && !SEARCHES.test(`${name} ${after}`) ? after : null;
 }
 
 async function readAll(readers: readonly Reader[], url: string): Promise<Map<Reader, string>> {

@@ -66,6 +66,8 @@ export function createHistoryQueries(database: Database) {
       latest: bigint,
       order: 'asc' | 'desc',
     ): Promise<Serializable<BlockSummary>[]> {
+      // A node that has just restored a snapshot has no block yet.
+      if (from > latest) return [];
       const rows = await database.query(
         'blocks',
         (sql) => sql<BlockRow[]>`
