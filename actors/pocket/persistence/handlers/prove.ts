@@ -39,22 +39,31 @@ export async function prove(
   };
 }
 
-/** @throws STATE_CORRUPT; SNAPSHOT_RESTORING or HEIGHT_PRUNED if the state has been removed since the request began */
+/** @throws STATE_CORRUPT, SNAPSHOT_RESTORING, HEIGHT_PRUNED */
 async function readValue(
-  { chain, database }: Store,
+  store: Store,
   { height, tree, key }: ProofRequest,
   digest: Uint8Array,
   deadlineMs: number,
 ): Promise<Uint8Array> {
-  const value = await database
+  const value = await store.database
     .run(deadlineMs, (sql) => readStateValue(sql, height, { tree, key }))
     .catch((error: unknown) => {
       if (errorCode(error) === SQL_HEIGHT_PRUNED) return null;
       throw error;
     });
   if (value !== null && equalBytes(sha256(value), digest)) return value;
-  chain.requireNotRestoring();
-  requireUnpruned(height, (await database.run(deadlineMs, readExtent)).stateFrom);
+  await requireStillStored(store, height, deadlineMs);
   const message = `The row for ${toHex(key)} in tree ${tree} does not match the state hash of block ${height}.`;
   throw new CodedError('STATE_CORRUPT', message, { height, tree, key: toHex(key) });
+}
+
+/** A row is not corrupt if its state has been removed since the request began. @throws SNAPSHOT_RESTORING, HEIGHT_PRUNED */
+export async function requireStillStored(
+  { chain, database }: Store,
+  height: bigint,
+  deadlineMs: number,
+): Promise<void> {
+  chain.requireNotRestoring();
+  requireUnpruned(height, (await database.run(deadlineMs, readExtent)).stateFrom);
 }
