@@ -34,7 +34,7 @@ function start(maxBytes = 2 ** 20) {
     },
   });
   const steps = {
-    miss: () => copy.onMiss(BUSY.reads),
+    miss: (length = BUSY.reads) => Array.from({ length }, () => copy.onMiss()),
     request: () => requests!.shift()?.(),
     reply: () => replies!.shift()?.(),
     event: () => events!.shift()?.(),
@@ -62,7 +62,7 @@ function start(maxBytes = 2 ** 20) {
     }
     return check();
   }
-  return { tip, clock, copy, steps, commit, check, settle };
+  return { tip, clock, steps, commit, check, settle };
 }
 
 test('the copy has the balances of the tip or none, however its pages and the blocks interleave', async () => {
@@ -89,10 +89,10 @@ test('the copy has the balances of the tip or none, however its pages and the bl
 });
 
 test('only many reads make a copy, which is not used during a commit and is dropped after a quiet period', async () => {
-  const { tip, clock, copy, commit, check, settle } = start();
-  copy.onMiss(BUSY.reads - 1);
+  const { tip, clock, steps, commit, check, settle } = start();
+  steps.miss(BUSY.reads - 1);
   assert.equal(await settle(), false);
-  copy.onMiss(1);
+  steps.miss(1);
   assert.equal(await settle(), true);
   tip.hide();
   assert.equal(check(), false);

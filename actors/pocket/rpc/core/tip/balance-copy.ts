@@ -8,7 +8,7 @@ import { AMOUNT_BYTES, amountAt, BALANCE_BYTES, type BalanceList } from '../../.
 import type { BalancePage } from '../../../persistence/protocol.ts';
 import type { SharedTip } from '../../../persistence/shared-tip.ts';
 
-/** A copy is made at this many reads within the period, and dropped after a period with fewer. */
+/** A copy is made at this many requests within the period, and dropped after a period with fewer. */
 export const BUSY = { reads: 1_000, periodMs: 60_000 };
 /** An address, an amount, and at most 22 bytes of the hash table. */
 const ACCOUNT_BYTES = 58;
@@ -53,14 +53,14 @@ export class BalanceCopy {
   read(addresses: readonly string[]): Balances | null {
     const table = this.#current?.table;
     if (!table?.isLoaded || table.height !== this.#options.tip.height) return null;
-    this.#reads += addresses.length;
+    this.#reads++;
     return { height: table.height, amounts: addresses.map((address) => table.amountOf(fromHex(address))) };
   }
 
-  /** Counts balances that had to be read elsewhere. */
-  onMiss(count: number): void {
+  /** Counts a read that had to go elsewhere. */
+  onMiss(): void {
     this.#endPeriodIfDue();
-    this.#reads += count;
+    this.#reads++;
     if (this.#reads < BUSY.reads || this.#current !== null) return;
     const copy = {};
     this.#current = copy;

@@ -32,7 +32,7 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
   /** Null unless the height is that of the tip, or 0, and memory can answer. */
   const readAtTip = async (addresses: Uint8Array, height: bigint) => {
     if (height !== 0n && height !== memory.tip.height) return null;
-    memory.copy.onMiss(addresses.length / ADDRESS_BYTES);
+    memory.copy.onMiss();
     const found = await memory.balances.read(addresses);
     return height === 0n || found?.height === height ? found : null;
   };

@@ -27,6 +27,7 @@ import {
   withdrawOf,
 } from '../../../utility/testing/holders.ts';
 import { serviceOf } from '../../../utility/testing/service-network.ts';
+import { BUSY } from '../../core/tip/balance-copy.ts';
 import { signedBy } from '../../testing/ledger-api.ts';
 import { healthyPeers, startNode } from '../../testing/node.ts';
 
@@ -69,7 +70,12 @@ let nonce = 0;
 const hashes: string[] = [];
 const blocks: Uint8Array[] = [];
 
+// One comparison reads enough to make the API copy the balances. The copy stays, however slow the machine is.
+const usualBusy = { ...BUSY };
+Object.assign(BUSY, { reads: 8, periodMs: Number.POSITIVE_INFINITY });
+
 after(async () => {
+  Object.assign(BUSY, usualBusy);
   await Promise.all([node.behaviour.stop(), oracle.behaviour.stop(), ledger.stop()]);
   await databases.stop();
 });
@@ -138,9 +144,6 @@ async function compare(transactions = hashes.slice(-ACTIONS.length)): Promise<st
   return texts.join();
 }
 
-/** Enough to make the API copy all balances. */
-const readManyBalances = () => node.query('account_balances', { addresses: Array(1_000).fill(BOB.hex) });
-
 /** Fails if the common reads of a new block reach the database, or if a balance needs persistence. */
 async function assertFromMemory(): Promise<void> {
   const countQueries = async () =>
@@ -150,7 +153,6 @@ async function assertFromMemory(): Promise<void> {
   await compare();
   const before = await countQueries();
   assert.ok(before);
-  await readManyBalances();
   await commit(act(ACTIONS.slice(0, 1)));
   assert.equal((await node.query('tx', { hash: hashes.at(-1) })).height, blocks.length);
   const asked = mock.method(ledger.persistence.ask, 'balances').mock;
@@ -164,6 +166,8 @@ async function assertFromMemory(): Promise<void> {
 
 test('memory has the charges, errors and created IDs of every kind of transaction', async () => {
   await commit([[A, profileOf(A)], ...RECIPIENTS.map((to): [TestKey, Message] => [ALICE, send(ALICE, to)])]);
+  // If that block was slow, the proposer would leave transactions out of the next one.
+  await restart();
   await commit(act());
   const text = await compare();
   for (const part of [/"state_growth":[^,]*"[1-9]/, /"service_fee":[^,]*"[1-9]/, /"created":/, /"result_code":[1-9]/]) {
@@ -196,7 +200,6 @@ test('random blocks give equal answers across lost events, restarts and a rollba
     await incident();
     await compare();
     for (const actions of draws.splice(0, 2)) {
-      await readManyBalances();
       await commit(act(actions));
       await compare();
     }

@@ -22,9 +22,6 @@ import { JSON_TYPE } from '../error-responses.ts';
 import type { TipMemory } from '../queries/tip-memory.ts';
 import { register, registerRaw } from '../register.ts';
 
-/** The longest list of addresses, also in Bech32 and indented. */
-const ADDRESSES_BODY_BYTES = 128 * 1024;
-
 /** Routes that read blocks, transactions and the mempool. */
 export function registerChainRoutes(app: FastifyInstance, { queries, utility }: ApiContext, memory: TipMemory): void {
   register(app, getHeight, async () => ({ height: await queries.tip() }));
@@ -96,15 +93,10 @@ export function registerAccountRoutes(
     );
   registerBalance(getAccount, (address, amount) => ({ address, coins: [upokt(amount)] }));
   registerBalance(getBalance, (_, balance) => ({ balance }));
-  register(
-    app,
-    getAccountBalances,
-    async (request) => {
-      const { height, amounts } = await queries.balances(request.addresses, request.height);
-      return { height, balances: request.addresses.map((address, at) => ({ address, amount: String(amounts[at]) })) };
-    },
-    { bodyLimit: ADDRESSES_BODY_BYTES },
-  );
+  register(app, getAccountBalances, async (request) => {
+    const { height, amounts } = await queries.balances(request.addresses, request.height);
+    return { height, balances: request.addresses.map((address, at) => ({ address, amount: String(amounts[at]) })) };
+  });
   register(app, getSupply, async ({ height }) => {
     const { pools, accounts } = await queries.supply(height);
     return {
