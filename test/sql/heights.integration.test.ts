@@ -27,6 +27,7 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   param_name: ['message_send_fee'],
   session_height: [1],
   keys: [['00']],
+  addresses: [[ALICE.hex, STEADY.hex]],
 };
 
 const api = await startLedgerApi(GENESIS);
@@ -59,6 +60,7 @@ const METHODS = {
   ...{ balance: [ALICE.hex], tokenBalances: [ALICE.hex], balanceChanges: [], delegations: [], referenda: [] },
   ...{ actor: ['validator', STEADY.hex], actors: ['validator'], referendum: [1], session: [ALICE.hex, '0001'] },
   ...{ group: [ALICE.hex], proposal: [ALICE.hex, 1], proposals: [ALICE.hex], params: [] },
+  balancesOf: [[ALICE.hex, STEADY.hex]],
 };
 const SEND = messages.send({ from: ALICE.hex, to: STEADY.hex, amount: 1n });
 const WITHOUT_HEIGHT = {

@@ -178,7 +178,7 @@ test('a pruned chain', async (t) => {
     const node = await startNode(healthyPeers(), {}, server.url);
     try {
       const { paths } = dereference((await node.get('/v1/openapi.json')).body);
-      const values: Record<string, string> = { param_name: 'message_send_fee', id: '0001' };
+      const values: Record<string, unknown> = { param_name: 'message_send_fee', id: '0001', addresses: [PAYEE] };
       let routes = 0;
       for (const path of Object.keys(paths).filter((one) => /^\/v1\/query\//.test(one))) {
         const schema = paths[path].post?.requestBody.content['application/json'].schema;
