@@ -49,9 +49,10 @@ export const listParamChanges = defineRoute({
           .object({ height: height('The block that wrote it.'), parameter_value: z.string() })
           .meta({ title: 'ParamChange' }),
       ),
-      pruned_below: height('Present if the node may lack earlier values: the first block that it has.').optional(),
     })
-    .describe('The latest 1,000 values of a parameter up to a height, newest first. Extension of V1.'),
+    .describe(
+      'The latest 1,000 values of a parameter up to a height, newest first. On a node that started from a snapshot, the oldest is the value in that snapshot. Extension of V1.',
+    ),
 });
 
 const parameter = z.object({

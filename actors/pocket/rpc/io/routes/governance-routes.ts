@@ -9,7 +9,6 @@ import {
 } from '../../../api/routes/governance/governance.ts';
 import { renderGovernance } from '../../core/governance.ts';
 import type { ApiContext } from '../context.ts';
-import { prunedBelow } from '../queries/heights.ts';
 import { register } from '../register.ts';
 
 const MAX_HISTORY = 1_000;
@@ -29,10 +28,8 @@ export function registerGovernanceRoutes(app: FastifyInstance, context: ApiConte
     const rows = await queries.paramsAt(at);
     const [size] = await database.query(
       'state_size',
-      (sql) =>
-        sql<
-          { bytes: bigint }[]
-        >`select state_bytes as bytes from v_state_size where height = ${at} and require_state(${at})`,
+      (sql) => sql<{ bytes: bigint }[]>`
+        select state_bytes as bytes from v_state_size where height = ${at} and require_state(${at})`,
     );
     return { ...renderGovernance(rows, at, size && Number(size.bytes)), block_interval_ms: blockIntervalMs };
   });
@@ -40,17 +37,12 @@ export function registerGovernanceRoutes(app: FastifyInstance, context: ApiConte
     const at = await queries.resolve(height);
     const rows = await database.query(
       'param_history',
-      (sql) => sql<{ height: bigint; parameter_value: string; blocks_from: bigint }[]>`
-        select height, value as parameter_value, (select blocks_from from v_extent) from v_param_history
+      (sql) => sql<{ height: bigint; parameter_value: string }[]>`
+        select height, value as parameter_value from v_param_history
         where name = ${name} and height <= ${at} and require_state(${at}) order by height desc limit ${MAX_HISTORY}`,
     );
-    const oldest = rows.at(-1);
-    if (oldest === undefined)
-      throw new CodedError('PARAM_NOT_FOUND', `the network has no parameter ${name} at height ${at}`, { name });
-    // Pruning keeps every value, but a snapshot has only the last one.
-    const mayLackEarlier = oldest.height > 0n && oldest.height < oldest.blocks_from;
-    const changes = rows.map(({ blocks_from: _, ...change }) => change);
-    return { parameter_name: name, changes, ...(mayLackEarlier && prunedBelow(oldest)) };
+    if (rows.length > 0) return { parameter_name: name, changes: rows };
+    throw new CodedError('PARAM_NOT_FOUND', `the network has no parameter ${name} at height ${at}`, { name });
   });
   register(app, listSessions, async () => {
     const { height, sessions } = await persistence.ask('sessions', {});
