@@ -31,8 +31,7 @@ interface ActorRow extends Omit<Serializable<StakedActor>, 'chains' | 'output_ad
 export function stateQueries(database: Database, { tip, resolve }: HeightQueries, memory: TipMemory) {
   /** Null unless the height is that of the tip, or 0, and memory can answer. */
   const readAtTip = async (addresses: Uint8Array, height: bigint) => {
-    if (height !== 0n && height !== memory.tip.height) return null;
-    memory.copy.onMiss();
+    if (!memory.isTip(height)) return null;
     const found = await memory.balances.read(addresses);
     return height === 0n || found?.height === height ? found : null;
   };
@@ -48,10 +47,12 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
   };
 
   /** Balances at one height; 0 for an address that never received anything. */
-  const balances = async (addresses: readonly string[], height: bigint): Promise<Balances> =>
-    memory.copiedBalances(addresses, height) ??
-    (await readAtTip(fromHex(addresses.join('')), height)) ??
-    storedBalances(addresses, await resolve(height));
+  const balances = async (addresses: readonly string[], height: bigint): Promise<Balances> => {
+    const copied = memory.copiedBalances(addresses, height);
+    if (copied !== null) return copied;
+    if (memory.isTip(height)) memory.copy.onMiss();
+    return (await readAtTip(fromHex(addresses.join('')), height)) ?? storedBalances(addresses, await resolve(height));
+  };
 
   /** All parameters at a stored height, by name, each with the height that set it. */
   const paramsAt = (at: bigint): Promise<readonly Param[]> =>

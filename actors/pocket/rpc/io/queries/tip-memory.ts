@@ -39,9 +39,14 @@ export class TipMemory {
     );
   }
 
+  /** True if a request's height is that of the tip, or 0. */
+  isTip(height: bigint): boolean {
+    return height === 0n || height === this.tip.height;
+  }
+
   /** Null unless the height is that of the tip, or 0, and the copy is there. */
   copiedBalances(addresses: readonly string[], height: bigint): Balances | null {
-    if (height !== 0n && height !== this.tip.height) return null;
+    if (!this.isTip(height)) return null;
     const found = this.copy.read(addresses);
     return height === 0n || found?.height === height ? found : null;
   }
