@@ -1,4 +1,5 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import { DIAGNOSTIC_EVENTS, EVENTS, isChainEvent, liveEvent, MAX_ADDRESSES } from '../routes/events.ts';
 import { toCursor } from '../routes/holders/change-position.ts';
 import { sleep } from './abort.ts';
@@ -27,7 +28,8 @@ export class Channel {
   readonly #subscribers = new Set<Subscriber>();
   #controller = new AbortController();
   #isRunning = false;
-  #stallMs = STALL_MS;
+  /** In a row. */
+  #stalls = 0;
   /** False after a node of an earlier release has refused the filter `address`. */
   #hasAddressFilter = true;
 
@@ -72,7 +74,7 @@ export class Channel {
     const options = { silenceMs: SILENCE_MS, signal: controller.signal, isInsufficient: isPruned };
     let stall: ReturnType<typeof setTimeout> | undefined;
     const onStall = (): void => {
-      this.#stallMs = Math.min(2 * this.#stallMs, MAX_STALL_MS);
+      this.#stalls++;
       controller.abort();
     };
     try {
@@ -81,10 +83,10 @@ export class Channel {
         if (controller.signal.aborted) break;
         const event = parseEvent(url, data);
         const isOfChain = id !== undefined || isChainEvent(event?.event ?? '');
-        if (isOfChain) this.#stallMs = STALL_MS;
+        if (isOfChain) this.#stalls = 0;
         if (query.has('from') && (stall === undefined || isOfChain)) {
           clearTimeout(stall);
-          stall = setTimeout(onStall, this.#stallMs);
+          stall = setTimeout(onStall, exponentialDelayMs(this.#stalls, STALL_MS, MAX_STALL_MS));
         }
         for (const one of this.#subscribers) {
           one.onMessage(event, id === undefined ? id : Number(id));

@@ -5,9 +5,6 @@ import type { PaceBlock } from '../../core/live/pace.ts';
 import type { Database } from '../database.ts';
 import { firstRow } from './rows.ts';
 
-/** Above every block. */
-export const ANY_HEIGHT = 2n ** 63n - 1n;
-
 /** The lowest heights for which the database has the state and the full block, and the latest height. */
 interface Extent {
   /** True if the first blocks are missing, for whatever reason. */

@@ -5,7 +5,8 @@ import type { ReferendumIndexJson } from '../../../chain/state/referenda/referen
 import type { Position } from '../../core/cursor.ts';
 import { type ReferendumRow, renderReferendum } from '../../core/referenda.ts';
 import type { Database, Sql } from '../database.ts';
-import { ANY_HEIGHT, prunedBelow } from './heights.ts';
+import { ANY_HEIGHT } from '../pool.ts';
+import { prunedBelow } from './heights.ts';
 import type { Listed, PageRange } from './list-rows.ts';
 import { firstRow } from './rows.ts';
 

@@ -1,5 +1,5 @@
 import type { SharedTip } from '../../../persistence/shared-tip.ts';
-import type { Sql } from '../pool.ts';
+import { ANY_HEIGHT, type Sql } from '../pool.ts';
 
 /** Runs one query on the primary. */
 type PrimaryQuery = <T>(run: (sql: Sql) => Promise<T>) => Promise<T>;
@@ -8,8 +8,6 @@ export interface BlockId {
   readonly height: bigint;
   readonly hash: string;
 }
-
-const ANY_HEIGHT = 2n ** 63n - 1n;
 
 /** The latest block of a server, up to a height. Its height is -1 if there is none. */
 export async function readLatestBlock(sql: Sql, upTo = ANY_HEIGHT): Promise<BlockId> {

@@ -10,6 +10,7 @@ import {
 import { endOf, type Range, startOf } from '../../../core/balance-changes/range.ts';
 import type { Database, Sql } from '../../database.ts';
 import { present } from '../heights.ts';
+import { firstRow } from '../rows.ts';
 
 /** The kinds of the packed index. */
 const [TRANSACTIONS, BALANCES] = [0, 1];
@@ -58,13 +59,14 @@ export function changeSources(database: Pick<Database, 'query'>) {
         timeMs === undefined
           ? sql`null`
           : sql`(select height from v_blocks where time >= to_timestamp(${timeMs}::bigint / 1000.0) order by time limit 1)`;
-      const [row] = await database.query(
+      const rows = await database.query(
         'change_bounds',
         (sql) => sql<Bounds[]>`
         select state_from, blocks_from, latest, (select first_height from reason_start) as reasons_from,
           ${firstAt(sql, fromTimeMs)} as at_from_time, ${firstAt(sql, toTimeMs)} as at_to_time from v_extent`,
       );
-      return { ...row!, latest: present(row?.latest) };
+      const row = firstRow(rows);
+      return { ...row, latest: present(row.latest) };
     },
 
     /** The first positions of `most` transactions from the start of a range on. They may reach beyond it. */
