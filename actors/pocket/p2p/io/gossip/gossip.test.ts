@@ -6,7 +6,7 @@ import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { toArrays } from '../../../../../wasm/slices.ts';
 import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { PlainTransferReader } from '../../../utility/core/batch/plain-transfer.ts';
+import { PlainTransferReader } from '../../../chain/transactions/plain-transfer.ts';
 import { Admission } from '../../../utility/core/mempool/admission.ts';
 import { Mempool } from '../../../utility/core/mempool/mempool.ts';
 import { isAlwaysInvalid } from '../../../utility/core/result-codes.ts';

@@ -1,6 +1,6 @@
 import { equalSlices } from '../../../../../wasm/bytes.ts';
 import type { Slices } from '../../../../../wasm/slices.ts';
-import { signatureTag } from './plain-transfer.ts';
+import { signatureTag } from '../../../chain/transactions/plain-transfer.ts';
 import type { TransferColumns } from './transfer-columns.ts';
 
 /** Few transfers wait longer for their block. */

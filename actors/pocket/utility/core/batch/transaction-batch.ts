@@ -6,10 +6,10 @@ import { type HashList, hashAt } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { recipientOf } from '../../../chain/transactions/message-codecs.ts';
 import { messageCount } from '../../../chain/transactions/message-kinds.ts';
+import { KEY_AT, SIGNATURE_AT, SIGNATURE_FIELD_BYTES } from '../../../chain/transactions/plain-transfer.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import { signatureFieldOf } from '../../../chain/transactions/transaction.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
-import { KEY_AT, SIGNATURE_AT, SIGNATURE_FIELD_BYTES } from './plain-transfer.ts';
 import type { RecentTransfers } from './recent-transfers.ts';
 import { TransferColumns } from './transfer-columns.ts';
 

@@ -3,8 +3,8 @@ import { copyWords, equalWords, type Slices, viewOf } from '../../../../../wasm/
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES, PUBLIC_KEY_BYTES } from '../../../chain/encoding/sizes.ts';
+import { FROM_AT, KEY_AT, PlainTransferReader, TO_AT } from '../../../chain/transactions/plain-transfer.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
-import { FROM_AT, KEY_AT, PlainTransferReader, TO_AT } from './plain-transfer.ts';
 
 /** What is derived from the bytes of plain transfers, with one row for each transaction. It depends on no state. */
 export class TransferColumns {

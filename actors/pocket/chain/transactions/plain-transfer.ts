@@ -1,7 +1,7 @@
-import { equalWords, viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { isEncodedMemo } from '../../../chain/encoding/memo.ts';
-import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../chain/encoding/sizes.ts';
+import { equalWords, viewOf } from '../../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../encoding/address.ts';
+import { isEncodedMemo } from '../encoding/memo.ts';
+import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
 
 /*
  * A plain transfer is a canonical Send for this network with exactly these bytes. `n` is a length of one byte.
