@@ -102,8 +102,9 @@ test('a commit is found if its event comes before the reply of the mempool, or i
   peers.utility.submit = (body) => admit(body).finally(() => ledger.advance());
   assert.ok((await post(transfer())).body.committed);
   peers.utility.submit = admit;
+  // The mempool then knows the transaction only as expired.
   for (const reveal of [() => ledger.advance(), () => node.behaviour.rebound?.('persistence')]) {
-    const { body } = await during(post(transfer()), async () => {
+    const { body } = await during(post(transfer(1)), async () => {
       losesEvents = true;
       await ledger.advance();
       losesEvents = false;

@@ -6,7 +6,9 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10];
 
 /** Metrics of the HTTP API. */
 export function rpcMetrics(registry: Registry) {
-  const { counter, gauge, histogram } = plainMetricFactory(registry, 'potoroo_rpc');
+  const { counter, gauge, histogram, observed } = plainMetricFactory(registry, 'potoroo_rpc');
+  const inWork = { count: 0 };
+  observed('requests_in_work', 'Requests in flight.', () => inWork.count);
   return {
     requests: counter('requests', 'Completed HTTP requests, by route and status.', 'route', 'status'),
     refused: counter('errors', 'Failed requests, by error code.', 'code'),
@@ -16,7 +18,7 @@ export function rpcMetrics(registry: Registry) {
       SECONDS,
       'route',
     ),
-    inWork: gauge('requests_in_work', 'Requests in flight.'),
+    inWork,
     connections: counter('connections_dropped', 'Connections dropped because rpc.max_connections was reached.'),
     subscribers: gauge('subscribers', 'Clients connected to /v1/subscribe.'),
     subscribersLost: counter(

@@ -182,13 +182,11 @@ test('a silent connection is closed after idle_timeout_ms, and a used one after 
   assert.match(answer, /^HTTP\/1\.1 200 .*Keep-Alive: timeout=0\b/s);
 });
 
-test('a trickle of submissions reaches the mempool once in each submit_interval_ms', async () => {
+test('submissions that wait for a block reach the mempool once in each submit_interval_ms', async () => {
   const node = await start(healthyPeers(), { submit_interval_ms: 400 });
   const beganMs = performance.now();
   await submit(node);
-  // A submission that follows a response at once never waits.
-  await sleep(20);
-  assert.equal((await submit(node)).status, 200);
+  assert.equal((await node.post(COMMIT, { raw_hex_bytes: 'ab', wait_ms: 0 })).status, 200);
   assert.ok(performance.now() - beganMs >= 390);
 });
 

@@ -13,9 +13,11 @@ import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
  *   optionally 32 <length: a varint> <memo>
  *   optionally 38 <maximum fee: a varint>
  *
- * It has at most 620 bytes, so it never pays `message_byte_fee`.
  * Everything else, valid or not, is left to the general decoder: other messages, further fields, larger numbers.
  */
+
+/** A plain transfer therefore never pays `message_byte_fee`. */
+export const MAX_PLAIN_BYTES = 620;
 
 const TYPE_URL = new TextEncoder().encode('type.googleapis.com/utility.MessageSend');
 const URL_FIELD = viewOf(Uint8Array.of(0x0a, TYPE_URL.length, ...TYPE_URL));
@@ -52,6 +54,9 @@ export class PlainTransferReader {
   maxFee = 0;
   /** The position of the signature field in the buffer. */
   signatureField = 0;
+  /** The position of the memo's text in the buffer. Without a memo, its end is 0. */
+  memoStart = 0;
+  memoEnd = 0;
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
   /** The network ID field and the tag of the last height. */
@@ -83,6 +88,7 @@ export class PlainTransferReader {
     if (this.#at >= end || !equalWords(this.#view, binding, this.#binding, 0, this.#bindingBytes)) return false;
     this.lastHeight = this.#readVarint(bytes, end);
     this.maxFee = 0;
+    this.memoEnd = 0;
     if (this.lastHeight === 0 || this.lastHeight >= HEIGHT_LIMIT) return false;
     return this.#at === end || this.#readOptionalFields(bytes, end);
   }
@@ -92,7 +98,9 @@ export class PlainTransferReader {
       this.#at++;
       const length = this.#readVarint(bytes, end);
       if (length === 0 || this.#at + length > end || !isEncodedMemo(bytes, this.#at, this.#at + length)) return false;
+      this.memoStart = this.#at;
       this.#at += length;
+      this.memoEnd = this.#at;
       this.maxFee = Number.POSITIVE_INFINITY;
       if (this.#at === end) return true;
     }
@@ -113,10 +121,15 @@ export class PlainTransferReader {
   }
 }
 
+/** The position of a plain transfer's nonce, which ends at the signature field. */
+export function nonceStart(bytes: Uint8Array, start: number): number {
+  return start + 4 + (bytes[start + 1] ?? 0);
+}
+
 /** The first 16 bits of a plain transfer's signature. For anything else, it is an arbitrary number of 16 bits. */
 export function signatureTag(bytes: Uint8Array, start: number): number {
-  const nonceField = start + 2 + (bytes[start + 1] ?? 0);
-  const signature = nonceField + 2 + (bytes[nonceField + 1] ?? 0) + SIGNATURE_AT;
+  const nonce = nonceStart(bytes, start);
+  const signature = nonce + (bytes[nonce - 1] ?? 0) + SIGNATURE_AT;
   return (bytes[signature] ?? 0) | ((bytes[signature + 1] ?? 0) << 8);
 }
 

@@ -5,6 +5,8 @@ import type { SharedTip } from '../../persistence/shared-tip.ts';
 /** Requests make the node check its sync state at most this often. None waits for the result. */
 const SYNC_CHECK_MS = 1_000;
 
+export type PositionHeaders = Readonly<Record<string, string>>;
+
 /** The response headers that name the node's network and height, and say if it is syncing. They need no SQL. */
 export class NodePosition {
   readonly #tip: SharedTip;
@@ -16,6 +18,8 @@ export class NodePosition {
   readonly #checkSyncing: () => Promise<boolean>;
   #isSyncing = false;
   #checkedMs = Number.NEGATIVE_INFINITY;
+  /** Null after a change. */
+  #headers: PositionHeaders | null = null;
 
   constructor(networkId: string, tip: SharedTip, clock: Clock, checkSyncing: () => Promise<boolean>) {
     this.#clock = clock;
@@ -29,25 +33,30 @@ export class NodePosition {
   }
 
   /** Call it before the request is served, so that the response reflects at least this height. */
-  headers(): Record<string, string> {
-    this.#height = this.#tip.height ?? this.#height;
+  headers(): PositionHeaders {
+    const height = this.#tip.height ?? this.#height;
     if (this.#clock.monotonicMs() - this.#checkedMs >= SYNC_CHECK_MS) void this.#check();
+    if (this.#headers !== null && height === this.#height) return this.#headers;
     const headers: Record<string, string> = { [NETWORK_HEADER]: this.#networkId };
-    if (this.#height !== null) headers[HEIGHT_HEADER] = String(this.#height);
+    if (height !== null) headers[HEIGHT_HEADER] = String(height);
     if (this.#paramsHeight !== null) headers[PARAMS_HEADER] = String(this.#paramsHeight);
     if (this.#isSyncing) headers[SYNCING_HEADER] = 'true';
+    this.#height = height;
+    this.#headers = headers;
     return headers;
   }
 
   onCommit(height: bigint, hasChangedParams: boolean): void {
     if (hasChangedParams) this.#paramsHeight = height;
     if (this.#height === null || height > this.#height) this.#height = height;
+    this.#headers = null;
   }
 
   /** Forgets the height, because the database may now hold a shorter chain. */
   clear(): void {
     this.#height = null;
     this.#paramsHeight = null;
+    this.#headers = null;
   }
 
   /** The last result stands while consensus does not respond. */
@@ -55,5 +64,6 @@ export class NodePosition {
     this.#checkedMs = Number.POSITIVE_INFINITY;
     this.#isSyncing = await this.#checkSyncing().catch(() => this.#isSyncing);
     this.#checkedMs = this.#clock.monotonicMs();
+    this.#headers = null;
   }
 }

@@ -20,12 +20,6 @@ export function parseRequest<T>(schema: z.ZodType<T>, value: unknown, prefix: st
   throw new CodedError(message.startsWith('must be hex') ? 'HEX_INVALID' : 'INVALID_REQUEST', field + message);
 }
 
-/** Spares `parseRequest` a failed validation. Only for a request whose `address`, if it has one, is an address field. */
-export function withHexAddress(value: unknown, prefix: string): unknown {
-  if (typeof (value as { address?: unknown } | null)?.address === 'string') convertAt(value, ['address'], prefix);
-  return value;
-}
-
 function convertAt(value: unknown, path: readonly PropertyKey[], prefix: string): void {
   type Fields = Record<PropertyKey, unknown>;
   const parent = path.slice(0, -1).reduce((inner, key) => inner[key] as Fields, value as Fields);

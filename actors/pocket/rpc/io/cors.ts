@@ -1,3 +1,4 @@
+import type { IncomingMessage } from 'node:http';
 import cors from '@fastify/cors';
 import type { FastifyInstance } from 'fastify';
 import { HEIGHT_HEADER, NETWORK_HEADER, PARAMS_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
@@ -12,11 +13,11 @@ export async function registerCors(app: FastifyInstance, origins: string[]): Pro
   await app.register(cors, { origin, exposedHeaders: EXPOSED_HEADERS, maxAge: PREFLIGHT_AGE_S });
 }
 
-/** Adds what that plugin adds to the response of a GET or POST request from `origin`. */
-export function addCorsHeaders(headers: Record<string, string>, origins: readonly string[], origin = ''): void {
+/** Adds what that plugin adds to the response of a GET or POST request. @param headers names and values in turn */
+export function addCorsHeaders(headers: string[], origins: readonly string[], request: IncomingMessage): void {
   if (origins.length === 0) return;
-  const allowed = origins.includes('*') ? '*' : origin;
-  if (!origins.includes('*')) headers.vary = 'Origin';
-  if (origins.includes(allowed)) headers['access-control-allow-origin'] = allowed;
-  headers['access-control-expose-headers'] = EXPOSED_HEADERS;
+  const allowed = origins.includes('*') ? '*' : (request.headers.origin ?? '');
+  if (!origins.includes('*')) headers.push('vary', 'Origin');
+  if (origins.includes(allowed)) headers.push('access-control-allow-origin', allowed);
+  headers.push('access-control-expose-headers', EXPOSED_HEADERS);
 }

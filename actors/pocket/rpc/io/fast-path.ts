@@ -3,15 +3,12 @@ import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
 import { attempt } from '../../../../runtime/util/attempt.ts';
 import { listTxHashes, MAX_HASH_BLOCKS } from '../../api/routes/blocks.ts';
-import { BINARY_TYPE, type Route } from '../../api/routes/route.ts';
-import { parseRequest, withHexAddress } from '../core/parse-request.ts';
+import { BINARY_TYPE } from '../../api/routes/route.ts';
+import { parseRequest } from '../core/parse-request.ts';
 import type { RecentBlocks } from '../core/recent-blocks.ts';
 import { findListError } from '../core/submit/encoding.ts';
-import type { ApiOptions } from './context.ts';
-import { addCorsHeaders } from './cors.ts';
-import { describeError, JSON_TYPE } from './error-responses.ts';
-import type { JsonReply, JsonRoute } from './register.ts';
-import type { RequestGate } from './request-gate.ts';
+import { FastReply, type ReplyOptions } from './fast-reply.ts';
+import type { JsonRoute } from './register.ts';
 
 /** Bodies that arrive with their headers. For a larger one, the cost of the framework no longer matters. */
 const MAX_BODY_BYTES = 16 * 1024;
@@ -20,8 +17,7 @@ const JSON_TYPES = /^application\/json(?:; ?charset=(?:utf|UTF)-8)?$/;
 /** Fastify's parser has rules for `__proto__` and `prototype`, also if they are escaped, and for invalid UTF-8. */
 const UNUSUAL_JSON = /proto|[\\\x80-\xff]/;
 
-interface FastPathOptions extends ApiOptions {
-  readonly gate: RequestGate;
+interface FastPathOptions extends ReplyOptions {
   readonly recent: RecentBlocks;
 }
 
@@ -56,21 +52,23 @@ export class FastPath {
     if (found === undefined || found.route.method !== request.method) {
       this.#poll(request, response);
     } else if (request.method === 'GET' && found.route.request === undefined) {
-      void this.#serve(found.route, response, null, (reply) => found.handler(undefined, reply));
-    } else if (request.method === 'POST' && this.#isSmall(request)) {
+      this.#serve(found.serve, undefined, new FastReply(this.#options, found.route.path, response), null);
+    } else if (request.method === 'POST') {
+      const bytes = Number(findHeader(request, 'content-length'));
+      const isSmall = bytes <= Math.min(MAX_BODY_BYTES, this.#options.config.max_body_bytes);
       // By then, the parser has read whatever came with the headers.
-      process.nextTick(() => this.#post(found, request, response));
+      if (isSmall) process.nextTick(() => this.#post(found, request, response, bytes));
+      else this.#fastify(request, response);
     } else {
       this.#fastify(request, response);
     }
   }
 
   #poll(request: IncomingMessage, response: ServerResponse): void {
-    // Read first, because persistence commits on another thread.
-    const position = this.#options.position.headers();
+    const reply = new FastReply(this.#options, listTxHashes.path, response);
     const json = request.method === 'GET' ? this.#hashesJson(request.url!) : null;
     if (json === null) this.#fastify(request, response);
-    else void this.#serve(listTxHashes, response, null, () => json, position);
+    else this.#serve(() => reply.send(json), undefined, reply, null);
   }
 
   #hashesJson(url: string): string | null {
@@ -80,93 +78,63 @@ export class FastPath {
     return from <= to && to - from < MAX_HASH_BLOCKS ? this.#options.recent.hashesJson(from, to) : null;
   }
 
-  #isSmall({ headers }: IncomingMessage): boolean {
-    return Number(headers['content-length']) <= Math.min(MAX_BODY_BYTES, this.#options.config.max_body_bytes);
-  }
-
-  #post(found: JsonRoute, request: IncomingMessage, response: ServerResponse): void {
-    const { route, handler } = found;
-    const { readableLength, headers } = request;
-    const body: Buffer | null =
-      readableLength > 0 && readableLength === Number(headers['content-length']) ? request.read() : null;
-    const parsed = body === null ? null : this.#parse(found, headers['content-type'], body);
-    if (body === null || parsed === null) {
+  #post(found: JsonRoute, request: IncomingMessage, response: ServerResponse, bytes: number): void {
+    const body: Buffer | null = bytes > 0 && request.readableLength === bytes ? request.read() : null;
+    const parsed = body === null ? null : this.#parse(found, findHeader(request, 'content-type'), body);
+    if (parsed === null) {
       if (body !== null) request.unshift(body);
       // By then, the parser has marked a whole request as complete, and no `close` event has been missed.
       setImmediate(this.#fastify, request, response);
-    } else if (!this.#answerAtOnce(found, parsed, response, body.length)) {
-      void this.#serve(route, response, body.length, (reply) => handler(parsed, reply));
+      return;
     }
-  }
-
-  /** False if the request needs its handler. */
-  #answerAtOnce(
-    { route, fromMemory }: JsonRoute,
-    request: unknown,
-    response: ServerResponse,
-    bodyBytes: number,
-  ): boolean {
-    const { gate, position } = this.#options;
-    if (fromMemory === undefined || !gate.canAnswerAtOnce(response, bodyBytes)) return false;
-    const startMs = performance.now();
-    // Read first, because persistence commits on another thread.
-    const headers = position.headers();
-    // The handler reports an error.
-    const json = attempt(() => fromMemory(request)) ?? null;
-    if (json === null) return false;
-    this.#send(response, 200, headers, json);
-    gate.countAnswered(route.path, performance.now() - startMs);
-    return true;
+    const reply = new FastReply(this.#options, found.route.path, response);
+    if (!this.#answerAtOnce(found, parsed, reply, bytes)) this.#serve(found.serve, parsed, reply, bytes);
   }
 
   /** Null unless the body is valid. */
-  #parse({ route, fromMemory }: JsonRoute, type: string | undefined, body: Buffer): unknown {
-    const { request, binaryRequest } = route;
+  #parse({ route, parsePlain }: JsonRoute, type: string | undefined, body: Buffer): unknown {
     const { addressPrefix } = this.#options;
-    if (type === BINARY_TYPE) return binaryRequest !== undefined && findListError(body) === null ? body : null;
-    const text = body.toString('latin1');
-    if (!JSON_TYPES.test(type ?? '') || request === undefined || UNUSUAL_JSON.test(text)) return null;
-    try {
-      const value: unknown = JSON.parse(text);
-      return parseRequest(
-        request as z.ZodType,
-        fromMemory ? withHexAddress(value, addressPrefix) : value,
-        addressPrefix,
-      );
-    } catch {
-      return null;
-    }
+    if (type === BINARY_TYPE) return route.binaryRequest !== undefined && findListError(body) === null ? body : null;
+    if (!JSON_TYPES.test(type ?? '') || route.request === undefined) return null;
+    const json = body.toString('latin1');
+    return parsePlain?.(json, addressPrefix) ?? parseJson(route.request as z.ZodType, json, addressPrefix);
   }
 
-  async #serve(
-    { path }: Route,
-    response: ServerResponse,
-    bodyBytes: number | null,
-    handle: (reply: JsonReply) => string | Promise<string>,
-    headers = this.#options.position.headers(),
-  ): Promise<void> {
+  /** False if the request needs its handler. */
+  #answerAtOnce({ fromMemory }: JsonRoute, request: unknown, reply: FastReply, bodyBytes: number): boolean {
     const { gate } = this.#options;
-    let status = 200;
-    let json: string;
-    gate.count(path, response);
-    try {
-      gate.admit(response, bodyBytes);
-      json = await handle({ raw: response, headers: (values) => Object.assign(headers, values) });
-    } catch (error) {
-      const failure = describeError(this.#options, path, error);
-      if (failure.retryAfter !== null) headers['retry-after'] = failure.retryAfter;
-      status = failure.status;
-      json = JSON.stringify(failure.body);
-    }
-    this.#send(response, status, headers, json);
+    if (fromMemory === undefined || !gate.canAnswerAtOnce(reply.raw, bodyBytes)) return false;
+    const startMs = performance.now();
+    // The handler reports an error.
+    const json = attempt(() => fromMemory(request)) ?? null;
+    if (json === null) return false;
+    reply.send(json);
+    gate.countEnded(reply.path, 200, startMs);
+    return true;
   }
 
-  #send(response: ServerResponse, status: number, headers: Record<string, string>, json: string): void {
-    const { config, gate } = this.#options;
-    addCorsHeaders(headers, config.cors_origins, response.req.headers.origin);
-    if (gate.isStopping) headers.connection = 'close';
-    headers['content-type'] = JSON_TYPE;
-    headers['content-length'] = String(Buffer.byteLength(json));
-    response.writeHead(status, headers).end(json);
+  #serve(serve: JsonRoute['serve'], request: unknown, reply: FastReply, bodyBytes: number | null): void {
+    const { gate } = this.#options;
+    gate.begin(reply.path, reply.raw);
+    try {
+      gate.admit(reply.raw, bodyBytes);
+      serve(request, reply);
+    } catch (error) {
+      reply.fail(error);
+    }
   }
+}
+
+/** The first value, as in `headers`. Node.js builds that object only on demand. */
+function findHeader({ rawHeaders }: IncomingMessage, name: 'content-length' | 'content-type'): string | undefined {
+  for (let at = 0; at < rawHeaders.length; at += 2) {
+    const key = rawHeaders[at]!;
+    if (key.length === name.length && key.toLowerCase() === name) return rawHeaders[at + 1];
+  }
+  return undefined;
+}
+
+function parseJson(schema: z.ZodType, json: string, addressPrefix: string): unknown {
+  if (UNUSUAL_JSON.test(json)) return null;
+  return attempt(() => parseRequest(schema, JSON.parse(json), addressPrefix)) ?? null;
 }

@@ -4,32 +4,36 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { errorResponse } from '../../api/routes/fields.ts';
 import type { ParsedRequestOf, Route } from '../../api/routes/route.ts';
 import { type Reply, toJson } from '../core/json.ts';
+import type { PositionHeaders } from '../core/node-position.ts';
 import { repeatIfPruned } from '../core/repeat-if-pruned.ts';
 import { JSON_TYPE } from './error-responses.ts';
 
 const QUERY_ERRORS = [400, 404, 410, 503, 504];
 
-/** The part of Fastify's reply that the fast path has too. */
+/** One of its methods is called, once. */
 export interface JsonReply {
   readonly raw: ServerResponse;
-  headers(values: Record<string, string>): unknown;
+  /** @param position replaces the headers of the request's arrival */
+  send(json: string, position?: PositionHeaders): void;
+  fail(error: unknown): void;
 }
 
-type Handler<R extends Route, Result, Outgoing = JsonReply> = (
-  request: ParsedRequestOf<R>,
-  reply: Outgoing,
-) => Result | Promise<Result>;
+type Handler<R extends Route, Result> = (request: ParsedRequestOf<R>) => Result | Promise<Result>;
 
-export interface JsonRoute {
+/** What lets the fast path skip work. Each gives the result of the general way, or null. */
+interface Shortcuts<Request> {
+  /** Stands in for the schema. */
+  readonly parsePlain?: ((json: string, addressPrefix: string) => Request | null) | undefined;
+  /** Stands in for the handler. The text must be short, because no limit counts it. */
+  readonly fromMemory?: ((request: Request) => string | null) | undefined;
+}
+
+export interface JsonRoute extends Shortcuts<unknown> {
   readonly route: Route;
-  readonly handler: (request: unknown, reply: JsonReply) => string | Promise<string>;
-  readonly fromMemory: ((request: unknown) => string | null) | undefined;
+  readonly serve: (request: unknown, reply: JsonReply) => void;
 }
 
-interface JsonOptions<R extends Route> extends RouteShorthandOptions {
-  /** Gives the handler's JSON without waiting, or null. The text must be short, because no limit counts it. */
-  readonly fromMemory?: (request: ParsedRequestOf<R>) => string | null;
-}
+type JsonOptions<R extends Route> = RouteShorthandOptions & Shortcuts<ParsedRequestOf<R>>;
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -48,12 +52,7 @@ export function register<R extends Route>(
   handler: Handler<R, Reply<R>>,
   options?: JsonOptions<R>,
 ): void {
-  registerJson(
-    app,
-    route,
-    async (request, reply) => toJson(await repeatIfPruned(() => handler(request, reply))),
-    options,
-  );
+  registerJson(app, route, async (request) => toJson(await repeatIfPruned(() => handler(request))), options);
 }
 
 /** Serves a route whose handler returns JSON text. */
@@ -61,20 +60,44 @@ export function registerJson<R extends Route>(
   app: FastifyInstance,
   route: R,
   handler: Handler<R, string>,
-  { fromMemory, ...options }: JsonOptions<R> = {},
+  options?: JsonOptions<R>,
+): void {
+  const serve = async (request: ParsedRequestOf<R>, reply: JsonReply): Promise<void> => {
+    try {
+      reply.send(await handler(request));
+    } catch (error) {
+      reply.fail(error);
+    }
+  };
+  registerWithReply(app, route, (request, reply) => void serve(request, reply), options);
+}
+
+/** Serves a route without a promise. @param serve throws, or sees to the reply */
+export function registerWithReply<R extends Route>(
+  app: FastifyInstance,
+  route: R,
+  serve: (request: ParsedRequestOf<R>, reply: JsonReply) => void,
+  { parsePlain, fromMemory, ...options }: JsonOptions<R> = {},
 ): void {
   // The fast path would skip a hook, such as a guard.
   const isPlain = Object.keys(options).every((name) => name === 'bodyLimit');
-  const fastPath = { route, handler, fromMemory } as JsonRoute;
-  const all = isPlain ? { ...options, config: { fastPath } } : options;
-  registerRaw(app, route, (request, reply) => handler(request, reply.type(JSON_TYPE)), all);
+  const fastPath = { route, serve, parsePlain, fromMemory } as JsonRoute;
+  const handler = (request: ParsedRequestOf<R>, reply: FastifyReply): Promise<string> =>
+    new Promise((resolve, fail) => {
+      const send = (json: string, position: PositionHeaders = {}): void => {
+        reply.type(JSON_TYPE).headers(position);
+        resolve(json);
+      };
+      serve(request, { raw: reply.raw, send, fail });
+    });
+  registerRaw(app, route, handler, isPlain ? { ...options, config: { fastPath } } : options);
 }
 
 /** Serves a route whose handler needs Fastify's reply: for a status, a file or a stream. */
 export function registerRaw<R extends Route>(
   app: FastifyInstance,
   route: R,
-  handler: Handler<R, unknown, FastifyReply>,
+  handler: (request: ParsedRequestOf<R>, reply: FastifyReply) => unknown,
   options?: RouteShorthandOptions,
 ): void {
   const { method, path, tag = path.split('/')[2]!, summary, request, binaryRequest, errors = QUERY_ERRORS } = route;

@@ -3,14 +3,17 @@ import type { Socket } from 'node:net';
 import { afterIo } from '../../../../runtime/clock.ts';
 import { sendMalformedHttpError } from './error-responses.ts';
 
+const LATEST = Symbol('latest request');
+type ServedSocket = Socket & { [LATEST]?: IncomingMessage };
+
 /**
  * Answers requests that are malformed or late. After a pause of this thread, Node.js runs its timers before it reads
  * the sockets, so it also reports requests as late that arrived in time. Those are served.
  */
 export class RequestTimeouts {
-  readonly #latest = new WeakMap<Socket, IncomingMessage>();
-
-  readonly onRequest = (request: IncomingMessage): void => void this.#latest.set(request.socket, request);
+  readonly onRequest = (request: IncomingMessage): void => {
+    (request.socket as ServedSocket)[LATEST] = request;
+  };
 
   readonly onClientError = (error: Error & { code?: string }, socket: Socket): void => {
     if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT') this.#refuseUnlessArrived(error, socket);
@@ -28,8 +31,8 @@ export class RequestTimeouts {
     });
   }
 
-  #completeRequest(socket: Socket): IncomingMessage | undefined {
-    const request = this.#latest.get(socket);
+  #completeRequest(socket: ServedSocket): IncomingMessage | undefined {
+    const request = socket[LATEST];
     return request?.complete ? request : undefined;
   }
 }

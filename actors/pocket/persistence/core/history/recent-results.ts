@@ -32,6 +32,12 @@ export class RecentResults {
     return this.#blocks.get(height) ?? null;
   }
 
+  /** The `exceptions` of the event `committed`. */
+  exceptionsAt(height: bigint): number[] | undefined {
+    const block = this.#blocks.get(height);
+    return block && [...block.receipts.details, ...block.charges].map(({ index }) => index);
+  }
+
   clear(): void {
     this.#blocks.clear();
     this.#bytes = 0;

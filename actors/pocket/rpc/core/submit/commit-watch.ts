@@ -6,56 +6,57 @@ export const OVERDUE_BLOCKS = 5;
 /** Waiters that are woken in one turn of the event loop, so that other requests are served in between. */
 const WOKEN_AT_ONCE = 256;
 /** One timer ends all waits, at most this late. */
-const SWEEP_MS = 100;
+const TICK_MS = 100;
+/** The wait of a client that has hung up ends within this time. */
+const HANG_UP_MS = 1_000;
 
 /** With `overdue`, the transaction may have been dropped, or be in a block that was not announced. */
 export type WaitEnd = 'committed' | 'overdue' | 'ended';
 
-interface Waiter {
+export interface Watched {
   readonly hash: Uint8Array;
-  blocksLeft: number;
   readonly deadlineMs: number;
-  readonly wake: (end: WaitEnd) => void;
+  readonly response: { readonly destroyed: boolean };
 }
 
 /** Matches the hashes of committed blocks with the transactions that clients wait for. */
-export class CommitWatch {
+export class CommitWatch<W extends Watched> {
   readonly #clock: Clock;
-  readonly #waiters = new Set<Waiter>();
   readonly #recent: Pick<RecentTransactions, 'has'>;
+  readonly #wake: (waiter: W, end: WaitEnd) => void;
+  /** By the number of blocks that they have waited. */
+  #groups: W[][] = [[]];
   #height: bigint | null = null;
+  /** Invariant: no deadline is earlier. */
+  #sweepAtMs = 0;
   /** Null while nobody waits. */
-  #cancelSweep: (() => void) | null = null;
+  #cancelTick: (() => void) | null = null;
   #isStopped = false;
 
-  constructor(clock: Clock, recent: Pick<RecentTransactions, 'has'>) {
+  /** @param wake is called once for each call of `watch` */
+  constructor(clock: Clock, recent: Pick<RecentTransactions, 'has'>, wake: (waiter: W, end: WaitEnd) => void) {
     this.#clock = clock;
     this.#recent = recent;
+    this.#wake = wake;
   }
 
-  /** Calls `wake` once. @returns a function that ends the wait */
-  watch(hash: Uint8Array, timeoutMs: number, wake: Waiter['wake']): () => void {
+  watch(waiter: W): void {
     // A block may be announced before the submission of its transaction is answered.
-    const isCommitted = this.#recent.has(hash);
-    if (isCommitted || this.#isStopped || timeoutMs <= 0) {
-      wake(isCommitted ? 'committed' : 'ended');
-      return () => {};
+    if (this.#recent.has(waiter.hash)) this.#wake(waiter, 'committed');
+    else if (this.#isStopped || isOver(waiter, this.#clock.monotonicMs())) this.#wake(waiter, 'ended');
+    else {
+      this.#groups[0]!.push(waiter);
+      this.#sweepAtMs = Math.min(this.#sweepAtMs, waiter.deadlineMs);
+      this.#cancelTick ??= this.#tickLater();
     }
-    const end = (): void => {
-      if (this.#waiters.delete(waiter)) wake('ended');
-    };
-    const waiter = { hash, blocksLeft: OVERDUE_BLOCKS, deadlineMs: this.#clock.monotonicMs() + timeoutMs, wake };
-    this.#waiters.add(waiter);
-    this.#cancelSweep ??= this.#sweepLater();
-    return end;
   }
 
   /** Call it once the index has the block. */
   onCommit(height: bigint): void {
+    this.#wakeIf('committed', ({ hash }) => this.#recent.has(hash));
     if (this.#height !== null && height !== this.#height + 1n) this.reset();
     this.#height = height;
-    this.#wakeIf('committed', ({ hash }) => this.#recent.has(hash));
-    this.#wakeIf('overdue', (waiter) => --waiter.blocksLeft === 0);
+    if (this.#groups.unshift([]) > OVERDUE_BLOCKS) this.#wakeAll('overdue', this.#groups.pop()!);
   }
 
   /** Call it when events may have been lost, or the chain may have been rolled back. */
@@ -67,25 +68,42 @@ export class CommitWatch {
   /** Ends every wait, also later ones. */
   stop(): void {
     this.#isStopped = true;
-    this.#cancelSweep?.();
+    this.#cancelTick?.();
     this.#wakeIf('ended', () => true);
   }
 
-  #sweepLater(): () => void {
-    return this.#clock.after(SWEEP_MS, () => {
+  #tickLater(): () => void {
+    return this.#clock.after(TICK_MS, () => {
       const nowMs = this.#clock.monotonicMs();
-      this.#wakeIf('ended', ({ deadlineMs }) => deadlineMs <= nowMs);
-      this.#cancelSweep = this.#waiters.size > 0 ? this.#sweepLater() : null;
+      if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
+      this.#cancelTick = this.#groups.some((group) => group.length > 0) ? this.#tickLater() : null;
     });
   }
 
-  #wakeIf(end: WaitEnd, isDue: (waiter: Waiter) => boolean): void {
-    const due = [...this.#waiters].filter(isDue);
-    for (const waiter of due) this.#waiters.delete(waiter);
-    const wakeSome = (): void => {
-      for (const { wake } of due.splice(0, WOKEN_AT_ONCE)) wake(end);
-      if (due.length > 0) this.#clock.after(0, wakeSome);
-    };
-    wakeSome();
+  #sweep(nowMs: number): void {
+    this.#wakeIf('ended', (waiter) => isOver(waiter, nowMs));
+    this.#sweepAtMs = nowMs + HANG_UP_MS;
+    for (const group of this.#groups) {
+      for (const { deadlineMs } of group) this.#sweepAtMs = Math.min(this.#sweepAtMs, deadlineMs);
+    }
   }
+
+  #wakeIf(end: WaitEnd, isDue: (waiter: W) => boolean): void {
+    const due: W[] = [];
+    this.#groups = this.#groups.map((group) => {
+      const rest: W[] = [];
+      for (const waiter of group) (isDue(waiter) ? due : rest).push(waiter);
+      return rest;
+    });
+    this.#wakeAll(end, due);
+  }
+
+  #wakeAll(end: WaitEnd, due: W[]): void {
+    for (const waiter of due.splice(0, WOKEN_AT_ONCE)) this.#wake(waiter, end);
+    if (due.length > 0) this.#clock.after(0, () => this.#wakeAll(end, due));
+  }
+}
+
+function isOver({ deadlineMs, response }: Watched, nowMs: number): boolean {
+  return deadlineMs <= nowMs || response.destroyed;
 }

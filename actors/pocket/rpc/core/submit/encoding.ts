@@ -2,7 +2,6 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import type { SearchedHeights } from '../../../api/routes/fields.ts';
 import { MAX_BATCH, NOT_HEX, type SubmitResult } from '../../../api/routes/transactions/broadcast.ts';
 import { type ByteList, LENGTH_BYTES } from '../../../chain/encoding/byte-list.ts';
-import { hexHashes } from '../../../chain/encoding/hash-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { RESULT_COMMITTED, RESULT_EXPIRED, RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
@@ -66,7 +65,7 @@ function refusalOf({ code, message }: SubmitReply['refusals'][number], hash: str
 
 /** The result of a single transaction. */
 export function resultOf({ hashes, refusals: [refusal] }: SubmitReply, search?: Search): SubmitResult {
-  const hash = hexHashes(hashes)[0]!;
+  const hash = toHex(hashes);
   return refusal === undefined ? { code: RESULT_OK, hash, message: '' } : refusalOf(refusal, hash, search);
 }
 

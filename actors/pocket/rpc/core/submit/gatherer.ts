@@ -17,33 +17,32 @@ const MAX_GROUP_COUNT = 1_000;
 /** With this many submissions in flight, further ones wait for a reply, but not longer than CROWDED_MS. */
 const CROWD = 8;
 const CROWDED_MS = 100;
-/** The least time between requests for clients that wait for a block, which takes much longer. */
-const PATIENT_MS = 100;
-/** A submission that follows a response this closely may come from a client that was waiting for it. */
-const REACTION_MS = 10;
-/** The most submissions that skip gathering after it has failed. */
-const MAX_BACKOFF = 64;
+/** So many submissions go alone after a request has failed. */
+const SINGLES = 64;
 /** The submissions that are remembered after a crash of utility, for as long as the supervisor remembers the crash. */
 const MAX_SUSPECTS = 16_384;
 const SUSPECT_MS = 600_000;
 
 export interface GatherLimits {
-  /** The time between requests to utility during a trickle. */
+  /** The time between requests to utility for clients that wait for a block. */
   readonly intervalMs: number;
   /** The most requests to utility, including the one that is being gathered. */
   readonly maxRequests: number;
 }
 
-interface Waiting {
+/** It gets one callback, which must not throw. */
+export interface Submission {
   readonly list: ByteList;
   readonly count: number;
+  /** True if the client waits for a block anyway. */
+  readonly isPatient: boolean;
   resolve(reply: SubmitReply): void;
   reject(error: unknown): void;
 }
 
 /** The submissions of one request. */
 interface Group {
-  readonly members: Waiting[];
+  readonly members: Submission[];
   transactions: number;
   bytes: number;
   isPatient: boolean;
@@ -53,12 +52,8 @@ interface Group {
 
 /**
  * Merges small submissions into few requests. Each request costs wake-ups in three threads and a disk flush, whatever
- * its size, and signatures are cheaper to verify together. A trickle gets one request per interval, and a crowd one per
- * reply.
- *
- * Waiting must not slow down a few clients that send their next transaction when they have the last response. They do
- * not wait after a quiet interval, during a request or just after one. After a wait that nobody joined, gathering backs
- * off exponentially.
+ * its size, and signatures are cheaper to verify together. Clients that wait for a block share one request per
+ * interval. Any other submission waits only in a crowd, which gets one request per reply.
  */
 export class Gatherer {
   readonly #clock: Clock;
@@ -72,8 +67,6 @@ export class Gatherer {
   /** Submissions that utility has not answered. */
   #inFlight = 0;
   #sentMs = Number.NEGATIVE_INFINITY;
-  #repliedMs = Number.NEGATIVE_INFINITY;
-  #backoff = 0;
   /** Submissions that are still to skip gathering. */
   #skips = 0;
   #timer: { readonly dueMs: number; readonly cancel: () => void } | null = null;
@@ -85,24 +78,19 @@ export class Gatherer {
     this.#send = send;
   }
 
-  /**
-   * Submissions reach utility in the order of these calls.
-   * @param isPatient true if the client waits for a block
-   * @throws RPC_BUSY
-   */
-  submit(list: ByteList, count: number, isPatient = false): Promise<SubmitReply> {
+  /** Submissions reach utility in the order of these calls. @throws RPC_BUSY */
+  submit(submission: Submission): void {
+    const { list, count, isPatient } = submission;
     // A large submission goes alone, so that a merged request never exceeds utility's limit.
     const isAlone = this.#takeSkip() || count >= LARGE_COUNT || list.length >= LARGE_BYTES || this.#isSuspect(list);
     if (isAlone) this.flush();
-    return new Promise((resolve, reject) => {
-      this.#group ??= { members: [], transactions: 0, bytes: 0, isPatient, release: this.#requests.acquire() };
-      this.#group.members.push({ list, count, resolve, reject });
-      this.#group.transactions += count;
-      this.#group.bytes += list.length;
-      this.#group.isPatient &&= isPatient;
-      if (isAlone) this.flush();
-      else this.#schedule();
-    });
+    this.#group ??= { members: [], transactions: 0, bytes: 0, isPatient, release: this.#requests.acquire() };
+    this.#group.members.push(submission);
+    this.#group.transactions += count;
+    this.#group.bytes += list.length;
+    this.#group.isPatient &&= isPatient;
+    if (isAlone) this.flush();
+    else this.#schedule();
   }
 
   /** Sends whatever is waiting. */
@@ -121,7 +109,7 @@ export class Gatherer {
     return this.#suspects.has(toHex(sha256(list)));
   }
 
-  #suspect(group: readonly Waiting[]): void {
+  #suspect(group: readonly Submission[]): void {
     this.#crashedMs = this.#clock.monotonicMs();
     for (const { list } of group) this.#suspects.setNewest(toHex(sha256(list)), true);
   }
@@ -135,33 +123,18 @@ export class Gatherer {
 
   #schedule(): void {
     if (this.#group === null) return;
-    const nowMs = this.#clock.monotonicMs();
-    const dueMs = this.#sentMs + this.#gapMs(this.#group, nowMs);
-    if (dueMs <= nowMs) this.flush();
-    else if (this.#timer === null || dueMs < this.#timer.dueMs) {
-      this.#timer?.cancel();
-      this.#timer = { dueMs, cancel: this.#clock.after(dueMs - nowMs, () => this.#endWait()) };
-    }
+    const dueMs = this.#sentMs + this.#gapMs(this.#group);
+    if (dueMs === this.#timer?.dueMs) return;
+    const delayMs = dueMs - this.#clock.monotonicMs();
+    this.#timer?.cancel();
+    if (delayMs <= 0) this.flush();
+    else this.#timer = { dueMs, cancel: this.#clock.after(delayMs, () => this.flush()) };
   }
 
   /** The time from the last request to that of this group. */
-  #gapMs({ members, transactions, bytes, isPatient }: Group, nowMs: number): number {
-    const { intervalMs, maxRequests } = this.#limits;
+  #gapMs({ transactions, bytes, isPatient }: Group): number {
     if (transactions >= MAX_GROUP_COUNT || bytes >= MAX_GROUP_BYTES) return 0;
-    if (this.#inFlight >= CROWD) return CROWDED_MS;
-    if (isPatient) return Math.min(PATIENT_MS, intervalMs);
-    // A trickle must not use up the limit of HTTP requests, which is at least `maxRequests`.
-    const isEnough = transactions >= LARGE_COUNT || members.length >= maxRequests / 2;
-    const isPrompted = this.#inFlight > 0 || nowMs - this.#repliedMs < REACTION_MS;
-    return isEnough || isPrompted ? 0 : intervalMs;
-  }
-
-  #endWait(): void {
-    const { members, isPatient } = this.#group!;
-    const wasInVain = members.length === 1 && !isPatient && this.#inFlight === 0;
-    this.#backoff = wasInVain ? Math.min(MAX_BACKOFF, 2 * this.#backoff || 1) : 0;
-    this.#skips = Math.max(this.#skips, this.#backoff);
-    this.flush();
+    return Math.max(isPatient ? this.#limits.intervalMs : 0, this.#inFlight >= CROWD ? CROWDED_MS : 0);
   }
 
   async #request({ members: group, release }: Group): Promise<void> {
@@ -177,13 +150,12 @@ export class Gatherer {
       }
     } catch (error) {
       // The retries go one by one, so that the submission that has caused the failure does not fail the others again.
-      this.#skips = MAX_BACKOFF;
+      this.#skips = SINGLES;
       if (isTrap(error) || hasCode(error, 'ACTOR_RESTARTED')) this.#suspect(group);
       for (const { reject } of group) reject(error);
     } finally {
       release();
       this.#inFlight -= group.length;
-      this.#repliedMs = this.#clock.monotonicMs();
       this.#schedule();
     }
   }

@@ -6,17 +6,17 @@ import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import { toArrays } from '../../../../../wasm/slices.ts';
 import { splitByteList } from '../../../chain/encoding/byte-list.ts';
 import { joinHashes } from '../../../chain/encoding/hash-list.ts';
-import { submitResults } from '../../../utility/protocol.ts';
+import { type SubmitReply, submitResults } from '../../../utility/protocol.ts';
 import { packHex, resultsJson } from './encoding.ts';
 import { Gatherer } from './gatherer.ts';
 
 const REPLY_MS = 5;
 
 /** A gatherer before a utility that refuses odd bytes, fails on 0xff, and uses a transaction's byte as its hash. */
-function setUp(limits = { intervalMs: 200, maxRequests: 16 }) {
+function setUp({ isPatient = false, intervalMs = 200 } = {}) {
   const clock = new VirtualClock(0);
   const requests: string[] = [];
-  const gatherer = new Gatherer(clock, limits, async (list) => {
+  const gatherer = new Gatherer(clock, { intervalMs, maxRequests: 16 }, async (list) => {
     const bytes = toArrays(splitByteList(list)).map((one) => one[0]!);
     requests.push(`${clock.now()}: ${bytes.length}`);
     await new Promise<void>((resolve) => clock.after(REPLY_MS, resolve));
@@ -26,7 +26,10 @@ function setUp(limits = { intervalMs: 200, maxRequests: 16 }) {
       refusals: bytes.flatMap((byte, index) => (byte % 2 === 1 ? { index, code: byte, message: 'an "odd" one' } : [])),
     };
   });
-  const submit = (...texts: string[]) => gatherer.submit(packHex(texts), texts.length);
+  const submit = (...texts: string[]) =>
+    new Promise<SubmitReply>((resolve, reject) => {
+      gatherer.submit({ list: packHex(texts), count: texts.length, isPatient, resolve, reject });
+    });
   const at = <T>(timeMs: number, work: () => Promise<T>): Promise<T> =>
     new Promise((resolve) => clock.after(timeMs, () => resolve(work())));
   const run = async <T>(work: Promise<T>): Promise<T> => {
@@ -34,11 +37,11 @@ function setUp(limits = { intervalMs: 200, maxRequests: 16 }) {
     while (clock.step());
     return work;
   };
-  return { gatherer, clock, requests, submit, at, run };
+  return { clock, requests, submit, at, run };
 }
 
-test('a trickle of submissions shares requests, and each client gets its own results', async () => {
-  const { requests, submit, at, run } = setUp();
+test('each client gets its own results from a shared request', async () => {
+  const { requests, submit, at, run } = setUp({ isPatient: true });
   const batches = [['00'], ['01', '02'], ['04', '05', '07'], ['08']];
   const replies = await run(Promise.all(batches.map((texts, n) => at(60 * n, () => submit(...texts)))));
   assert.deepEqual(requests, ['0: 1', '200: 6']);
@@ -52,10 +55,10 @@ test('a trickle of submissions shares requests, and each client gets its own res
   }
 });
 
-for (const { name, clients, pauseMs, slack } of [
-  { name: 'a local client', clients: 1, pauseMs: 1, slack: 1 },
-  { name: 'eight local clients', clients: 8, pauseMs: 1, slack: 1 },
-  { name: 'a distant client', clients: 1, pauseMs: 50, slack: 1.1 },
+for (const { name, clients, pauseMs } of [
+  { name: 'a local client', clients: 1, pauseMs: 1 },
+  { name: 'eight local clients', clients: 8, pauseMs: 1 },
+  { name: 'a distant client', clients: 1, pauseMs: 50 },
 ]) {
   test(`waiting for each response does not slow down ${name}`, async () => {
     const { clock, submit, at, run } = setUp();
@@ -63,23 +66,23 @@ for (const { name, clients, pauseMs, slack } of [
       for (let n = 0; n < 300; n++) await at(pauseMs, () => submit('00'));
     };
     await run(Promise.all(Array.from({ length: clients }, loop)));
-    assert.ok(clock.now() <= slack * 300 * (pauseMs + REPLY_MS), `${clock.now()} ms`);
+    assert.ok(clock.now() <= 300 * (pauseMs + REPLY_MS), `${clock.now()} ms`);
   });
 }
 
 test('a large submission, a full group and an interval of 0 end the wait', async () => {
-  const arrivals = async (limits: { intervalMs: number; maxRequests: number }, sizes: number[]) => {
-    const { requests, submit, at, run } = setUp(limits);
+  const arrivals = async (intervalMs: number, sizes: number[]) => {
+    const { requests, submit, at, run } = setUp({ isPatient: true, intervalMs });
     await run(Promise.all(sizes.map((size, n) => at(30 * n, () => submit(...Array<string>(size).fill('00'))))));
     return requests;
   };
-  assert.deepEqual(await arrivals({ intervalMs: 200, maxRequests: 16 }, [1, 1, 1_000]), ['0: 1', '60: 1', '60: 1000']);
-  assert.deepEqual(await arrivals({ intervalMs: 200, maxRequests: 4 }, [1, 1, 1]), ['0: 1', '60: 2']);
-  assert.deepEqual(await arrivals({ intervalMs: 0, maxRequests: 16 }, [1, 1]), ['0: 1', '30: 1']);
+  assert.deepEqual(await arrivals(200, [1, 1, 1_000]), ['0: 1', '60: 1', '60: 1000']);
+  assert.deepEqual(await arrivals(2_000, [1, ...Array(40).fill(25)]), ['0: 1', '1200: 1000']);
+  assert.deepEqual(await arrivals(0, [1, 1]), ['0: 1', '30: 1']);
 });
 
 test('after a merged request has failed, its retries go one by one', async () => {
-  const { submit, at, run } = setUp();
+  const { submit, at, run } = setUp({ isPatient: true });
   const times = { 0: '00', 50: 'ff', 100: '02', 250: 'ff', 300: '02' };
   const outcomes = await run(
     Promise.allSettled(Object.entries(times).map(([timeMs, text]) => at(Number(timeMs), () => submit(text)))),
@@ -100,10 +103,8 @@ test('a crowd shares a few requests and is not refused, also after a failure', a
 });
 
 test('clients that wait for a block share requests even if utility keeps up', async () => {
-  const { gatherer, requests, at, run } = setUp();
-  await run(
-    Promise.all(Array.from({ length: 25 }, (_, n) => at(12 * n, () => gatherer.submit(packHex(['00']), 1, true)))),
-  );
+  const { submit, requests, at, run } = setUp({ isPatient: true, intervalMs: 100 });
+  await run(Promise.all(Array.from({ length: 25 }, (_, n) => at(12 * n, () => submit('00')))));
   assert.deepEqual(requests, ['0: 1', '100: 8', '200: 8', '300: 8']);
 });
 

@@ -1,8 +1,15 @@
 import { ABSENT, KeyTable } from '../../../../../wasm/key-table.ts';
+import { type Slices, sliceAt } from '../../../../../wasm/slices.ts';
 import { splitBody } from '../../../chain/blocks/body.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { parseCreated, storedError, transferReceiptAt } from '../../../chain/transactions/receipts.ts';
+import {
+  type PackedReceipts,
+  parseCreated,
+  type ReceiptDetail,
+  storedError,
+  transferReceiptAt,
+} from '../../../chain/transactions/receipts.ts';
 import type { BlockResults } from '../../../persistence/protocol.ts';
 import type { IndexedTransaction } from '../render.ts';
 
@@ -12,13 +19,27 @@ interface Committed {
   readonly height: bigint;
   readonly timestamp_ms: bigint;
   readonly hashes: HashList;
+  readonly exceptions?: readonly number[] | undefined;
 }
 
-type RowReader = (index: number) => IndexedTransaction;
+/** A transfer that succeeded. Without charges, it paid only its fee. */
+export interface CommittedTransfer extends Pick<IndexedTransaction, 'height' | 'index' | 'timestamp_ms' | 'bytes'> {
+  readonly charges: typeof NO_CHARGES | undefined;
+}
+
+/** The maps are by index. */
+interface Contents {
+  readonly transactions: Slices;
+  readonly receipts: PackedReceipts;
+  readonly details: ReadonlyMap<number, ReceiptDetail>;
+  readonly charges: ReadonlyMap<number, typeof NO_CHARGES>;
+}
 
 interface RecentBlock extends Committed {
-  fetching?: Promise<void> | undefined;
-  rowAt?: RowReader | null;
+  /** Made when the block is indexed. */
+  exceptionSet: ReadonlySet<number> | null;
+  fetching: Promise<void> | null;
+  contents: Contents | null;
 }
 
 /**
@@ -42,8 +63,9 @@ export class RecentTransactions {
   }
 
   /** @param lowest the first height that persistence still has */
-  onCommit({ height, timestamp_ms, hashes }: Committed, lowest = height + 1n): void {
-    if (hashes.length > 0) this.#blocks.push({ height, timestamp_ms, hashes });
+  onCommit({ height, timestamp_ms, hashes, exceptions }: Committed, lowest = height + 1n): void {
+    const block = { height, timestamp_ms, hashes, exceptions, exceptionSet: null, fetching: null, contents: null };
+    if (hashes.length > 0) this.#blocks.push(block);
     while (this.#blocks.length > 0 && this.#blocks[0]!.height < lowest) this.#dropOldest();
   }
 
@@ -55,10 +77,18 @@ export class RecentTransactions {
     return this.#entryOf(hash) !== ABSENT;
   }
 
-  /** Null unless its block has been fetched. */
-  get(hash: Uint8Array): IndexedTransaction | null {
+  /**
+   * Null unless memory knows that it is a transfer that succeeded.
+   * @param submitted its bytes, with which most transfers need no fetched block
+   */
+  transfer(hash: Uint8Array, submitted?: Uint8Array): CommittedTransfer | null {
     const entry = this.#entryOf(hash);
-    return entry === ABSENT ? null : (this.#blockOf[entry]!.rowAt?.(this.#indexOf[entry]!) ?? null);
+    if (entry === ABSENT) return null;
+    const { height, timestamp_ms, exceptionSet, contents } = this.#blockOf[entry]!;
+    const index = this.#indexOf[entry]!;
+    const bytes = submitted ?? (contents && sliceAt(contents.transactions, index));
+    const isKnown = (contents?.details ?? exceptionSet)?.has(index) === false;
+    return bytes && isKnown ? { height, index, timestamp_ms, bytes, charges: contents?.charges.get(index) } : null;
   }
 
   /** Null if only the database knows. */
@@ -68,7 +98,7 @@ export class RecentTransactions {
     const [block, index] = [this.#blockOf[entry]!, this.#indexOf[entry]!];
     block.fetching ??= this.#fetchRows(block);
     await block.fetching;
-    return block.rowAt?.(index) ?? null;
+    return block.contents && rowAt(block, block.contents, index);
   }
 
   #entryOf(hash: Uint8Array): number {
@@ -77,6 +107,7 @@ export class RecentTransactions {
   }
 
   #index(block: RecentBlock): void {
+    block.exceptionSet = block.exceptions ? new Set(block.exceptions) : null;
     for (let index = 0; index * HASH_BYTES < block.hashes.length; index++) {
       const entry = this.#table.add(block.hashes, index * HASH_BYTES);
       this.#blockOf[entry] = block;
@@ -95,36 +126,39 @@ export class RecentTransactions {
   #fetchRows(block: RecentBlock): Promise<void> {
     return this.#fetch(block.height).then(
       (results) => {
-        block.rowAt = results && rowReader(block, results);
+        block.contents = results && contentsOf(results);
       },
       () => {
-        block.fetching = undefined;
+        block.fetching = null;
       },
     );
   }
 }
 
-function rowReader({ height, timestamp_ms }: Committed, results: BlockResults): RowReader {
-  const { body, receipts } = results;
-  const { starts, ends } = splitBody(body);
-  const details = new Map(receipts.details.map((detail) => [detail.index, detail]));
-  const charges = new Map(results.charges.map(({ index, ...paid }) => [index, paid]));
-  return (index) => {
-    const transfer = transferReceiptAt(receipts, index);
-    const { code, error, signer, recipient, messageType } = details.get(index) ?? transfer;
-    return {
-      height,
-      index,
-      timestamp_ms,
-      hash: transfer.hash,
-      bytes: body.subarray(starts[index], ends[index]),
-      code,
-      error: code === 0 ? '' : storedError(error),
-      ...(code === 0 && error !== '' && { created: parseCreated(error) }),
-      signer,
-      recipient,
-      messageType,
-      charges: charges.get(index) ?? NO_CHARGES,
-    };
+function contentsOf({ body, receipts, charges }: BlockResults): Contents {
+  return {
+    transactions: splitBody(body),
+    receipts,
+    details: new Map(receipts.details.map((detail) => [detail.index, detail])),
+    charges: new Map(charges.map(({ index, ...paid }) => [index, paid])),
+  };
+}
+
+function rowAt({ height, timestamp_ms }: Committed, contents: Contents, index: number): IndexedTransaction {
+  const transfer = transferReceiptAt(contents.receipts, index);
+  const { code, error, signer, recipient, messageType } = contents.details.get(index) ?? transfer;
+  return {
+    height,
+    index,
+    timestamp_ms,
+    hash: transfer.hash,
+    bytes: sliceAt(contents.transactions, index),
+    code,
+    error: code === 0 ? '' : storedError(error),
+    ...(code === 0 && error !== '' && { created: parseCreated(error) }),
+    signer,
+    recipient,
+    messageType,
+    charges: contents.charges.get(index) ?? NO_CHARGES,
   };
 }

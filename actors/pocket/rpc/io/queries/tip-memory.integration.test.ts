@@ -5,6 +5,8 @@ import fc from 'fast-check';
 import { addressToBech32, Client, messages } from '../../../../../sdk/client.ts';
 import { until } from '../../../../../test/support/command.ts';
 import { checkAndRollBack, pruneAll, RealLedger } from '../../../../../test/support/real-ledger.ts';
+import { broadcastTxCommit } from '../../../api/routes/transactions/broadcast.ts';
+import { joinHashes } from '../../../chain/encoding/hash-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { transactionHash } from '../../../chain/transactions/transaction.ts';
@@ -27,6 +29,7 @@ import {
   withdrawOf,
 } from '../../../utility/testing/holders.ts';
 import { serviceOf } from '../../../utility/testing/service-network.ts';
+import { submitted } from '../../../utility/testing/submit.ts';
 import { BUSY } from '../../core/tip/balance-copy.ts';
 import { signedBy } from '../../testing/ledger-api.ts';
 import { healthyPeers, startNode } from '../../testing/node.ts';
@@ -61,7 +64,16 @@ const peers = { ...healthyPeers(), sharedTip };
 for (const name of ['balances', 'balancePage', 'results'] as const) {
   Object.assign(peers.persistence, { [name]: (body: never) => ledger.persistence.ask[name](body) });
 }
-const startApi = (own = healthyPeers()) => startNode(own, {}, databases.url, '', NETWORK);
+let submissions = 0;
+let hasWallets = false;
+peers.utility.submit = async (body) => {
+  const all = submitted(body);
+  const refusals = await ledger.trySubmit(all);
+  submissions += all.length;
+  return { hashes: joinHashes(all.map((bytes) => transactionHash(bytes))), refusals };
+};
+const CONFIG = { submit_interval_ms: 0, max_commit_wait_ms: 300_000, idle_timeout_ms: 600_000 };
+const startApi = (own = healthyPeers()) => startNode(own, CONFIG, databases.url, '', NETWORK);
 const oracle = await startApi();
 let node = await startApi(peers);
 let losesEvents = false;
@@ -101,12 +113,23 @@ async function restart(meanwhile?: () => Promise<unknown>): Promise<void> {
   await node.behaviour.rebound?.('persistence');
 }
 
-/** Commits those of the messages that the mempool accepts. */
+/** Commits those of the messages that the mempool accepts. For some, a wallet waits, and must be told what SQL says. */
 async function commit(signed: [TestKey, Message][], on = ledger): Promise<void> {
   const all = signed.map(([key, message]) => signedBy(key, message, blocks.length + 1, String(++nonce)));
   const refused = (await on.trySubmit(all)).map(({ index }) => index);
-  hashes.push(...all.filter((_, index) => !refused.includes(index)).map((bytes) => toHex(transactionHash(bytes))));
+  const accepted = all.filter((_, index) => !refused.includes(index));
+  hashes.push(...accepted.map((bytes) => toHex(transactionHash(bytes))));
+  const awaited = hasWallets && on === ledger && !losesEvents ? accepted : [];
+  const wanted = submissions + awaited.length;
+  const waits = awaited.map((bytes) => node.post(broadcastTxCommit.path, { raw_hex_bytes: toHex(bytes) }));
+  await until('the wallets', () => submissions >= wanted);
   blocks.push(await on.advance());
+  for (const [at, wait] of waits.entries()) {
+    const expected = await oracle.post('/v1/query/tx?general', { hash: toHex(transactionHash(awaited[at]!)) });
+    // A block leaves out a transaction that an earlier one has made invalid.
+    if (expected.status !== 200) continue;
+    assert.equal((await wait).text.split(',"committed":')[1], `${expected.text}}`);
+  }
 }
 
 const act = (actions = ACTIONS) => actions.map((action) => action(++nonce));
@@ -168,6 +191,7 @@ test('memory has the charges, errors and created IDs of every kind of transactio
   await commit([[A, profileOf(A)], ...RECIPIENTS.map((to): [TestKey, Message] => [ALICE, send(ALICE, to)])]);
   // If that block was slow, the proposer would leave transactions out of the next one.
   await restart();
+  hasWallets = true;
   await commit(act());
   const text = await compare();
   for (const part of [/"state_growth":[^,]*"[1-9]/, /"service_fee":[^,]*"[1-9]/, /"created":/, /"result_code":[1-9]/]) {
@@ -228,9 +252,10 @@ test('the client reads any number of balances at one height', async (context) =>
     assert.equal((await node.post('/v1/query/account_balances', { addresses: bad })).status, 400);
 });
 
-test('a block that persistence failed to send is read from SQL, and requested again', async (context) => {
-  await commit(act(ACTIONS.slice(0, 1)));
+test('a wallet needs no block from persistence, and one that fails to come is requested again', async (context) => {
   const { mock } = context.mock.method(ledger.persistence.ask, 'results');
+  await commit(act(ACTIONS.slice(0, 1)));
+  assert.equal(mock.callCount(), 0);
   mock.mockImplementationOnce(() => Promise.reject(new Error('too late')));
   for (const requests of [1, 2, 2]) {
     assert.deepEqual(

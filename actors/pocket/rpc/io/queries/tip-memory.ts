@@ -1,6 +1,7 @@
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { afterIo, type Clock } from '../../../../../runtime/clock.ts';
 import type { MessageOf } from '../../../../../runtime/messaging/protocol.ts';
+import { fromHex } from '../../../chain/encoding/hex.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import type { SharedTip } from '../../../persistence/shared-tip.ts';
 import { BALANCE_COPY_BYTES } from '../../config.ts';
@@ -9,9 +10,11 @@ import { BalanceCopy, type Balances } from '../../core/tip/balance-copy.ts';
 import { BalanceReader } from '../../core/tip/balance-reader.ts';
 import { ParamCache } from '../../core/tip/param-cache.ts';
 import { RecentTransactions } from '../../core/tip/recent-transactions.ts';
+import { TransferTemplate } from '../../core/tip/transfer-template.ts';
 
 interface MemoryOptions {
   readonly tip: SharedTip;
+  readonly networkId: string;
   readonly clock: Clock;
   readonly persistence: Peer<PersistenceProtocol>;
 }
@@ -24,9 +27,11 @@ export class TipMemory {
   readonly blocks: RecentBlocks;
   readonly params: ParamCache;
   readonly transactions: RecentTransactions;
+  readonly #template: TransferTemplate;
 
-  constructor({ tip, clock, persistence }: MemoryOptions) {
+  constructor({ tip, networkId, clock, persistence }: MemoryOptions) {
     this.tip = tip;
+    this.#template = new TransferTemplate(networkId);
     this.balances = new BalanceReader(tip, afterIo, async (accounts) =>
       persistence.ready ? (await persistence.ask('balances', { accounts })).tip : null,
     );
@@ -49,6 +54,13 @@ export class TipMemory {
     if (!this.isTip(height)) return null;
     const found = this.copy.read(addresses);
     return height === 0n || found?.height === height ? found : null;
+  }
+
+  /** The JSON of a recent plain transfer, or null if it needs a read. @param submitted its bytes */
+  transferJson(hexHash: string, hash = fromHex(hexHash), submitted?: Uint8Array): string | null {
+    const transfer = this.transactions.transfer(hash, submitted);
+    const fees = transfer && this.params.knownFees(transfer.height);
+    return transfer && fees ? this.#template.render(hexHash, transfer, fees) : null;
   }
 
   onCommit(block: MessageOf<PersistenceProtocol['emit']['committed']>): void {

@@ -2,9 +2,10 @@ import type { FastifyInstance } from 'fastify';
 import { BINARY_TYPE } from '../../../api/routes/route.ts';
 import { broadcastTxCommit, broadcastTxSync, broadcastTxsSync } from '../../../api/routes/transactions/broadcast.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
+import { parsePlainTransaction } from '../../core/plain-requests.ts';
 import { findListError, packHex } from '../../core/submit/encoding.ts';
 import type { CommitSubmitter } from '../commit-submitter.ts';
-import { registerJson } from '../register.ts';
+import { registerJson, registerWithReply } from '../register.ts';
 import type { Submitter } from '../submitter.ts';
 
 /** The largest transaction in hex, and the JSON around it. */
@@ -18,12 +19,12 @@ export function registerClientRoutes(
   maxBodyBytes: number,
 ): void {
   const single = { bodyLimit: SUBMIT_BODY_BYTES };
-  registerJson(app, broadcastTxSync, ({ raw_hex_bytes }) => submitter.submitOne(packHex([raw_hex_bytes])), single);
-  registerJson(
+  registerJson(app, broadcastTxSync, ({ raw_hex_bytes }) => submitter.submit(packHex([raw_hex_bytes])), single);
+  registerWithReply(
     app,
     broadcastTxCommit,
     ({ raw_hex_bytes, wait_ms }, reply) => waiter.submit(packHex([raw_hex_bytes]), reply, wait_ms),
-    single,
+    { ...single, parsePlain: parsePlainTransaction },
   );
   // In a scope of its own, so that other routes refuse binary bodies.
   app.register((scope, _options, registered) => {

@@ -11,16 +11,15 @@ import {
 import { getRetention } from '../../../api/routes/node.ts';
 import { getTx, listBlockTxs, listUnconfirmedTxs } from '../../../api/routes/transactions/transactions.ts';
 import { toBech32 } from '../../../chain/encoding/address-text.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
 import { upokt } from '../../../chain/transactions/rows/row.ts';
-import { type Reply, toJson } from '../../core/json.ts';
 import { paginate, rangeOf } from '../../core/paging.ts';
+import { parsePlainAddress, parsePlainHash } from '../../core/plain-requests.ts';
 import { renderBlock, renderIndexed, renderTransaction } from '../../core/render.ts';
-import { transferJson } from '../../core/transaction-json.ts';
+import { repeatIfPruned } from '../../core/repeat-if-pruned.ts';
 import type { ApiContext } from '../context.ts';
 import { JSON_TYPE } from '../error-responses.ts';
 import type { TipMemory } from '../queries/tip-memory.ts';
-import { register, registerRaw } from '../register.ts';
+import { register, registerJson, registerRaw } from '../register.ts';
 
 /** Routes that read blocks, transactions and the mempool. */
 export function registerChainRoutes(app: FastifyInstance, { queries, utility }: ApiContext, memory: TipMemory): void {
@@ -52,13 +51,7 @@ export function registerChainRoutes(app: FastifyInstance, { queries, utility }: 
       const row = await queries.transaction(hash);
       return renderIndexed(row, await queries.fees(row.height));
     },
-    {
-      fromMemory({ hash }) {
-        const row = memory.transactions.get(fromHex(hash));
-        const fees = row && memory.params.knownFees(row.height);
-        return row && fees ? transferJson(row, fees) : null;
-      },
-    },
+    { parsePlain: parsePlainHash, fromMemory: ({ hash }) => memory.transferJson(hash) },
   );
   register(app, listUnconfirmedTxs, async (request) => {
     const { transactions, total } = await utility.ask('pending', { page: request.page, perPage: request.per_page });
@@ -78,21 +71,25 @@ export function registerAccountRoutes(
 ): void {
   const registerBalance = (
     route: typeof getAccount | typeof getBalance,
-    render: (address: string, amount: bigint) => Reply<typeof route>,
+    render: (address: string, amount: bigint) => string,
   ) =>
-    register(
+    registerJson(
       app,
       route,
-      async ({ address, height }) => render(address, (await queries.balances([address], height)).amounts[0]!),
+      async ({ address, height }) => {
+        const { amounts } = await repeatIfPruned(() => queries.balances([address], height));
+        return render(address, amounts[0]!);
+      },
       {
+        parsePlain: parsePlainAddress,
         fromMemory({ address, height }) {
           const found = memory.copiedBalances([address], height);
-          return found && toJson(render(address, found.amounts[0]!));
+          return found && render(address, found.amounts[0]!);
         },
       },
     );
-  registerBalance(getAccount, (address, amount) => ({ address, coins: [upokt(amount)] }));
-  registerBalance(getBalance, (_, balance) => ({ balance }));
+  registerBalance(getAccount, (address, amount) => JSON.stringify({ address, coins: [upokt(amount)] }));
+  registerBalance(getBalance, (_, balance) => `{"balance":${balance}}`);
   register(app, getAccountBalances, async (request) => {
     const { height, amounts } = await queries.balances(request.addresses, request.height);
     return { height, balances: request.addresses.map((address, at) => ({ address, amount: String(amounts[at]) })) };
