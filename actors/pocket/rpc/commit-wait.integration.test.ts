@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Agent } from 'node:http';
 import { connect } from 'node:net';
 import { after, beforeEach, test } from 'node:test';
@@ -22,7 +23,8 @@ import { submitReply, submitted } from '../utility/testing/submit.ts';
 import type { RpcConfig } from './config.ts';
 import { OVERDUE_BLOCKS } from './core/submit/commit-watch.ts';
 import { signedBy } from './testing/ledger-api.ts';
-import { type Answer, announceCommit, healthyPeers, nodesOfEachTest, type TestNode } from './testing/node.ts';
+import { NO_NGINX, startNginx } from './testing/nginx.ts';
+import { type Answer, announceCommit, call, healthyPeers, nodesOfEachTest, type TestNode } from './testing/node.ts';
 
 /** No wait ends by its timeout, and no idle connection closes, unless a test says so. */
 const PATIENT = { max_commit_wait_ms: 600_000, idle_timeout_ms: 600_000, keep_alive_timeout_ms: 600_000 };
@@ -95,6 +97,36 @@ test('a commit is reported as the reads then show it, also when it is asked for 
   }
   const expired = (await post(missed)).body;
   assert.deepEqual([expired.code, expired.searched.from, expired.committed], [RESULT_EXPIRED, 1, undefined]);
+});
+
+test("behind the manual's nginx, a browser's requests share a connection and skip Fastify", {
+  skip: NO_NGINX,
+}, async (context) => {
+  const origin = 'https://wallet.example';
+  await start({ cors_origins: [origin] });
+  const proxy = await startNginx(context, node.url);
+  const [connections, handlers] = ['net.server.socket', 'tracing:fastify.request.handler:start'].map((channel) => {
+    const listener = context.mock.fn();
+    subscribe(channel, listener);
+    context.after(() => unsubscribe(channel, listener));
+    return listener.mock;
+  });
+  const send = async (path: string, request: object) => {
+    const headers = { origin, 'content-type': 'application/json' };
+    const answer = await call(proxy + path, { method: 'POST', headers, body: JSON.stringify(request) });
+    assert.equal(answer.headers.get('access-control-allow-origin'), origin);
+    return answer.body;
+  };
+  const { hash, committed } = await during(send(broadcastTxCommit.path, { ...transfer(), wait_ms: 300_000 }), () =>
+    ledger.advance(),
+  );
+  assert.deepEqual(await send('/v1/query/tx', { hash }), committed);
+  assert.ok((await send('/v1/query/balance', { address: BOB.hex })).balance);
+  assert.equal(handlers!.callCount(), 0);
+  assert.deepEqual(await send('/v1/query/tx?general', { hash }), committed);
+  assert.equal(handlers!.callCount(), 1);
+  assert.ok(connections!.callCount() < 4);
+  assert.equal((await call(`${proxy}/v1/node/crashes`)).status, 200);
 });
 
 test('a commit is found if its event comes before the reply of the mempool, or is lost', async () => {

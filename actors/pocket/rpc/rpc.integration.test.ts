@@ -6,7 +6,6 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError } from '../../../runtime/errors.ts';
 import { closeHttp, listenHttp } from '../../../runtime/io/http/listen.ts';
 import { buildCommit } from '../../../runtime/io/process/build-commit.ts';

@@ -97,8 +97,8 @@ function withSignatures(commitQc: Uint8Array): Uint8Array {
   return encodeQc({ ...vote, signatures });
 }
 
-export function signedBy({ seed }: TestKey, message: Message, height: number, nonce = '1'): Uint8Array {
-  return signTransaction({ message, nonce, networkId: NETWORK, validUntilHeight: BigInt(height) }, seed).bytes;
+export function signedBy({ seed }: TestKey, message: Message, height: number, nonce = '1', memo?: string): Uint8Array {
+  return signTransaction({ message, nonce, memo, networkId: NETWORK, validUntilHeight: BigInt(height) }, seed).bytes;
 }
 
 export async function tipHashOf({ persistence }: RealLedger): Promise<string> {

@@ -40,6 +40,7 @@ import { healthyPeers, startNode } from '../../testing/node.ts';
 const RECIPIENTS = Array.from({ length: 400 }, (_, n) => (n + 1).toString(16).padStart(40, '7'));
 const GENESIS = holderGenesis({ max_state_bytes: '180000', state_byte_price: '1' });
 const FEE = 'message_send_fee';
+const MEMOS = [undefined, 'order 7', '"naïve" 🦘'];
 const SNAPSHOT_BLOCKS = 56;
 
 const newcomers: string[] = [];
@@ -64,12 +65,12 @@ const peers = { ...healthyPeers(), sharedTip };
 for (const name of ['balances', 'balancePage', 'results'] as const) {
   Object.assign(peers.persistence, { [name]: (body: never) => ledger.persistence.ask[name](body) });
 }
-let submissions = 0;
+const fromWallets = new Set<string>();
 let hasWallets = false;
 peers.utility.submit = async (body) => {
   const all = submitted(body);
   const refusals = await ledger.trySubmit(all);
-  submissions += all.length;
+  for (const bytes of all) fromWallets.add(toHex(bytes));
   return { hashes: joinHashes(all.map((bytes) => transactionHash(bytes))), refusals };
 };
 const CONFIG = { submit_interval_ms: 0, max_commit_wait_ms: 300_000, idle_timeout_ms: 600_000 };
@@ -115,14 +116,15 @@ async function restart(meanwhile?: () => Promise<unknown>): Promise<void> {
 
 /** Commits those of the messages that the mempool accepts. For some, a wallet waits, and must be told what SQL says. */
 async function commit(signed: [TestKey, Message][], on = ledger): Promise<void> {
-  const all = signed.map(([key, message]) => signedBy(key, message, blocks.length + 1, String(++nonce)));
+  const all = signed.map(([key, message]) =>
+    signedBy(key, message, blocks.length + 1, String(++nonce), MEMOS[nonce % 3]),
+  );
   const refused = (await on.trySubmit(all)).map(({ index }) => index);
   const accepted = all.filter((_, index) => !refused.includes(index));
   hashes.push(...accepted.map((bytes) => toHex(transactionHash(bytes))));
   const awaited = hasWallets && on === ledger && !losesEvents ? accepted : [];
-  const wanted = submissions + awaited.length;
   const waits = awaited.map((bytes) => node.post(broadcastTxCommit.path, { raw_hex_bytes: toHex(bytes) }));
-  await until('the wallets', () => submissions >= wanted);
+  await until('the wallets', () => awaited.every((bytes) => fromWallets.has(toHex(bytes))));
   blocks.push(await on.advance());
   for (const [at, wait] of waits.entries()) {
     const expected = await oracle.post('/v1/query/tx?general', { hash: toHex(transactionHash(awaited[at]!)) });
