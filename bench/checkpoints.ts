@@ -1,8 +1,9 @@
 import { postJson } from '../test/support/http.ts';
 import { VALIDATORS, withNetwork } from './cluster/network.ts';
 import { findBuild } from './cluster/systems.ts';
-import { type LoadMetrics, measureUnderLoad } from './cluster/under-load.ts';
+import { measureUnderLoad } from './cluster/under-load.ts';
 import { potoroo } from './cluster/validator.ts';
+import type { LoadMetrics } from './cluster/window.ts';
 import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from './cluster/workload.ts';
 import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
 import { parseOptions } from './support/options.ts';

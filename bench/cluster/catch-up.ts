@@ -9,9 +9,9 @@ import { table } from '../support/table.ts';
 import { medianOf } from './median.ts';
 import { type Network, reachHeight, withNetwork } from './network.ts';
 import { stopTethered } from './process.ts';
+import { formatRatios } from './ratios.ts';
 import { submit } from './submit.ts';
 import { BASELINE } from './systems.ts';
-import { formatRatios } from './table.ts';
 import type { System } from './validator.ts';
 import type { Workload } from './workload.ts';
 

@@ -14,9 +14,14 @@ export function medianOf<T>(results: readonly T[]): T {
 
 /** One row for each measurement and system. The rows of a measurement go together. */
 export function medianRows<Row extends { measurement: string; system: string }>(runs: readonly Row[]): Row[] {
-  return [...new Set(runs.map(({ measurement }) => measurement))].flatMap((measurement) => {
-    const rows = runs.filter((row) => row.measurement === measurement);
+  return groupRows(runs).map(medianOf);
+}
+
+/** Groups by measurement, and within it by system. */
+export function groupRows<Row extends { measurement: string; system: string }>(all: readonly Row[]): Row[][] {
+  return [...new Set(all.map(({ measurement }) => measurement))].flatMap((measurement) => {
+    const rows = all.filter((row) => row.measurement === measurement);
     const systems = [...new Set(rows.map(({ system }) => system))];
-    return systems.map((system) => medianOf(rows.filter((row) => row.system === system)));
+    return systems.map((system) => rows.filter((row) => row.system === system));
   });
 }

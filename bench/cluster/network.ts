@@ -24,6 +24,9 @@ const START_MS = 120_000;
 
 export const LOOPBACK: Host = { peerAddress: '127.0.0.1', apiAddress: '127.0.0.1', enter: [] };
 
+/** One for each running network. A signal must remove all of them before this process exits. */
+const removals = new Set<() => Promise<void>>();
+
 export interface NetworkPlan {
   readonly system: System;
   /** Its accounts are funded. */
@@ -60,8 +63,7 @@ export async function withNetwork<T>(plan: NetworkPlan, use: (network: Network) 
     await Promise.all(processes.map(stopTethered));
     rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   };
-  const interrupt = (): void => void remove().finally(() => process.exit(1));
-  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
+  if (removals.add(remove).size === 1) process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   try {
     const { sites, signer } = await createHomes(localnetLayout(directory), plan);
     const validators = sites.map((site) => plan.system(site, sites));
@@ -72,8 +74,17 @@ export async function withNetwork<T>(plan: NetworkPlan, use: (network: Network) 
     return result;
   } finally {
     await remove();
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+    removals.delete(remove);
+    if (removals.size === 0) process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
   }
+}
+
+function interrupt(): void {
+  void Promise.allSettled([...removals].map((remove) => remove())).then(() => process.exit(1));
+}
+
+export function urlsOf({ validators }: Network): string[] {
+  return validators.map(({ url }) => url);
 }
 
 /** Resolves to the first observed height of a validator that is at least the given one. Fails if a process exits. */

@@ -1,6 +1,7 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from './connection.ts';
 import { Tally } from './tally.ts';
-import { reportRefusals } from './under-load.ts';
+import { reportRefusals } from './window.ts';
 
 const READERS_PER_NODE = 8;
 
@@ -27,14 +28,13 @@ export class Readers {
     }
   }
 
-  /** Adds the figures of the reads to those of a simultaneous measurement. */
-  async measureDuring<T>(measurement: Promise<T>): Promise<T & ReadFigures> {
+  async measure(seconds: number): Promise<ReadFigures> {
     const startMs = performance.now();
     this.#tally.reset();
-    const figures = await measurement;
+    await sleep(1_000 * seconds);
     const { count, latency_ms, refused } = this.#tally.figures();
     reportRefusals('reads', refused);
-    return { ...figures, reads_per_s: (1_000 * count) / (performance.now() - startMs), read_latency_ms: latency_ms };
+    return { reads_per_s: (1_000 * count) / (performance.now() - startMs), read_latency_ms: latency_ms };
   }
 
   close(): void {

@@ -1,18 +1,12 @@
 import { describeMachine, today } from '../support/measure.ts';
-import { READ_LOAD } from './measurements.ts';
+import { formatRatios, type Headline } from './ratios.ts';
+import { READ_LOAD } from './reads.ts';
+import { FIRST_MINUTE } from './saturation.ts';
 import { formatSerialTimes, type SerialTime } from './serial.ts';
 import { BASELINE } from './systems.ts';
-import {
-  computeCpuShares,
-  formatRatios,
-  formatReads,
-  formatTable,
-  formatValidators,
-  type Headline,
-  type Row,
-} from './table.ts';
+import { computeCpuShares, formatReads, formatTable, formatValidators, type Row } from './table.ts';
 
-const HEADLINES: readonly Headline<Row>[] = [
+export const HEADLINES: readonly Headline<Row>[] = [
   ['saturated, transfers/s', 'saturated', (row) => row.payments_per_s],
   ['saturated, CPU time per transfer', 'saturated', (row) => row.cpu_us_per_payment],
   ['saturated, memory', 'saturated', (row) => row.largest_node_mb],
@@ -31,12 +25,15 @@ const HEADLINES: readonly Headline<Row>[] = [
   ['idle, blocks/s', 'idle', (row) => row.blocks_per_s],
   ['idle, CPU time per block', 'idle', (row) => row.cpu_ms_per_block],
   ['idle, memory', 'idle', (row) => row.largest_node_mb],
+  ['warm idle, CPU time per block', 'warm idle', (row) => row.cpu_ms_per_block],
 ];
 
 interface Result {
   /** The medians of `runs`. */
   readonly rows: readonly Row[];
   readonly runs: readonly Row[];
+  /** What `runs` are made of, in the order of time. */
+  readonly turns: readonly Row[];
   readonly serial: readonly SerialTime[];
 }
 
@@ -48,14 +45,15 @@ interface Setup {
 }
 
 /** The Markdown page of `cluster`. */
-export function formatReport({ rows, runs, serial }: Result, { accounts, builds, method }: Setup): string {
+export function formatReport({ rows, runs, turns, serial }: Result, { accounts, builds, method }: Setup): string {
   const profiled = rows.filter(({ system }) => system !== BASELINE);
   const sections = [
     `# Cluster
 
 Four validators and ${accounts.toLocaleString('en')} accounts on one machine: ${describeMachine()}; ${today()}. ${method}
+The systems take turns. A ratio is followed by its standard error, and by the range of the single rounds.
 
-${formatTable(rows)}${formatRatios(rows, HEADLINES)}`,
+${formatTable(rows)}${formatRatios(rows, HEADLINES, turns)}`,
   ];
   const add = (introduction: string, table: string) => sections.push(`${introduction}\n\n${table}`);
   if (formatReads(rows) !== '') {
@@ -63,6 +61,10 @@ ${formatTable(rows)}${formatRatios(rows, HEADLINES)}`,
       `Reads during ${READ_LOAD.rate} transfers per second. The first table shows their effect on blocks.`,
       formatReads(rows),
     );
+  }
+  const trials = turns.filter(({ measurement }) => measurement === FIRST_MINUTE);
+  if (new Set(trials.map(({ pending }) => pending)).size > 1) {
+    add('The turns of the first minute, which chose `--pending` for each system:', formatTable(trials));
   }
   if (serial.length > 0) {
     add(

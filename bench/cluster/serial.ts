@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LoadDriver } from '../../local-network/load/driver.ts';
 import { until } from '../../test/support/command.ts';
 import { scrape } from '../support/exposition.ts';
 import { table } from '../support/table.ts';
 import { HeightTimes } from './height-times.ts';
-import { type Network, withNetwork } from './network.ts';
+import { type Network, urlsOf, withNetwork } from './network.ts';
+import { createDriver } from './under-load.ts';
 import type { System } from './validator.ts';
 import type { Workload } from './workload.ts';
 
@@ -34,10 +34,8 @@ export function measureSerialTime(name: string, system: System, workload: Worklo
   const entries = { block_interval_ms: INTERVAL_MS, empty_block_interval_ms: INTERVAL_MS };
   const config = { utility: { verify_threads: 1 } };
   return withNetwork({ system, workload, validators: 2, entries, config }, async (network) => {
-    const urls = network.validators.map(({ url }) => url);
-    const options = { ...network.signer, urls, rate: 'max', remember: false } as const;
-    const driver = new LoadDriver(options, { source: workload.supply(), open: BLOCK_TRANSFERS });
-    const times = new HeightTimes(urls);
+    const driver = createDriver(network, 'max', { source: workload.supply(), open: BLOCK_TRANSFERS });
+    const times = new HeightTimes(urlsOf(network));
     const readAfter = async (blocks: number) => {
       const height = driver.height + BigInt(blocks);
       await until(`height ${height}`, () => driver.height >= height, LIMIT_MS);

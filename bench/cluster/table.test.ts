@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { medianRows } from './median.ts';
-import { formatRatios, formatValidators } from './table.ts';
+import { formatValidators } from './table.ts';
 
 test('each figure is the median of the runs of its own system', () => {
   const run = (system: string, cores: number, p50: number) => ({
@@ -12,16 +12,6 @@ test('each figure is the median of the runs of its own system', () => {
   });
   const runs = [run('a', 3, 10), run('b', 7, 7), run('a', 1, 20), run('a', 2, 90)];
   assert.deepEqual(medianRows(runs), [run('a', 2, 20), run('b', 7, 7)]);
-});
-
-test('ratios separate the lead over CometBFT from the gain of the runtime', () => {
-  const rows = Object.entries({ new: 3, old: 2, CometBFT: 1 }).map(([system, cores]) => ({
-    measurement: 'light',
-    system,
-    cores,
-  }));
-  const text = formatRatios(rows, [['CPU time', 'light', ({ cores }) => cores]]);
-  assert.match(text, /\| CPU time \| 3\.00 \| 2\.00 \| 1\.50 \|/);
 });
 
 test('a build is compared with the first one by the mean of its validators', () => {

@@ -1,12 +1,15 @@
 import { table } from '../support/table.ts';
 import type { ReadFigures } from './readers.ts';
-import { BASELINE } from './systems.ts';
-import type { LoadMetrics, ValidatorUsage } from './under-load.ts';
+import type { LoadMetrics, ValidatorUsage } from './window.ts';
 
 /** The result of one workload on one system. Figures that the workload does not measure are absent. */
 export interface Row extends Partial<LoadMetrics & ReadFigures> {
   readonly measurement: string;
   readonly system: string;
+  /** The uncommitted transfers that the load maintained. */
+  readonly pending?: number | undefined;
+  /** Those that the first validator finished. */
+  readonly index_merges?: number | undefined;
 }
 
 const COLUMNS: Readonly<Record<string, (row: Row) => string | undefined>> = {
@@ -17,10 +20,12 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | undefined>> = {
   'load generator, cores': (row) => row.generator_cores?.toFixed(2),
   'CPU per block, ms': (row) => row.cpu_ms_per_block?.toFixed(0),
   'CPU per transfer, µs': (row) => row.cpu_us_per_payment?.toFixed(0),
+  pending: (row) => row.pending?.toFixed(0),
   'latency p50, ms': (row) => row.latency_ms?.p50.toFixed(0),
   'latency p99, ms': (row) => row.latency_ms?.p99.toFixed(0),
   'longest pause, s': (row) => row.pause_s?.toFixed(1),
   'largest node, MB': (row) => row.largest_node_mb?.toFixed(0),
+  'index merges': (row) => row.index_merges?.toFixed(0),
   'disk per transfer, B': (row) => row.disk_bytes_per_payment?.toFixed(0),
 };
 
@@ -43,29 +48,6 @@ export function formatTable(rows: readonly Row[], columns = COLUMNS): string {
     return [`${row.measurement}, ${row.system}`, ...cells];
   });
   return table(titles, body);
-}
-
-/** A figure to compare between systems, from the rows of one measurement. */
-export type Headline<R> = readonly [title: string, measurement: string, value: (row: R) => number | undefined];
-
-/** Each runtime's figures divided by CometBFT's, and the first runtime's divided by those of the others. */
-export function formatRatios<R extends Pick<Row, 'measurement' | 'system'>>(
-  rows: readonly R[],
-  headlines: readonly Headline<R>[],
-): string {
-  const systems = [...new Set(rows.map(({ system }) => system))];
-  const runtimes = systems.filter((system) => system !== BASELINE);
-  const pairs = [
-    ...(systems.includes(BASELINE) ? runtimes : []).map((one) => [one, BASELINE, `${one} ÷ ${BASELINE}`] as const),
-    ...runtimes.slice(1).map((one) => [runtimes[0]!, one, `The runtime alone: ${runtimes[0]} ÷ ${one}`] as const),
-  ];
-  const measured = headlines.filter(([, name]) => rows.some(({ measurement }) => measurement === name));
-  const body = measured.map(([title, measurement, value]) => {
-    const figureOf = (system: string): number =>
-      value(rows.find((row) => row.measurement === measurement && row.system === system)!) ?? Number.NaN;
-    return [title, ...pairs.map(([one, other]) => (figureOf(one) / figureOf(other)).toFixed(2))];
-  });
-  return pairs.length === 0 || body.length === 0 ? '' : `\n${table(['', ...pairs.map(([, , title]) => title)], body)}`;
 }
 
 /** The resources of each validator, and how the mean of each build differs from that of the first build. */

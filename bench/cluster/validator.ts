@@ -40,8 +40,14 @@ export interface Validator {
   wipe(): void;
   /** The size of its chain data on disk, without the write-ahead log, which does not grow with the chain. */
   diskBytes(): number;
+  readIndex(): Promise<IndexState>;
+}
+
+export interface IndexState {
   /** The number of committed transfers whose indexing is not finished. */
-  unindexed(): Promise<number>;
+  readonly unindexed: number;
+  /** Falls when a merge ends. Null if the system does not report it. */
+  readonly segments: number | null;
 }
 
 /** Creates the validator at one site of a network. */
@@ -70,9 +76,11 @@ export function potoroo(builds: readonly Build[]): System {
       start: () => startTethered(command, log, { PATH: `${dirname(node)}${delimiter}${process.env.PATH}` }),
       wipe: () => wipeHome(home),
       diskBytes: () => diskBytes(findDataDirectory(home)!, /^pg_wal$/),
-      async unindexed() {
-        const [sample] = await scrape(`http://${metrics}`, 'potoroo_persistence_unindexed_transactions');
-        return sample?.value ?? 0;
+      async readIndex() {
+        const names = ['potoroo_persistence_unindexed_transactions', 'potoroo_persistence_index_segments'];
+        const samples = await scrape(`http://${metrics}`, ...names);
+        const [unindexed = 0, segments = null] = names.map((one) => samples.find(({ name }) => name === one)?.value);
+        return { unindexed, segments };
       },
     };
   };
@@ -92,7 +100,7 @@ export function cometBft(program: string): System {
       wipe: () => rmSync(own, { recursive: true }),
       diskBytes: () => diskBytes(join(own, 'data'), /^cs\.wal$|\.log$/),
       // Its indexer is at most two full blocks behind, because it then blocks the event bus.
-      unindexed: async () => 0,
+      readIndex: async () => ({ unindexed: 0, segments: null }),
     };
   };
 }

@@ -4,11 +4,13 @@ import { BlockFollower } from '../../local-network/load/block-follower.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { Connection } from './connection.ts';
 import { Tally } from './tally.ts';
-import type { Driver } from './under-load.ts';
+import type { Driver } from './window.ts';
 import type { Workload } from './workload.ts';
 
 /** The wallets connect over this time, so that no listen queue overflows. */
 const RAMP_MS = 2_000;
+/** After a pause, they are connected already. */
+const RESUME_MS = 250;
 /** The mean wait before a transfer is sent again. */
 const RETRY_MS = 500;
 /** The committed hashes that are kept for each node. */
@@ -33,6 +35,9 @@ export class Wallets implements Driver {
   readonly #tally = new Tally();
   /** A ring for each node. */
   readonly #recent: { hashes: string[]; count: number }[];
+  #sent = 0;
+  #confirmed = 0;
+  #pauses = 0;
   #isClosed = false;
 
   constructor(urls: readonly string[], { workload, wallets, rate }: WalletPlan) {
@@ -47,9 +52,20 @@ export class Wallets implements Driver {
     });
   }
 
+  /** After a pause, this requires `isDrained`. */
   async start(): Promise<void> {
-    await this.#follower.start();
+    if (this.#pauses === 0) await this.#follower.start();
     for (const wallet of this.#connections.keys()) void this.#run(wallet);
+  }
+
+  /** Each wallet stops after its current transfer. */
+  pause(): void {
+    this.#pauses++;
+  }
+
+  /** True if every transfer is confirmed to its wallet, and counted in `included`. */
+  get isDrained(): boolean {
+    return Math.min(this.#confirmed, this.included) === this.#sent;
   }
 
   /** The latest transactions that a node has reported as committed. */
@@ -73,8 +89,11 @@ export class Wallets implements Driver {
   }
 
   async #run(wallet: number): Promise<void> {
-    await sleep((Math.max(RAMP_MS, this.#intervalMs) * wallet) / this.#connections.length);
-    while (!this.#isClosed) {
+    const pauses = this.#pauses;
+    const rampMs = Math.max(pauses === 0 ? RAMP_MS : RESUME_MS, this.#intervalMs);
+    await sleep((rampMs * wallet) / this.#connections.length);
+    while (!this.#isClosed && this.#pauses === pauses) {
+      this.#sent++;
       const sentMs = performance.now();
       const json = `{"raw_hex_bytes":"${this.#supply.next(this.height).bytes}"}`;
       while (!this.#isClosed && !(await this.#commit(wallet, json, sentMs))) await sleep(2 * RETRY_MS * Math.random());
@@ -91,6 +110,7 @@ export class Wallets implements Driver {
       this.#tally.refuse(`HTTP ${status}, code ${/"code":"?(\w+)/.exec(body)?.[1] ?? 'none'}`);
       return false;
     }
+    this.#confirmed++;
     this.#tally.succeed(sentMs);
     const recent = this.#recent[wallet % this.#recent.length]!;
     recent.hashes[recent.count++ % RECENT_HASHES] = /"hash":"(\w+)"/.exec(body)![1]!;

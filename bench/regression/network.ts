@@ -1,6 +1,7 @@
 import { withNetwork } from '../cluster/network.ts';
-import { measureUnderLoad, type ValidatorUsage } from '../cluster/under-load.ts';
+import { measureUnderLoad } from '../cluster/under-load.ts';
 import { type Build, potoroo } from '../cluster/validator.ts';
+import type { ValidatorUsage } from '../cluster/window.ts';
 import { SATURATION_OPTIONS, Workload } from '../cluster/workload.ts';
 import { type Pair, pairOf, SETTLE_SECONDS, type Side } from '../support/comparison.ts';
 import { sumByPart } from '../support/parts.ts';

@@ -2,8 +2,9 @@ import { homeLayout } from '../../actors/home-layout.ts';
 import { editConfig } from '../../test/support/edit-config.ts';
 import { withNetwork } from '../cluster/network.ts';
 import { findBuild } from '../cluster/systems.ts';
-import { type Load, measureUnderLoad, type ValidatorUsage } from '../cluster/under-load.ts';
+import { type Load, measureUnderLoad } from '../cluster/under-load.ts';
 import { potoroo, type System } from '../cluster/validator.ts';
+import type { ValidatorUsage } from '../cluster/window.ts';
 import { SATURATION_OPTIONS, Workload } from '../cluster/workload.ts';
 import { ROOT } from '../support/measure.ts';
 

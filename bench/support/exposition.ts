@@ -17,7 +17,7 @@ export function parseExposition(text: string): Sample[] {
   return samples;
 }
 
-/** The samples of one metric at a node's metrics server. */
-export async function scrape(url: string, metric: string): Promise<Sample[]> {
-  return parseExposition(await (await fetch(`${url}/metrics`)).text()).filter(({ name }) => name === metric);
+/** The samples of the named metrics at a node's metrics server. */
+export async function scrape(url: string, ...metrics: string[]): Promise<Sample[]> {
+  return parseExposition(await (await fetch(`${url}/metrics`)).text()).filter(({ name }) => metrics.includes(name));
 }

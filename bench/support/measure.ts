@@ -2,7 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { version } from '../../runtime/io/process/version.ts';
+import { buildCommit } from '../../runtime/io/process/build-commit.ts';
+import { version, versionWithCommit } from '../../runtime/io/process/version.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { LocalNetwork } from '../../test/support/networks/local-network.ts';
 
@@ -17,13 +18,14 @@ const MACHINE = {
   system: `${platform()} ${release()} ${arch()}`,
   node: process.version,
   potoroo: version(),
+  commit: buildCommit(),
   /** The one-minute load average before the measurement, which shows other activity on the machine. */
   load_before: Math.round((loadavg()[0] ?? 0) * 10) / 10,
 };
 
 export function describeMachine(): string {
-  const { cores, cpu, memory_gb, system, node, potoroo, load_before } = MACHINE;
-  return `${cores} × ${cpu}, ${memory_gb} GB, ${system}, Node ${node}, Potoroo ${potoroo} (load average before: ${load_before})`;
+  const { cores, cpu, memory_gb, system, node, load_before } = MACHINE;
+  return `${cores} × ${cpu}, ${memory_gb} GB, ${system}, Node ${node}, Potoroo ${versionWithCommit()}, load average before: ${load_before}`;
 }
 
 /** Runs a measurement on a `potoroo localnet` in a temporary directory, once all its nodes run. */

@@ -76,7 +76,7 @@ export class LoadDriver {
   readonly #options: LoadOptions;
   readonly #tracker: TransactionTracker;
   readonly #source: NonNullable<LoadSupply['source']>;
-  readonly #open: number;
+  #open: number;
   readonly #concurrency: number;
   readonly #targets: Target[];
   readonly #ahead: number;
@@ -122,6 +122,11 @@ export class LoadDriver {
   halt(): void {
     this.#halted = true;
     this.#fresh.length = 0;
+  }
+
+  /** Changes the number of uncommitted transactions that `max` maintains. 0 pauses the load. */
+  maintain(open: number): void {
+    this.#open = open;
   }
 
   /** Latest committed height of any node. */

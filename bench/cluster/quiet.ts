@@ -1,0 +1,84 @@
+/** The workloads that leave most of the machine idle. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { LoadSupply } from '../../local-network/load/driver.ts';
+import { isSettled } from '../../local-network/load/transaction-tracker.ts';
+import type { Network } from './network.ts';
+import { thaw } from './process.ts';
+import { splitIntoTurns } from './schedule.ts';
+import { BASELINE } from './systems.ts';
+import { type Contender, runRound, type Settings, type Turn } from './turns.ts';
+import { createDriver, waitForEdge } from './under-load.ts';
+import { type Driver, measureDuring } from './window.ts';
+
+/** Transfers per second. */
+const LIGHT_RATE = 50;
+const WINDOW_SECONDS = 6;
+/** Overdue timers fire after a thaw, and a round may time out. That would be much of the cost of a quiet window. */
+const RECOVERY_MS = 1_750;
+/** For each second of `--warm-up`. Go is compiled in advance, so a longer chain would not make CometBFT faster. */
+const WARM_BLOCKS = { potoroo: 25, cometBft: 2 };
+/** For the indexer, and for the return to the interval of empty blocks. */
+const COOL_DOWN_SECONDS = 12;
+
+/** The genesis entries for `measureWarmIdle`. Empty blocks keep their usual interval. */
+export const QUICK_BLOCKS = { block_interval_ms: 20 };
+
+export function measureIdle(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
+  return measureQuiet(contenders, 'idle', settings, (_, use) => use(null));
+}
+
+export function measureLight(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
+  const supplies = new Map(contenders.map(({ network }) => [network, { source: settings.workload.supply() }]));
+  return measureQuiet(contenders, 'light', settings, (network, use) =>
+    withLightLoad(network, supplies.get(network)!, use),
+  );
+}
+
+/** V8 optimizes the code that runs once in a block only after many blocks. */
+export async function measureWarmIdle(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
+  const warm = ({ system, network }: Contender): Promise<void> =>
+    withLightLoad(network, { source: settings.workload.supply() }, async (driver) => {
+      const blocks = settings.warmUp * (system === BASELINE ? WARM_BLOCKS.cometBft : WARM_BLOCKS.potoroo);
+      for (let height = 1; height <= blocks; height++) {
+        await waitForEdge(`height ${height} of ${system}`, () => driver.height >= height);
+      }
+    });
+  await Promise.all(contenders.map(warm));
+  return measureQuiet(contenders, 'warm idle', { ...settings, warmUp: COOL_DOWN_SECONDS }, (_, use) => use(null));
+}
+
+/** The machine has room for all systems to warm up at once. */
+async function measureQuiet(
+  contenders: readonly Contender[],
+  measurement: string,
+  { warmUp, seconds }: Settings,
+  withLoad: <T>(network: Network, use: (driver: Driver | null) => Promise<T>) => Promise<T>,
+): Promise<Turn[]> {
+  for (const { network } of contenders) thaw(network.processes);
+  await Promise.all(contenders.map(({ network }) => withLoad(network, () => sleep(1_000 * warmUp))));
+  const turns: Turn[] = [];
+  for (const length of splitIntoTurns(seconds, WINDOW_SECONDS)) {
+    await runRound(contenders, ({ system, network }) =>
+      withLoad(network, async (driver) => {
+        await sleep(RECOVERY_MS);
+        const [metrics] = await measureDuring(network, driver, () => sleep(1_000 * length));
+        turns.push({ measurement, system, ...metrics });
+      }),
+    );
+  }
+  return turns;
+}
+
+/** Returns once all its transfers are committed. */
+async function withLightLoad<T>(network: Network, supply: LoadSupply, use: (driver: Driver) => Promise<T>): Promise<T> {
+  const driver = createDriver(network, LIGHT_RATE, supply);
+  try {
+    await driver.start();
+    const result = await use(driver);
+    driver.halt();
+    await waitForEdge('the last commit', () => isSettled(driver.figures()));
+    return result;
+  } finally {
+    driver.close();
+  }
+}

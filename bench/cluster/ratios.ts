@@ -1,0 +1,82 @@
+import { mean, sum } from '../support/sums.ts';
+import { table } from '../support/table.ts';
+import { BASELINE } from './systems.ts';
+import type { Row } from './table.ts';
+
+type Named = Pick<Row, 'measurement' | 'system'>;
+
+/** A figure to compare between systems, from the rows of one measurement. */
+export type Headline<R> = readonly [title: string, measurement: string, value: (row: R) => number | undefined];
+
+export interface Ratio {
+  readonly figure: string;
+  readonly systems: string;
+  readonly ratio: number;
+  /** Null with fewer than two rounds. */
+  readonly spread: Spread | null;
+}
+
+interface Spread {
+  readonly standard_error: number;
+  /** The extremes of the single rounds. */
+  readonly lowest: number;
+  readonly highest: number;
+}
+
+/**
+ * Each runtime's figures divided by CometBFT's, and the first runtime's divided by those of the others.
+ * @param turns what the rows are made of. The nth turns of the systems in a measurement form a round
+ */
+export function computeRatios<R extends Named>(
+  rows: readonly R[],
+  headlines: readonly Headline<R>[],
+  turns: readonly R[],
+): Ratio[] {
+  const names = [...new Set(rows.map(({ system }) => system))];
+  const runtimes = names.filter((system) => system !== BASELINE);
+  const pairs = [
+    ...(names.includes(BASELINE) ? runtimes : []).map((one) => [one, BASELINE, `${one} ÷ ${BASELINE}`] as const),
+    ...runtimes.slice(1).map((one) => [runtimes[0]!, one, `The runtime alone: ${runtimes[0]} ÷ ${one}`] as const),
+  ];
+  return headlines.flatMap(([figure, measurement, value]) =>
+    pairs.flatMap(([one, other, systems]) => {
+      const divide = (all: readonly R[]): number[] => {
+        const valuesOf = (system: string): number[] =>
+          all
+            .filter((row) => row.measurement === measurement && row.system === system)
+            .map((row) => value(row) ?? Number.NaN);
+        const divisors = valuesOf(other);
+        return valuesOf(one).map((dividend, at) => dividend / divisors[at]!);
+      };
+      return divide(rows).map((ratio) => ({ figure, systems, ratio, spread: computeSpread(ratio, divide(turns)) }));
+    }),
+  );
+}
+
+/** Works on logarithms, so that twice and half are equally far off. A turn without a block has no usable ratio. */
+function computeSpread(ratio: number, rounds: readonly number[]): Spread | null {
+  const usable = rounds.filter((one) => one > 0 && Number.isFinite(one));
+  if (usable.length < 2) return null;
+  const logs = usable.map(Math.log);
+  const variance = sum(logs.map((log) => (log - mean(logs)) ** 2)) / (logs.length - 1);
+  const standard_error = ratio * Math.sqrt(variance / logs.length);
+  return { standard_error, lowest: Math.min(...usable), highest: Math.max(...usable) };
+}
+
+/** The table of `computeRatios`. Empty if there is nothing to compare. */
+export function formatRatios<R extends Named>(
+  rows: readonly R[],
+  headlines: readonly Headline<R>[],
+  turns: readonly R[] = [],
+): string {
+  const ratios = computeRatios(rows, headlines, turns);
+  const figures = [...new Set(ratios.map(({ figure }) => figure))];
+  const body = figures.map((title) => [title, ...ratios.filter(({ figure }) => figure === title).map(formatRatio)]);
+  return body.length === 0 ? '' : `\n${table(['', ...new Set(ratios.map(({ systems }) => systems))], body)}`;
+}
+
+function formatRatio({ ratio, spread }: Ratio): string {
+  if (spread === null) return ratio.toFixed(2);
+  const { standard_error, lowest, highest } = spread;
+  return `${ratio.toFixed(2)} ± ${standard_error.toFixed(2)} (${lowest.toFixed(2)} to ${highest.toFixed(2)})`;
+}

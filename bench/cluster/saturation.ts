@@ -1,0 +1,133 @@
+/** The workloads that send as many transfers as a network commits. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isSettled } from '../../local-network/load/transaction-tracker.ts';
+import { urlsOf } from './network.ts';
+import { choosePending, sendingSeconds, splitIntoTurns } from './schedule.ts';
+import { type Contender, followIndex, runRound, type Settings, type Turn } from './turns.ts';
+import { createDriver, endlessLoop, waitForEdge } from './under-load.ts';
+import { Wallets } from './wallets.ts';
+import { type Driver, deductUnindexed, measureDuring } from './window.ts';
+
+export const FIRST_MINUTE = 'first minute';
+const WARM_UP = 'warm-up';
+const MINUTE = 60;
+const BUSY_PROCESSES = 8;
+
+type Phase = readonly [measurement: string, seconds: number];
+
+/** A load that replaces each committed transfer with a new one. */
+interface ClosedLoop {
+  readonly driver: Driver & { close(): void };
+  /** Starts to send, and returns the number of transfers that it keeps pending. */
+  send(earlier: readonly Turn[]): Promise<number>;
+  pause(): void;
+  isDrained(): boolean;
+}
+
+export function measureSaturated(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
+  const { warmUp, seconds, pending } = settings;
+  // The choice of `--pending` takes the first minute.
+  const first = warmUp >= MINUTE || pending.length > 1 ? MINUTE : 0;
+  const phases: Phase[] = [
+    [FIRST_MINUTE, first],
+    [WARM_UP, Math.max(0, warmUp - first)],
+    ['saturated', seconds],
+  ];
+  return saturate(contenders, phases, (contender) => bulkLoop(contender, settings));
+}
+
+export function measureSustained(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
+  const phases = [0, 5, 10, 15].map((minute): Phase => [`minutes ${minute} to ${minute + 5}`, 5 * MINUTE]);
+  return saturate(contenders, phases, (contender) => bulkLoop(contender, settings));
+}
+
+export async function measureBusy(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
+  const phases: Phase[] = [
+    [WARM_UP, settings.warmUp],
+    ['busy', settings.seconds],
+  ];
+  // More could not be committed within a turn.
+  const pending = settings.pending.slice(0, 1);
+  const others = Array.from({ length: BUSY_PROCESSES }, endlessLoop);
+  try {
+    return await saturate(contenders, phases, (contender) => bulkLoop(contender, { ...settings, pending }));
+  } finally {
+    for (const one of others) one.kill('SIGKILL');
+  }
+}
+
+export function measureWallets(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
+  const phases: Phase[] = [
+    [WARM_UP, settings.warmUp],
+    ['wallets', settings.seconds],
+  ];
+  return saturate(contenders, phases, (contender) => walletLoop(contender, settings));
+}
+
+function bulkLoop({ network }: Contender, { workload, pending }: Settings): ClosedLoop {
+  const driver = createDriver(network, 'max', { source: workload.supply(), open: Math.max(...pending) });
+  return {
+    driver,
+    async send(earlier) {
+      const chosen = choosePending(pending, earlier);
+      driver.maintain(chosen);
+      if (earlier.length === 0) await driver.start();
+      return chosen;
+    },
+    pause: () => driver.maintain(0),
+    isDrained: () => isSettled(driver.figures()),
+  };
+}
+
+function walletLoop({ network }: Contender, { workload, wallets }: Settings): ClosedLoop {
+  const driver = new Wallets(urlsOf(network), { workload, wallets, rate: 'max' });
+  return {
+    driver,
+    send: () => driver.start().then(() => wallets),
+    pause: () => driver.pause(),
+    isDrained: () => driver.isDrained,
+  };
+}
+
+async function saturate(
+  contenders: readonly Contender[],
+  phases: readonly Phase[],
+  createLoop: (contender: Contender) => ClosedLoop,
+): Promise<Turn[]> {
+  const diskBytes = ({ network }: Contender): number => network.validators[0]!.diskBytes();
+  const [loops, diskBefore] = [contenders.map(createLoop), contenders.map(diskBytes)];
+  const turns: Turn[] = [];
+  try {
+    for (const [measurement, total] of phases) {
+      for (const seconds of splitIntoTurns(total)) {
+        await runRound(contenders, async (contender, at) => {
+          const earlier = turns.filter(({ system }) => system === contender.system);
+          const turn = await takeTurn(contender, loops[at]!, [measurement, seconds], earlier);
+          const grown = diskBytes(contender) - diskBefore[at]!;
+          turns.push({ ...turn, disk_bytes_per_payment: grown / loops[at]!.driver.included });
+        });
+      }
+    }
+    return turns.filter(({ measurement }) => measurement !== WARM_UP);
+  } finally {
+    for (const { driver } of loops) driver.close();
+  }
+}
+
+/** All of the turn is measured, from the thaw to the last commit, so that no background work is free. */
+async function takeTurn(
+  contender: Contender,
+  loop: ClosedLoop,
+  [measurement, seconds]: Phase,
+  earlier: readonly Turn[],
+): Promise<Turn> {
+  const { system, network, index } = contender;
+  const pending = await loop.send(earlier);
+  const [metrics, [index_merges]] = await measureDuring(network, loop.driver, async () => {
+    await sleep(1_000 * sendingSeconds(seconds, pending, earlier.at(-1)?.payments_per_s));
+    loop.pause();
+    return Promise.all([followIndex(contender), waitForEdge(`the last commit of ${system}`, loop.isDrained)]);
+  });
+  const indexed = deductUnindexed(metrics, index.unindexed, contender.index.unindexed);
+  return { measurement, system, pending, index_merges, ...indexed };
+}

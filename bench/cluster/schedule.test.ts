@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { choosePending, sendingSeconds, splitIntoTurns } from './schedule.ts';
+
+/** The pending transfers of eight turns. */
+function play(candidates: readonly number[], rateOf: (pending: number, turn: number) => number): number[] {
+  const turns: { pending: number; payments_per_s: number }[] = [];
+  while (turns.length < 8) {
+    const pending = choosePending(candidates, turns);
+    turns.push({ pending, payments_per_s: rateOf(pending, turns.length) });
+  }
+  return turns.map(({ pending }) => pending);
+}
+
+test('a duration is split into the fewest equal turns', () => {
+  assert.deepEqual(
+    [0, 5, 20, 36].map((seconds) => splitIntoTurns(seconds)),
+    [[], [5], [10, 10], [12, 12, 12]],
+  );
+});
+
+test('a turn leaves time to commit its pending transfers, but always sends', () => {
+  assert.deepEqual(
+    [undefined, 4_000, 100, 0].map((rate) => sendingSeconds(12, 8_000, rate)),
+    [12, 10, 3, 3],
+  );
+});
+
+test('the faster pending wins although the machine drifts by more than its lead', () => {
+  for (const drift of [-100, 100]) {
+    for (const best of [8, 24]) {
+      const chosen = play([8, 24], (pending, turn) => 1_000 + drift * turn + (pending === best ? 10 : 0));
+      assert.deepEqual(chosen, [8, 24, 8, 8, 24, best, best, best]);
+    }
+  }
+});
+
+test('neither the cold turn nor the measured turns change the choice', () => {
+  const rates = [1, 90, 100, 100, 90, 1, 1, 1];
+  assert.deepEqual(play([8, 24], (_, turn) => rates[turn]!).slice(5), [8, 8, 8]);
+});
+
+test('a given pending applies to every turn', () => {
+  assert.deepEqual(new Set(play([5], () => 1)), new Set([5]));
+});

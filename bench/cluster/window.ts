@@ -1,0 +1,161 @@
+import type { LoadDriver, LoadStats } from '../../local-network/load/driver.ts';
+import { latestHeight } from '../../sdk/node/block-hashes.ts';
+import { NodeClient } from '../../sdk/node/node-client.ts';
+import { ProcessTable } from '../support/processes.ts';
+import { pssMb } from '../support/resource-usage.ts';
+import { mean, sum } from '../support/sums.ts';
+import type { Network } from './network.ts';
+import { coresBetween, readCpuTimes, sumByName } from './threads.ts';
+
+/** The resolution at which pauses between blocks are measured. */
+const TICK_MS = 50;
+/** Reading a process's memory usage stalls it for a few milliseconds. */
+const MEMORY_EVERY_MS = 5_000;
+/** The indexer waits for 40,000 transactions, and one more block can arrive while it merges them. */
+const INDEX_BATCH = 50_000;
+
+/** A load whose windows can be measured. */
+export interface Driver extends Pick<LoadDriver, 'height' | 'included' | 'forgetLatencies'> {
+  figures(): Pick<LoadStats, 'latency_ms' | 'refused'>;
+}
+
+/** The metrics of one window. CPU and memory include the databases but not the load generator. */
+export interface LoadMetrics extends Partial<LoadFigures> {
+  readonly seconds: number;
+  readonly blocks_per_s: number;
+  /** At the end of the window. */
+  readonly height: number;
+  /** Total of all validators. */
+  readonly cores: number;
+  readonly cpu_ms_per_block: number;
+  /** Of the load generator. */
+  readonly generator_cores: number;
+  readonly largest_node_mb: number;
+  /** Cores by node thread and by database process. */
+  readonly threads: Readonly<Record<string, number>>;
+  readonly validators: readonly ValidatorUsage[];
+  /** Total of all validators, if their traffic is counted. */
+  readonly sent_bytes_per_s?: number;
+}
+
+/** The resources of one validator and its database. */
+export interface ValidatorUsage extends Pick<LoadMetrics, 'cores' | 'threads'> {
+  readonly name: string;
+  /** The mean of the samples. */
+  readonly memory_mb: number;
+  readonly peak_mb: number;
+}
+
+/** Figures that exist only under load. */
+interface LoadFigures {
+  readonly payments_per_s: number;
+  readonly cpu_us_per_payment: number;
+  readonly latency_ms: { readonly p50: number; readonly p99: number };
+  /** The longest time without a new block. */
+  readonly pause_s: number;
+  /** The growth of one validator's chain data since an unthrottled load started. */
+  readonly disk_bytes_per_payment: number;
+}
+
+/**
+ * Measures a network for as long as `work` takes. Also returns the result of `work`.
+ * @param driver null if there is no load
+ * @param sentBytes what the validators have sent to each other so far
+ */
+export async function measureDuring<T>(
+  { validators, processes }: Network,
+  driver: Driver | null,
+  work: () => Promise<T>,
+  sentBytes?: () => number,
+): Promise<[LoadMetrics, T]> {
+  const pids = processes.map(({ pid }) => pid);
+  const client = new NodeClient(validators[0]!.url);
+  const read = async () => ({
+    height: driver === null ? await latestHeight(client) : Number(driver.height),
+    payments: driver?.included ?? 0,
+    atMs: performance.now(),
+    cpu: readCpuTimes(pids),
+    generator: process.cpuUsage(),
+    sent: sentBytes?.() ?? 0,
+  });
+  const before = await read();
+  driver?.forgetLatencies();
+  const { result, pauseMs, samplesMb } = await watch(driver, pids, work);
+  const after = await read();
+  client.close();
+  if (samplesMb.length === 0) samplesMb.push(sampleMemory(pids));
+  reportRefusals('transfers', driver?.figures().refused ?? {});
+  const windowSeconds = (after.atMs - before.atMs) / 1_000;
+  const usage = validators.map(({ name }, index): ValidatorUsage => {
+    const [first, last] = [before.cpu[index]!, after.cpu[index]!];
+    const memoryMb = samplesMb.map((sample) => sample[index]!);
+    return {
+      name,
+      cores: (last.totalSeconds - first.totalSeconds) / windowSeconds,
+      threads: coresBetween(first, last, windowSeconds),
+      memory_mb: mean(memoryMb),
+      peak_mb: Math.max(...memoryMb),
+    };
+  });
+  const cores = sum(usage.map((one) => one.cores));
+  const generatorUs = after.generator.user + after.generator.system - before.generator.user - before.generator.system;
+  const payments = after.payments - before.payments;
+  const metrics: LoadMetrics = {
+    seconds: windowSeconds,
+    blocks_per_s: (after.height - before.height) / windowSeconds,
+    height: after.height,
+    cores,
+    cpu_ms_per_block: (cores * windowSeconds * 1_000) / (after.height - before.height),
+    generator_cores: generatorUs / 1e6 / windowSeconds,
+    largest_node_mb: Math.max(...usage.map(({ peak_mb }) => peak_mb)),
+    threads: sumByName(usage.flatMap(({ threads }) => Object.entries(threads))),
+    validators: usage,
+    ...(sentBytes && { sent_bytes_per_s: (after.sent - before.sent) / windowSeconds }),
+    ...(driver !== null && {
+      payments_per_s: payments / windowSeconds,
+      cpu_us_per_payment: (cores * windowSeconds * 1e6) / payments,
+      latency_ms: driver.figures().latency_ms,
+      pause_s: pauseMs / 1_000,
+    }),
+  };
+  return [metrics, result];
+}
+
+export function reportRefusals(what: string, refused: LoadStats['refused']): void {
+  if (Object.keys(refused).length > 0) process.stderr.write(`refused ${what}: ${JSON.stringify(refused)}\n`);
+}
+
+/**
+ * Indexing is part of the cost, so the transfers by which it fell behind do not count.
+ * @param before the unindexed transfers, as is `after`
+ */
+export function deductUnindexed(metrics: LoadMetrics, before: number, after: number): LoadMetrics {
+  if (metrics.payments_per_s === undefined) return metrics;
+  const rate = metrics.payments_per_s - Math.max(0, after - Math.max(before, INDEX_BATCH)) / metrics.seconds;
+  return { ...metrics, payments_per_s: rate, cpu_us_per_payment: (1e6 * metrics.cores) / rate };
+}
+
+/** Tracks the longest pause between blocks that the load generator sees, and samples the memory of each node. */
+async function watch<T>(driver: Driver | null, pids: readonly number[], work: () => Promise<T>) {
+  const samplesMb: number[][] = [];
+  let [pauseMs, height, changedMs] = [0, driver?.height, performance.now()];
+  const ticks = setInterval(() => {
+    const nowMs = performance.now();
+    pauseMs = Math.max(pauseMs, nowMs - changedMs);
+    if (driver?.height !== height) [height, changedMs] = [driver?.height, nowMs];
+  }, TICK_MS);
+  const samples = setInterval(() => samplesMb.push(sampleMemory(pids)), MEMORY_EVERY_MS);
+  try {
+    const result = await work();
+    return { result, pauseMs, samplesMb };
+  } finally {
+    clearInterval(ticks);
+    clearInterval(samples);
+  }
+}
+
+/** Of each node with its database, in MB. */
+function sampleMemory(pids: readonly number[]): number[] {
+  const table = new ProcessTable();
+  return pids.map((pid) => sum([pid, ...table.descendants(pid)].map(pssMb)));
+}
