@@ -39,7 +39,7 @@ const LOADED: Chain = {
   workloads: [
     { name: 'saturated', measure: measureSaturated },
     { name: 'wallets', measure: measureWallets, warmUpShare: 1 / 5 },
-    { name: 'reads', measure: measureReads, seconds: 72, warmUpShare: 1 / 5 },
+    { name: 'reads', measure: measureReads, seconds: 72, warmUpShare: 2 / 5 },
   ],
 };
 const WARM: Chain = {

@@ -11,8 +11,8 @@ import type { Workload } from './workload.ts';
 
 /** The transfers that go on during the reads. */
 export const READ_LOAD = { wallets: 1_000, rate: 500 };
-/** The parts of a turn. The rest is for the last commits. */
-const SHARES = { recovery: 1 / 12, noReads: 1 / 8, query: 1 / 3 };
+/** The parts of a turn. The rest is for its first and last commits. */
+const SHARES = { recovery: 1 / 24, noReads: 1 / 8, query: 1 / 3 };
 
 export async function measureReads(
   contenders: readonly Contender[],
@@ -37,9 +37,11 @@ export async function measureReads(
 async function takeTurn(contender: Contender, wallets: Wallets, workload: Workload, seconds: number): Promise<Turn[]> {
   const { system, network } = contender;
   const urls = urlsOf(network);
+  const { included } = wallets;
+  const hasHashes = (): boolean => urls.every((_, node) => wallets.recentHashes(node).length > 0);
   await wallets.start();
+  await waitForEdge(`a commit of ${system}`, () => wallets.included > included && hasHashes());
   await sleep(1_000 * SHARES.recovery * seconds);
-  await waitForEdge(`a commit of ${system}`, () => urls.every((_, node) => wallets.recentHashes(node).length > 0));
   const [unread] = await measureDuring(network, wallets, () => sleep(1_000 * SHARES.noReads * seconds));
   const windows: Turn[] = [];
   for (const [measurement, query] of Object.entries(queriesOf(workload, wallets))) {

@@ -22,6 +22,7 @@ interface ClosedLoop {
   send(earlier: readonly Turn[]): Promise<number>;
   pause(): void;
   isDrained(): boolean;
+  measureDisk?(): Pick<Turn, 'disk_bytes_per_payment'>;
 }
 
 export function measureSaturated(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
@@ -66,6 +67,8 @@ export function measureWallets(contenders: readonly Contender[], settings: Setti
 
 function bulkLoop({ network }: Contender, { workload, pending }: Settings): ClosedLoop {
   const driver = createDriver(network, 'max', { source: workload.supply(), open: Math.max(...pending) });
+  const validator = network.validators[0]!;
+  const diskBefore = validator.diskBytes();
   return {
     driver,
     async send(earlier) {
@@ -76,6 +79,7 @@ function bulkLoop({ network }: Contender, { workload, pending }: Settings): Clos
     },
     pause: () => driver.maintain(0),
     isDrained: () => isSettled(driver.figures()),
+    measureDisk: () => ({ disk_bytes_per_payment: (validator.diskBytes() - diskBefore) / driver.included }),
   };
 }
 
@@ -94,17 +98,14 @@ async function saturate(
   phases: readonly Phase[],
   createLoop: (contender: Contender) => ClosedLoop,
 ): Promise<Turn[]> {
-  const diskBytes = ({ network }: Contender): number => network.validators[0]!.diskBytes();
-  const [loops, diskBefore] = [contenders.map(createLoop), contenders.map(diskBytes)];
+  const loops = contenders.map(createLoop);
   const turns: Turn[] = [];
   try {
     for (const [measurement, total] of phases) {
       for (const seconds of splitIntoTurns(total)) {
         await runRound(contenders, async (contender, at) => {
           const earlier = turns.filter(({ system }) => system === contender.system);
-          const turn = await takeTurn(contender, loops[at]!, [measurement, seconds], earlier);
-          const grown = diskBytes(contender) - diskBefore[at]!;
-          turns.push({ ...turn, disk_bytes_per_payment: grown / loops[at]!.driver.included });
+          turns.push(await takeTurn(contender, loops[at]!, [measurement, seconds], earlier));
         });
       }
     }
@@ -129,5 +130,5 @@ async function takeTurn(
     return Promise.all([followIndex(contender), waitForEdge(`the last commit of ${system}`, loop.isDrained)]);
   });
   const indexed = deductUnindexed(metrics, index.unindexed, contender.index.unindexed);
-  return { measurement, system, pending, index_merges, ...indexed };
+  return { measurement, system, pending, index_merges, ...indexed, ...loop.measureDisk?.() };
 }

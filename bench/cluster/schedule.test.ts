@@ -22,7 +22,7 @@ test('a duration is split into the fewest equal turns', () => {
 test('a turn leaves time to commit its pending transfers, but always sends', () => {
   assert.deepEqual(
     [undefined, 4_000, 100, 0].map((rate) => sendingSeconds(12, 8_000, rate)),
-    [12, 10, 3, 3],
+    [12, 10, 6, 6],
   );
 });
 

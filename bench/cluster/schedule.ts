@@ -17,7 +17,7 @@ export function splitIntoTurns(seconds: number, longest = TURN_SECONDS): number[
  * @param rate transfers per second in the previous turn, if there was one
  */
 export function sendingSeconds(turnSeconds: number, pending: number, rate: number | undefined): number {
-  return Math.max(turnSeconds / 4, turnSeconds - (rate === undefined ? 0 : pending / rate));
+  return Math.max(turnSeconds / 2, turnSeconds - (rate === undefined ? 0 : pending / rate));
 }
 
 /**
