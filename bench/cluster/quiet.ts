@@ -1,7 +1,6 @@
 /** The workloads that leave most of the machine idle. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LoadSupply } from '../../local-network/load/driver.ts';
-import { isSettled } from '../../local-network/load/transaction-tracker.ts';
 import type { Network } from './network.ts';
 import { thaw } from './process.ts';
 import { splitIntoTurns } from './schedule.ts';
@@ -17,8 +16,8 @@ const WINDOW_SECONDS = 6;
 const RECOVERY_MS = 1_750;
 /** For each second of `--warm-up`. Go is compiled in advance, so a longer chain would not make CometBFT faster. */
 const WARM_BLOCKS = { potoroo: 25, cometBft: 2 };
-/** For the indexer, and for the return to the interval of empty blocks. */
-const COOL_DOWN_SECONDS = 12;
+/** For the background work that the load leaves behind. `idle` waits as long after the start. */
+const COOL_DOWN_SECONDS = 30;
 
 /** The genesis entries for `measureWarmIdle`. Empty blocks keep their usual interval. */
 export const QUICK_BLOCKS = { block_interval_ms: 20 };
@@ -76,7 +75,7 @@ async function withLightLoad<T>(network: Network, supply: LoadSupply, use: (driv
     await driver.start();
     const result = await use(driver);
     driver.halt();
-    await waitForEdge('the last commit', () => isSettled(driver.figures()));
+    await waitForEdge('the last commit', () => driver.uncommitted === 0);
     return result;
   } finally {
     driver.close();

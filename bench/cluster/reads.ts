@@ -55,7 +55,7 @@ async function takeTurn(contender: Contender, wallets: Wallets, workload: Worklo
   }
   wallets.pause();
   const index_merges = await followIndex(contender);
-  await waitForEdge(`the last commit of ${system}`, () => wallets.isDrained);
+  await waitForEdge(`the last commit of ${system}`, () => wallets.uncommitted === 0);
   return [...windows, { measurement: 'no reads', system, ...unread }].map((one) => ({ ...one, index_merges }));
 }
 

@@ -1,6 +1,4 @@
 /** The workloads that send as many transfers as a network commits. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { isSettled } from '../../local-network/load/transaction-tracker.ts';
 import { urlsOf } from './network.ts';
 import { choosePending, sendingSeconds, splitIntoTurns } from './schedule.ts';
 import { type Contender, followIndex, runRound, type Settings, type Turn } from './turns.ts';
@@ -17,11 +15,10 @@ type Phase = readonly [measurement: string, seconds: number];
 
 /** A load that replaces each committed transfer with a new one. */
 interface ClosedLoop {
-  readonly driver: Driver & { close(): void };
+  readonly driver: Driver;
   /** Starts to send, and returns the number of transfers that it keeps pending. */
   send(earlier: readonly Turn[]): Promise<number>;
   pause(): void;
-  isDrained(): boolean;
   measureDisk?(): Pick<Turn, 'disk_bytes_per_payment'>;
 }
 
@@ -78,7 +75,6 @@ function bulkLoop({ network }: Contender, { workload, pending }: Settings): Clos
       return chosen;
     },
     pause: () => driver.maintain(0),
-    isDrained: () => isSettled(driver.figures()),
     measureDisk: () => ({ disk_bytes_per_payment: (validator.diskBytes() - diskBefore) / driver.included }),
   };
 }
@@ -89,7 +85,6 @@ function walletLoop({ network }: Contender, { workload, wallets }: Settings): Cl
     driver,
     send: () => driver.start().then(() => wallets),
     pause: () => driver.pause(),
-    isDrained: () => driver.isDrained,
   };
 }
 
@@ -124,10 +119,15 @@ async function takeTurn(
 ): Promise<Turn> {
   const { system, network, index } = contender;
   const pending = await loop.send(earlier);
-  const [metrics, [index_merges]] = await measureDuring(network, loop.driver, async () => {
-    await sleep(1_000 * sendingSeconds(seconds, pending, earlier.at(-1)?.payments_per_s));
+  const { driver } = loop;
+  const [startMs, rate] = [performance.now(), earlier.at(-1)?.payments_per_s];
+  const hasSentEnough = (): boolean =>
+    performance.now() - startMs >= 1_000 * sendingSeconds(seconds, driver.uncommitted, rate);
+  const isDrained = (): boolean => driver.uncommitted === 0;
+  const [metrics, [index_merges]] = await measureDuring(network, driver, async () => {
+    await waitForEdge('the end of sending', hasSentEnough);
     loop.pause();
-    return Promise.all([followIndex(contender), waitForEdge(`the last commit of ${system}`, loop.isDrained)]);
+    return Promise.all([followIndex(contender), waitForEdge(`the last commit of ${system}`, isDrained)]);
   });
   const indexed = deductUnindexed(metrics, index.unindexed, contender.index.unindexed);
   return { measurement, system, pending, index_merges, ...indexed, ...loop.measureDisk?.() };

@@ -2,7 +2,7 @@ import { mean } from '../support/sums.ts';
 import type { Row } from './table.ts';
 
 /** Long enough for two segments of Potoroo's index, and shorter than the 15 s after which a tip is overdue. */
-export const TURN_SECONDS = 12;
+const TURN_SECONDS = 12;
 /** Potoroo merges its index after 16 segments, so these turns include a merge. */
 export const MERGE_CYCLE_SECONDS = 8 * TURN_SECONDS;
 

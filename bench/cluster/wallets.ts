@@ -52,7 +52,7 @@ export class Wallets implements Driver {
     });
   }
 
-  /** After a pause, this requires `isDrained`. */
+  /** After a pause, no transfer may be `uncommitted`. */
   async start(): Promise<void> {
     if (this.#pauses === 0) await this.#follower.start();
     for (const wallet of this.#connections.keys()) void this.#run(wallet);
@@ -63,9 +63,9 @@ export class Wallets implements Driver {
     this.#pauses++;
   }
 
-  /** True if every transfer is confirmed to its wallet, and counted in `included`. */
-  get isDrained(): boolean {
-    return Math.min(this.#confirmed, this.included) === this.#sent;
+  /** The transfers that are not yet both confirmed to their wallet and counted in `included`. */
+  get uncommitted(): number {
+    return this.#sent - Math.min(this.#confirmed, this.included);
   }
 
   /** The latest transactions that a node has reported as committed. */

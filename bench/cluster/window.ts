@@ -15,7 +15,7 @@ const MEMORY_EVERY_MS = 5_000;
 const INDEX_BATCH = 50_000;
 
 /** A load whose windows can be measured. */
-export interface Driver extends Pick<LoadDriver, 'height' | 'included' | 'forgetLatencies'> {
+export interface Driver extends Pick<LoadDriver, 'height' | 'included' | 'uncommitted' | 'close' | 'forgetLatencies'> {
   figures(): Pick<LoadStats, 'latency_ms' | 'refused'>;
 }
 

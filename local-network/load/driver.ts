@@ -129,6 +129,11 @@ export class LoadDriver {
     this.#open = open;
   }
 
+  /** The transactions that are sent, and neither committed nor refused. */
+  get uncommitted(): number {
+    return this.#tracker.open;
+  }
+
   /** Latest committed height of any node. */
   get height(): bigint {
     return this.#height;
