@@ -8,9 +8,4 @@ export const telemetryProtocol = defineProtocol('telemetry', {});
 export type TelemetryProtocol = typeof telemetryProtocol;
 
 /** The request `ready` of an actor that serves clients. The main thread forwards readiness probes with it. */
-export const readyRequest = request<{ service: string }, { isReady: boolean }>(
-  'normal',
-  3_500,
-  ['service'],
-  ['isReady'],
-);
+export const readyRequest = request<{ service: string }, { isReady: boolean }>('normal', 3_500);

@@ -82,7 +82,6 @@ export interface PortBinding {
   readonly peer: string;
   readonly incarnation: number;
   readonly port: MessagePort;
-  readonly protocolNames: readonly string[];
   readonly listener: boolean;
   readonly tallies?: TallyMemory | undefined;
 }

@@ -9,7 +9,7 @@ import { Mailbox } from '../messaging/mailbox.ts';
 import { numbered } from '../messaging/numbering.ts';
 import type { Protocol } from '../messaging/protocol.ts';
 import type { TallyMemory } from '../messaging/tally.ts';
-import { frameCodec, OBSERVE, OP, type WireEnvelope } from '../messaging/wire.ts';
+import { OBSERVE, OP, type WireEnvelope } from '../messaging/wire.ts';
 import type { Random } from '../random.ts';
 import type { SpanRecorder } from '../tracing/recorder.ts';
 import type { Recorded, Tracer } from '../tracing/span.ts';
@@ -56,8 +56,6 @@ export interface Binding {
   /** The peer's incarnation. */
   readonly incarnation: number;
   readonly channel: Channel;
-  /** Names of the actors whose protocols travel on this link: this one, the peer, or both. */
-  readonly protocolNames: readonly string[];
   /** True if the peer listens to this actor's events. */
   readonly listener: boolean;
   readonly tallies?: TallyMemory | undefined;
@@ -181,7 +179,6 @@ export class ActorHost {
 
   #link(binding: Binding, closed: () => void, acknowledged: () => void): Link {
     const { incarnation, clock, schedule } = this.#environment;
-    const protocols = binding.protocolNames.flatMap((spoken) => this.#protocols.get(spoken) ?? []);
     const routes = this.#routesFrom(binding.peer);
     const link: Link = new Link({
       peer: binding.peer,
@@ -190,7 +187,6 @@ export class ActorHost {
       subscriptions: this.#subscriptionsTo(binding.peer),
       channel: binding.channel,
       tallies: binding.tallies,
-      codec: frameCodec(protocols),
       clock,
       schedule: (task) => schedule(task),
       events: {

@@ -34,6 +34,16 @@ const FRONT = {
   } };`),
 };
 
+test('a protocol may list its field names, which changes nothing', () => {
+  const listed = defineProtocol('echo', {
+    tell: { crash: message('normal', []) },
+    ask: { say: request<{ text: string }, { text: string }>('normal', 5_000, ['text'], ['text']) },
+    emit: { said: message<{ text: string }>('normal', ['text']) },
+    records: [['text']],
+  });
+  assert.deepEqual(listed, echo);
+});
+
 test('actors exchange requests and events, outlive bad messages, and stop when one crashes too often', async (t) => {
   const system = await supervise([ECHO, { ...FRONT, config: 7 }], { ...QUIET, maxRestarts: 0 });
   t.after(() => system.stop());
@@ -41,7 +51,7 @@ test('actors exchange requests and events, outlive bad messages, and stop when o
   assert.throws(() => system.peer(defineProtocol('other', {})), { code: 'ACTOR_UNKNOWN', message: /echo, front/ });
   assert.throws(() => peer.tell('say' as 'crash', {}), { code: 'MESSAGE_UNKNOWN', message: /declares: crash/ });
   await assert.rejects(peer.ask('say', undefined as never), { code: 'MESSAGE_UNKNOWN', message: /must be an object/ });
-  const body = { large: 2n ** 80n, list: [{ text: 'é' }, null, true] };
+  const body = { large: 2n ** 80n, __keys__: {}, list: [{ text: 'é' }, null, true] };
   assert.deepEqual(await system.peer(front).ask('say', body), { ...body, config: 7 });
 
   peer.tell('crash', {});

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { echoProtocol } from '../testing/actors/protocols.ts';
 import { VirtualClock } from '../testing/virtual-clock.ts';
 import { memoryChannels } from './channel.ts';
 import { Link, type LinkEvents, WINDOW } from './link.ts';
 import type { Lane } from './protocol.ts';
 import { Tally } from './tally.ts';
-import { frameCodec, OP, type WireEnvelope } from './wire.ts';
+import { OP, type WireEnvelope } from './wire.ts';
 
 const LANE: Lane = 'bulk';
 
@@ -26,7 +25,6 @@ function pair(receive: (envelope: WireEnvelope, finished: () => void) => void) {
       subscriptions: index === 0 ? [] : [1],
       channel: channels[index],
       tallies: { sent: memory[index]!, received: memory[1 - index]! },
-      codec: frameCodec([echoProtocol]),
       clock,
       schedule,
       events: {
@@ -52,6 +50,25 @@ function pair(receive: (envelope: WireEnvelope, finished: () => void) => void) {
 }
 
 const tell = (link: Link, bytes: number) => link.tell(OP.tell, 0, LANE, { text: '', data: new Uint8Array(bytes) }, '');
+
+test('messages keep their fields when others are dropped or overtake them', () => {
+  const received = new Map<string, unknown>();
+  const { a, drain, dropped } = pair(({ trace, body }, finished) => {
+    received.set(trace, body);
+    if (trace.startsWith(LANE)) finished();
+  });
+  const sent = new Map<string, unknown>();
+  for (const [lane, count] of [[LANE, 1_500] as const, ['high', 200] as const]) {
+    for (let left = count; left > 0; left--) {
+      const [trace, body] = [`${lane} ${left}`, { [`key ${left}`]: left }];
+      if (a.tell(OP.tell, 0, lane, body, trace)) sent.set(trace, body);
+    }
+  }
+  drain();
+  assert.ok(dropped() > 0);
+  assert.notDeepEqual([...received.keys()], [...sent.keys()]);
+  assert.deepEqual(received, sent);
+});
 
 test('credit is returned in full even if the handler modifies the message', () => {
   let received = 0;

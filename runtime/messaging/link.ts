@@ -4,7 +4,7 @@ import type { Channel } from './channel.ts';
 import { Deadlines } from './deadlines.ts';
 import { LANES, type Lane } from './protocol.ts';
 import { KIND, type Kind, Tally, type TallyMemory } from './tally.ts';
-import { errorBody, estimateSize, type Frame, type FrameCodec, OP, type Op, type WireEnvelope } from './wire.ts';
+import { errorBody, estimateSize, type Frame, FrameCodec, OP, type Op, type WireEnvelope } from './wire.ts';
 
 /**
  * The limit of data in flight to one peer, by lane. Each byte limit fits a few of the largest messages,
@@ -89,7 +89,6 @@ export interface LinkOptions {
   channel: Channel;
   /** Present if the supervisor accounts for the messages. */
   tallies?: TallyMemory | undefined;
-  codec: FrameCodec;
   clock: Clock;
   /** Runs a task later in this event-loop turn. */
   schedule(task: () => void): void;
@@ -103,6 +102,7 @@ export interface LinkOptions {
  */
 export class Link {
   readonly #options: LinkOptions;
+  readonly #codec = new FrameCodec();
   readonly #send: Record<Lane, SendLane>;
   readonly #receive: Record<Lane, ReceiveLane>;
   readonly #asks: Deadlines<PendingAsk>;
@@ -280,19 +280,19 @@ export class Link {
   }
 
   #post(content: { hello: number[] | null; envelopes: WireEnvelope[] }): void {
-    const { own, theirs, codec, channel } = this.#options;
+    const { own, theirs, channel } = this.#options;
     const handled = LANES.map((lane) => this.#receive[lane].handled);
     const weight = LANES.map((lane) => this.#receive[lane].bytes);
     for (const lane of LANES) this.#receive[lane] = { handled: 0, bytes: 0 };
     const frame: Frame = { from: own, to: theirs, hello: content.hello, handled, weight, envelopes: content.envelopes };
-    const bytes = codec.encode(frame);
+    const bytes = this.#codec.encode(frame);
     this.#noteSize(bytes.length);
     channel.post(bytes);
   }
 
   #onFrame(bytes: Uint8Array): void {
     if (this.#closed) return;
-    const frame = this.#options.codec.decode(bytes);
+    const frame = this.#codec.decode(bytes);
     if (frame.from !== this.#options.theirs || frame.to !== this.#options.own) {
       this.#options.events.dropped('control', 'stale_frame');
       return;

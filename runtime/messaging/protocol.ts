@@ -1,16 +1,15 @@
 /**
- * Declares the messages that an actor handles. A protocol is plain data: the supervisor uses it to connect threads, the
- * codec uses it to define msgpack records, and TypeScript uses it to check every `tell`, `ask` and `emit`.
+ * Declares the messages that an actor handles. A protocol is plain data: the supervisor uses it to connect threads, and
+ * TypeScript uses it to check every `tell`, `ask` and `emit`.
  */
 
 /** Priority lanes. A lower lane waits while a higher one has messages. */
 export type Lane = 'control' | 'high' | 'normal' | 'bulk';
 export const LANES: readonly Lane[] = ['control', 'high', 'normal', 'bulk'];
 
-/** A one-way message or an event, with the names of its fields in wire order. */
+/** A one-way message or an event. */
 export interface MessageSpec<T> {
   readonly lane: Lane;
-  readonly fields: readonly string[];
   /** Carries the type only; never set. */
   readonly type?: T;
 }
@@ -19,8 +18,6 @@ export interface MessageSpec<T> {
 export interface RequestSpec<Q, A> {
   readonly lane: Lane;
   readonly timeoutMs: number;
-  readonly fields: readonly string[];
-  readonly reply: readonly string[];
   readonly type?: [Q, A];
 }
 
@@ -32,26 +29,27 @@ export interface Protocol {
   readonly tell: Readonly<Record<string, AnyMessage>>;
   readonly ask: Readonly<Record<string, AnyRequestSpec>>;
   readonly emit: Readonly<Record<string, AnyMessage>>;
-  /** Shapes of objects nested inside messages, each a list of field names in the order they are written. */
-  readonly records: readonly (readonly string[])[];
 }
 
-/** Declares a one-way message or an event. Field names that are listed here are not sent with each frame. */
-export function message<T extends object>(
-  lane: Lane = 'normal',
-  fields: readonly (keyof T & string)[] = [],
-): MessageSpec<T> {
-  return { lane, fields };
+/** Declares a one-way message or an event. */
+export function message<T extends object>(lane?: Lane): MessageSpec<T>;
+/** @deprecated The field names are ignored. */
+export function message<T extends object>(lane?: Lane, fields?: readonly (keyof T & string)[]): MessageSpec<T>;
+export function message(lane: Lane = 'normal'): AnyMessage {
+  return { lane };
 }
 
 /** Declares a request and its reply. */
+export function request<Q extends object, A extends object>(lane?: Lane, timeoutMs?: number): RequestSpec<Q, A>;
+/** @deprecated The field names are ignored. */
 export function request<Q extends object, A extends object>(
-  lane: Lane = 'normal',
-  timeoutMs = 5_000,
-  fields: readonly (keyof Q & string)[] = [],
-  reply: readonly (keyof A & string)[] = [],
-): RequestSpec<Q, A> {
-  return { lane, timeoutMs, fields, reply };
+  lane?: Lane,
+  timeoutMs?: number,
+  fields?: readonly (keyof Q & string)[],
+  reply?: readonly (keyof A & string)[],
+): RequestSpec<Q, A>;
+export function request(lane: Lane = 'normal', timeoutMs = 5_000): AnyRequestSpec {
+  return { lane, timeoutMs };
 }
 
 /** Declares a protocol; parts that are absent are empty. */
@@ -61,15 +59,15 @@ export function defineProtocol<
   const E extends Record<string, AnyMessage> = Record<never, never>,
 >(
   name: string,
-  parts: { tell?: T; ask?: A; emit?: E; records?: readonly (readonly string[])[] },
-): { name: string; tell: T; ask: A; emit: E; records: readonly (readonly string[])[] } {
-  return {
-    name,
-    tell: parts.tell ?? ({} as T),
-    ask: parts.ask ?? ({} as A),
-    emit: parts.emit ?? ({} as E),
-    records: parts.records ?? [],
-  };
+  parts: {
+    tell?: T;
+    ask?: A;
+    emit?: E;
+    /** @deprecated Ignored. */
+    records?: readonly (readonly string[])[];
+  },
+): { name: string; tell: T; ask: A; emit: E } {
+  return { name, tell: parts.tell ?? ({} as T), ask: parts.ask ?? ({} as A), emit: parts.emit ?? ({} as E) };
 }
 
 export type MessageOf<S> = S extends MessageSpec<infer T> ? T : never;

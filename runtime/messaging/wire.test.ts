@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { callerProtocol, echoProtocol } from '../testing/actors/protocols.ts';
-import { estimateSize, type Frame, frameCodec, linkRecords, OP } from './wire.ts';
+import { estimateSize, type Frame, FrameCodec, OP } from './wire.ts';
 
-const codecs = () => [frameCodec([echoProtocol, callerProtocol]), frameCodec([callerProtocol, echoProtocol])] as const;
+const codecs = () => [new FrameCodec(), new FrameCodec()] as const;
 
 function frame(bodies: unknown[]): Frame {
   const envelopes = bodies.map((body, i) => ({
@@ -20,11 +19,18 @@ function frame(bodies: unknown[]): Frame {
   return { from: 1, to: 2, hello: null, handled: [0, 1, 2, 3], weight: [0, 0, 0, 0], envelopes };
 }
 
-test('both ends derive the same records, in whatever order they list the protocols', () => {
-  assert.deepEqual(linkRecords([echoProtocol, callerProtocol]), linkRecords([callerProtocol, echoProtocol]));
-});
+/** An object whose values are `count` objects, each of another shape. */
+function shapes(first: number, count: number): object {
+  const keys = Array.from({ length: count }, (_, index) => `key ${first + index}`);
+  return Object.fromEntries(keys.map((key) => [key, { [key]: key, amount: 1n }]));
+}
 
-test('any message survives a hop: declared, undeclared, nested, big', () => {
+/** Often a few known shapes, and sometimes more in one message than there are ids. */
+const anyShapes = fc
+  .oneof(fc.tuple(fc.nat(3), fc.nat(3)), fc.tuple(fc.nat(200), fc.nat(150)))
+  .map(([first, count]) => shapes(first, count));
+
+test('any message survives a hop, with any keys and nesting', () => {
   const [sender, receiver] = codecs();
   const value = fc.letrec((tie) => ({
     value: fc.oneof(
@@ -53,28 +59,62 @@ test('any message survives a hop: declared, undeclared, nested, big', () => {
   );
 });
 
-test('a link may declare any number of shapes: all of them survive a hop, and undeclared ones beside them', () => {
-  for (const count of [20, 28, 29, 30, 33, 60, 61, 62, 100, 300]) {
-    const records = Array.from({ length: count }, (_, index) => [`a${index}`, `b${index}`]);
-    const protocol = { name: 'many', tell: {}, ask: {}, emit: {}, records };
-    const [sender, receiver] = [frameCodec([protocol]), frameCodec([protocol])];
-    const declared = records.map(([a, b], index) => ({
-      [String(a)]: index,
-      [String(b)]: [{ [String(a)]: 'x', [String(b)]: 1n }],
-    }));
-    const undeclared = Array.from({ length: 40 }, (_, index) => ({ [`c${index}`]: index, d: { [`e${index}`]: null } }));
-    for (let round = 0; round < 3; round++) {
-      const bodies = [...declared, ...undeclared, ...declared.toReversed()];
-      assert.deepEqual(receiver.decode(sender.encode(frame(bodies))), frame(bodies), `${count} shapes`);
-    }
+test('both ends keep the same shapes, however many there are and whichever frames fail to encode', () => {
+  const step = fc.record({ end: fc.nat(3), body: anyShapes, action: fc.constantFrom('send', 'fail', 'deliver') });
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 40, maxLength: 80 }), (steps) => {
+      // Two links, because the codecs of a thread share msgpackr's buffers.
+      const ends = [...codecs(), ...codecs()].map((codec) => ({ codec, inbox: [] as [Uint8Array, Frame][] }));
+      const deliver = ({ codec, inbox }: (typeof ends)[number]): void => {
+        for (const [bytes, sent] of inbox.splice(0)) assert.deepEqual(codec.decode(bytes), sent);
+      };
+      for (const { end, body, action } of steps) {
+        const [{ codec }, other] = [ends[end]!, ends[end ^ 1]!];
+        if (action === 'fail') assert.throws(() => codec.encode(frame([body, Symbol()])));
+        other.inbox.push([codec.encode(frame([body])), frame([body])]);
+        if (action === 'deliver') deliver(other);
+      }
+      ends.forEach(deliver);
+    }),
+    { numRuns: 20 },
+  );
+});
+
+test('a long-lived link carries thousands of shapes, each repeatedly', () => {
+  const [sender, receiver] = codecs();
+  for (let first = 0; first < 2_000; first += 10) {
+    // msgpackr compiles the reader of a shape after a few uses, and clears its encoder after many new shapes.
+    const sent = frame([shapes(0, 3), ...Array(5).fill(shapes(first, 10))]);
+    assert.deepEqual(receiver.decode(sender.encode(sent)), sent);
   }
 });
 
-test('declared shapes are encoded without field names', () => {
+test('no frame is delivered after one that is lost, repeated, overtaken, cut short or from a restarted end', () => {
+  const faults: ((frames: Uint8Array[], at: number) => Uint8Array[])[] = [
+    (frames, at) => frames.toSpliced(at, 1),
+    (frames, at) => frames.toSpliced(at, 0, frames[at - 1]!),
+    (frames, at) => frames.toSpliced(at, 2, frames[at + 1]!, frames[at]!),
+    (frames, at) => frames.with(at, frames[at]!.subarray(0, -1)),
+    (frames, at) => frames.toSpliced(at, 0, new FrameCodec().encode(frame([{ other: 1 }]))),
+  ];
+  const bodies = fc.array(anyShapes, { minLength: 6, maxLength: 6 });
+  fc.assert(
+    fc.property(bodies, fc.constantFrom(...faults), fc.integer({ min: 1, max: 4 }), (sent, fault, at) => {
+      const [sender, receiver] = codecs();
+      const frames = sent.map((body) => sender.encode(frame([body])));
+      for (const [index, bytes] of fault(frames, at).entries()) {
+        if (index < at) assert.deepEqual(receiver.decode(bytes), frame([sent[index]]));
+        else assert.throws(() => receiver.decode(bytes), { code: 'FRAME_MALFORMED' });
+      }
+    }),
+    { numRuns: 50 },
+  );
+});
+
+test('field names are sent only once', () => {
   const [sender] = codecs();
-  const declared = sender.encode(frame([{ text: 'a', amount: 1n }])).byteLength;
-  const undeclared = sender.encode(frame([{ texts: 'a', amount_: 1n }])).byteLength;
-  assert.ok(declared + 10 < undeclared, `${declared} against ${undeclared}`);
+  const hasName = () => Buffer.from(sender.encode(frame([{ amount: 1n }]))).includes('amount');
+  assert.deepEqual([hasName(), hasName()], [true, false]);
 });
 
 test('an encoded frame owns its buffer, so that it can be transferred', () => {
@@ -91,20 +131,4 @@ test('garbage gives a coded error', () => {
 test('the weight of a message counts its bytes and its text', () => {
   const body = { list: [{ text: 'x'.repeat(700), tx: new Uint8Array(1000) }], data: new Uint8Array(500), n: 3n };
   assert.ok(estimateSize(body) > 2200);
-});
-
-test('a link can use any number of shapes repeatedly', () => {
-  for (const count of [31, 32, 33, 64, 65, 200]) {
-    const records = Array.from({ length: count }, (_, index) => [`a${index}`, 'b']);
-    const protocol = { ...echoProtocol, name: 'wide', records };
-    const [sender, receiver] = [frameCodec([protocol]), frameCodec([protocol])];
-    // msgpackr optimizes the reader of a shape after a few uses.
-    for (let use = 0; use < 5; use++) {
-      const bodies = records.map(([first], index) => ({
-        [first!]: index,
-        b: { [`u${index}`]: [{ [first!]: 1, b: null }] },
-      }));
-      assert.deepEqual(receiver.decode(sender.encode(frame(bodies))), frame(bodies));
-    }
-  }
 });

@@ -1,11 +1,7 @@
-import { Packr, RESET_BUFFER_MODE } from 'msgpackr/pack';
-import { CodedError, type ErrorRecord } from '../errors.ts';
-import type { Protocol } from './protocol.ts';
+import { Packr, RESET_BUFFER_MODE, Unpackr } from 'msgpackr/pack';
+import { CodedError, type ErrorRecord, invariant } from '../errors.ts';
 
-/**
- * Frames between threads are msgpack, with the record shapes of the protocols used on the link. Both ends fix the
- * shapes when the link is created. Frame bytes are never hashed, signed or stored.
- */
+/** Frames between threads are msgpack. Their bytes are never hashed, signed or stored. */
 
 /** The kind of an envelope. `observe` is the runtime's own request for a thread's metrics or spans. */
 export const OP = { tell: 0, ask: 1, event: 2, reply: 3, error: 4, observe: 5 } as const;
@@ -49,78 +45,63 @@ export interface Frame {
 }
 
 /** The items that a frame's header and each envelope take in its list. */
-const HEADER_ITEMS = 5;
+const HEADER_ITEMS = 6;
 const ENVELOPE_ITEMS = 8;
-
-const ERROR_FIELDS = ['code', 'message', 'data'];
-
-/** The record shapes of a link: the same list, in the same order, on both ends. */
-export function linkRecords(protocols: readonly Protocol[]): string[][] {
-  const seen = new Set<string>();
-  const records: string[][] = [];
-  const add = (fields: readonly string[]): void => {
-    const key = fields.join(',');
-    if (fields.length === 0 || seen.has(key)) return;
-    seen.add(key);
-    records.push([...fields]);
-  };
-  add(ERROR_FIELDS);
-  for (const protocol of [...protocols].sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    for (const spec of Object.values(protocol.tell)) add(spec.fields);
-    for (const spec of Object.values(protocol.ask)) {
-      add(spec.fields);
-      add(spec.reply);
-    }
-    for (const spec of Object.values(protocol.emit)) add(spec.fields);
-    for (const record of protocol.records) add(record);
-  }
-  return records;
-}
-
-/** Encodes and decodes the frames of one link. */
-export interface FrameCodec {
-  /** Returns a new buffer that can be transferred. */
-  encode(frame: Frame): Uint8Array<ArrayBuffer>;
-  /** @throws CodedError FRAME_MALFORMED. Binary fields are views into `bytes`. */
-  decode(bytes: Uint8Array): Frame;
-}
 
 /** After a larger frame, the thread's packing buffer is released. It would count against the actor's memory limit. */
 const MAX_KEPT_BYTES = 6 << 20;
 
-/** Builds the codec of a link that uses these protocols. */
-export function frameCodec(protocols: readonly Protocol[]): FrameCodec {
-  const structures = linkRecords(protocols);
-  const packr = new Packr({
-    // The `structures` option is not enough: above 32 shapes, ids have a second byte, which works only for loaded
-    // shapes.
-    getStructures: () => structures,
-    // A shape that is not declared is written with its definition inside the frame instead of becoming a new
-    // shared record, which the other end would not know.
-    maxSharedStructures: structures.length,
-    // A bigint may exceed 64 bits.
-    useBigIntExtension: true,
-  });
-  return {
-    encode(frame) {
+/** The shapes that have ids of one byte. A further one takes the id of the oldest. A busy link uses about 20. */
+const MAX_SHAPES = 64;
+
+/**
+ * Encodes and decodes the frames at one end of a link. The keys of an object, its shape, are sent only with the first
+ * frame that has them. So the other end must decode every frame once and in order, and it checks that it does.
+ */
+export class FrameCodec {
+  readonly #unpackr = new Unpackr({ sequential: true });
+  #packr = createPackr();
+  #encoded = 0;
+  /** Null after a failure, which may have left wrong shapes. */
+  #decoded: number | null = 0;
+
+  /** Returns a new buffer that can be transferred. */
+  encode(frame: Frame): Uint8Array<ArrayBuffer> {
+    try {
       // Every frame is packed into the same buffer and then copied out, which reduces garbage.
-      const bytes = new Uint8Array(packr.pack(flatten(frame), RESET_BUFFER_MODE));
-      if (bytes.length > MAX_KEPT_BYTES) packr.useBuffer(Buffer.allocUnsafeSlow(Buffer.poolSize));
+      const bytes = new Uint8Array(this.#packr.pack(flatten(frame, this.#encoded), RESET_BUFFER_MODE));
+      if (bytes.length > MAX_KEPT_BYTES) this.#packr.useBuffer(Buffer.allocUnsafeSlow(Buffer.poolSize));
+      this.#encoded++;
       return bytes;
-    },
-    decode(bytes) {
-      try {
-        return unflatten(packr.unpack(bytes));
-      } catch (cause) {
-        throw new CodedError('FRAME_MALFORMED', 'a frame between threads cannot be decoded', {}, { cause });
-      }
-    },
-  };
+    } catch (error) {
+      // The other end never sees this frame's shapes. A new encoder defines each id again before using it.
+      this.#packr = createPackr();
+      throw error;
+    }
+  }
+
+  /** Binary fields are views into `bytes`. @throws FRAME_MALFORMED, and then for every later frame */
+  decode(bytes: Uint8Array): Frame {
+    try {
+      const items: unknown[] = this.#unpackr.unpack(bytes);
+      invariant(this.#decoded !== null && items[0] === this.#decoded, 'frames are decoded once and in order');
+      this.#decoded++;
+      return unflatten(items as never[]);
+    } catch (cause) {
+      this.#decoded = null;
+      throw new CodedError('FRAME_MALFORMED', 'a frame between threads cannot be decoded', {}, { cause });
+    }
+  }
+}
+
+function createPackr(): Packr {
+  // A bigint may exceed 64 bits.
+  return new Packr({ sequential: true, maxOwnStructures: MAX_SHAPES, useBigIntExtension: true });
 }
 
 /** A frame is one list, because a record for each envelope is slower to write. */
-function flatten({ from, to, hello, handled, weight: credit, envelopes }: Frame): unknown[] {
-  const items: unknown[] = [from, to, hello, handled, credit];
+function flatten({ from, to, hello, handled, weight: credit, envelopes }: Frame, sequence: number): unknown[] {
+  const items: unknown[] = [sequence, from, to, hello, handled, credit];
   for (const { op, type, id, trace, sentUs, deadlineMs, weight, body } of envelopes)
     items.push(op, type, id, trace, sentUs, deadlineMs, weight, body);
   return items;
@@ -140,10 +121,10 @@ function unflatten(items: never[]): Frame {
       body: items[at + 7],
     });
   }
-  return { from: items[0]!, to: items[1]!, hello: items[2]!, handled: items[3]!, weight: items[4]!, envelopes };
+  return { from: items[1]!, to: items[2]!, hello: items[3]!, handled: items[4]!, weight: items[5]!, envelopes };
 }
 
-/** Converts an error for sending between threads, with its keys in record order. */
+/** Converts an error for sending between threads. */
 export function errorBody(record: ErrorRecord): ErrorRecord {
   return { code: record.code, message: record.message, data: { ...record.data } };
 }

@@ -8,7 +8,7 @@ import type { Deliveries } from './deliveries.ts';
 import { failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import type { SupervisorMetrics } from './metrics.ts';
 import type { Death } from './threads/thread.ts';
-import { areLinked, type Party, protocolsBetween } from './topology.ts';
+import { areLinked, type Party } from './topology.ts';
 
 /** How long a start waits for an actor of a later group to acknowledge a connection. That actor may be blocked. */
 const LATER_GROUP_WAIT_MS = 500;
@@ -102,7 +102,6 @@ export class ConnectionManager {
   #bindPair(a: ConnectionEnd, b: ConnectionEnd): Promise<StartFailure | null> {
     this.#connections.set(pairName(a.name, b.name), this.#generation(a.name, b.name) + 1);
     const { port1, port2 } = new MessageChannel();
-    const protocolNames = protocolsBetween(a, b);
     const tallies = this.#options.deliveries?.open(a, b);
     const sides = [a, b].flatMap(({ instance }) => instance ?? []);
     const pending = new Set([a.instance, b.instance]);
@@ -112,7 +111,6 @@ export class ConnectionManager {
           peer: other.name,
           incarnation: other.incarnation,
           port,
-          protocolNames,
           listener: other.peers.listens.includes(own.name),
           tallies: tallies?.[own === a ? 0 : 1],
         })

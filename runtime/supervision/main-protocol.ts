@@ -25,25 +25,17 @@ export const MAX_NOTE_BYTES = 1 << 20;
 export const mainProtocol = defineProtocol('main', {
   ask: {
     /** The note is stored once the response arrives. A note that is too large is ignored. */
-    keep: request<{ note: Uint8Array }, object>('bulk', 1_000, ['note'], []),
-    status: request<object, { actors: ActorHealth[] }>('control', 1_000, [], ['actors']),
-    kept: request<object, { note: Uint8Array | null }>('control', 1_000, [], ['note']),
+    keep: request<{ note: Uint8Array }, object>('bulk', 1_000),
+    status: request<object, { actors: ActorHealth[] }>('control', 1_000),
+    kept: request<object, { note: Uint8Array | null }>('control', 1_000),
     /** Whether the process can serve its clients: for one service, or for all if `service` is empty. */
-    ready: request<{ service: string }, { isReady: boolean }>('normal', 4_000, ['service'], ['isReady']),
+    ready: request<{ service: string }, { isReady: boolean }>('normal', 4_000),
     /** The status of all actors, in start order. */
-    actors: request<object, { actors: ActorStatus[] }>('control', 1_000, [], ['actors']),
+    actors: request<object, { actors: ActorStatus[] }>('control', 1_000),
   },
   emit: {
     /** An actor changed its phase or restarted. */
-    actor: message<ActorEvent>('control', ['name', 'group', 'phase', 'reason', 'restarts']),
+    actor: message<ActorEvent>('control'),
   },
-  records: [
-    ['name', 'phase', 'reason', 'restarts'],
-    [
-      ...['name', 'group', 'dependents', 'phase', 'up', 'incarnation', 'restarts', 'uptime_ms', 'recovery_ms'],
-      ...['lastDeath', 'silent_ms', 'cpu_s', 'heap_bytes', 'live_heap_bytes', 'external_bytes', 'delay_ms', 'waiting'],
-    ],
-    ['at_ms', 'code', 'message', 'selfInflicted', 'report'],
-  ],
 });
 export type MainProtocol = typeof mainProtocol;

@@ -11,11 +11,6 @@ export function areLinked(a: Party, b: Party): boolean {
   return a.peers.observes || b.peers.observes || talksTo(a, b) || talksTo(b, a);
 }
 
-/** The names of the actors, out of these two, whose protocols are used on their link. */
-export function protocolsBetween(a: Party, b: Party): string[] {
-  return [...(talksTo(b, a) ? [a.name] : []), ...(talksTo(a, b) ? [b.name] : [])];
-}
-
 /** True if the first actor sends to the second or listens to its events. */
 function talksTo(a: Party, b: Party): boolean {
   return a.peers.uses.includes(b.name) || a.peers.listens.includes(b.name);

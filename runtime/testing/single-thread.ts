@@ -6,7 +6,7 @@ import { CodedError } from '../errors.ts';
 import { memoryChannels } from '../messaging/channel.ts';
 import type { Protocol } from '../messaging/protocol.ts';
 import { seededRandom } from '../random.ts';
-import { areLinked, type Party, protocolsBetween } from '../supervision/topology.ts';
+import { areLinked, type Party } from '../supervision/topology.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /**
@@ -32,13 +32,11 @@ interface Member extends Running {
 /** Connects two actors of one thread. @param schedule decides when a frame arrives */
 export function bindPair(a: Running, b: Running, schedule: (task: () => void) => void): Promise<void>[] {
   const channels = memoryChannels(schedule);
-  const protocolNames = protocolsBetween(a, b);
   const end = (own: Running, other: Running, index: 0 | 1): Promise<void> =>
     own.host!.bind({
       peer: other.name,
       incarnation: other.incarnation,
       channel: channels[index],
-      protocolNames,
       listener: other.peers.listens.includes(own.name),
     });
   return [end(a, b, 0), end(b, a, 1)];

@@ -6,7 +6,7 @@ import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
 import persistence from '../../actors/pocket/persistence/index.ts';
-import { type PersistenceProtocol, persistenceProtocol } from '../../actors/pocket/persistence/protocol.ts';
+import type { PersistenceProtocol } from '../../actors/pocket/persistence/protocol.ts';
 import type { TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
@@ -16,11 +16,11 @@ import type { Behaviour, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
 import type { Protocol } from '../../runtime/messaging/protocol.ts';
-import { type Frame, frameCodec } from '../../runtime/messaging/wire.ts';
+import { type Frame, FrameCodec } from '../../runtime/messaging/wire.ts';
 import { testContext } from '../../runtime/testing/context.ts';
 import { beaconAfter } from './real-ledger.ts';
 
-const codec = frameCodec([persistenceProtocol]);
+const codec = new FrameCodec();
 
 /** The utility and persistence actors of one node on a real database. Their messages pass through the real codec. */
 export class LedgerNode {

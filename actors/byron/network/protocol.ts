@@ -14,8 +14,7 @@ export interface ByronPeer {
 export const networkProtocol = defineProtocol('network', {
   ask: {
     /** `listen` is this node's listen address. */
-    peers: request<object, { listen: string; peers: ByronPeer[] }>('bulk', 5_000, [], ['listen', 'peers']),
+    peers: request<object, { listen: string; peers: ByronPeer[] }>('bulk', 5_000),
   },
-  records: [['address', 'phase', 'inbound', 'round_trip_ms']],
 });
 export type NetworkProtocol = typeof networkProtocol;

@@ -90,19 +90,14 @@ export interface Rejection {
 export const storageProtocol = defineProtocol('storage', {
   ask: {
     /** The first of the points that is on the selected chain, or null. The origin always is. */
-    intersect: request<{ points: Point[] }, { point: Point | null; tip: Tip }>(
-      'normal',
-      5_000,
-      ['points'],
-      ['point', 'tip'],
-    ),
+    intersect: request<{ points: Point[] }, { point: Point | null; tip: Tip }>('normal', 5_000),
     /**
      * The newest of these blocks that is on the selected chain, or null. Hashes have 32 bytes. The first search for an
      * old or unknown block reads the index of every later epoch.
      */
-    locate: request<{ hashes: Uint8Array[] }, { point: Point | null }>('bulk', 60_000, ['hashes'], ['point']),
+    locate: request<{ hashes: Uint8Array[] }, { point: Point | null }>('bulk', 60_000),
     /** The tip and the immutable tip. */
-    tips: request<object, { tip: Tip; immutable: Tip }>('normal', 5_000, [], ['tip', 'immutable']),
+    tips: request<object, { tip: Tip; immutable: Tip }>('normal', 5_000),
     /**
      * The ledger at the tip, at the immutable tip, or at any point between them. For another point `view` is null, and
      * `isTooOld` is true if it is on the selected chain.
@@ -110,14 +105,12 @@ export const storageProtocol = defineProtocol('storage', {
     ledgerAt: request<{ at: Point | 'tip' | 'immutable' }, { view: LedgerView | null; isTooOld: boolean }>(
       'normal',
       5_000,
-      ['at'],
-      ['view', 'isTooOld'],
     ),
     /**
      * Points on the selected chain, newest first: 0, 1, 2, 3, 5, 8, 13 … blocks below the tip, then the immutable tip
      * or the origin.
      */
-    checkpoints: request<object, { points: Point[] }>('normal', 5_000, [], ['points']),
+    checkpoints: request<object, { points: Point[] }>('normal', 5_000),
     /**
      * The headers after `after` on the selected chain. If `after` was rolled back, `rollback` is the intersection and
      * the list continues from there.
@@ -126,13 +119,11 @@ export const storageProtocol = defineProtocol('storage', {
     headersAfter: request<
       { after: Point; limit: number },
       { rollback: Point | null; headers: StoredHeader[]; tip: Tip }
-    >('normal', 5_000, ['after', 'limit'], ['rollback', 'headers', 'tip']),
+    >('normal', 5_000),
     /** Like `headersAfter`, with whole blocks. @throws BYRON_POINT_UNKNOWN */
     blocksAfter: request<{ after: Point; limit: number }, { rollback: Point | null; blocks: StoredBlock[]; tip: Tip }>(
       'normal',
       10_000,
-      ['after', 'limit'],
-      ['rollback', 'blocks', 'tip'],
     ),
     /**
      * The blocks between two points, inclusive, on any fork. `blocks` is null if there is no such range, and `isEnd` is
@@ -141,7 +132,7 @@ export const storageProtocol = defineProtocol('storage', {
     range: request<
       { from: Point; to: Point; after: Point | null; limit: number },
       { blocks: StoredBlock[] | null; isEnd: boolean }
-    >('normal', 10_000, ['from', 'to', 'after', 'limit'], ['blocks', 'isEnd']),
+    >('normal', 10_000),
     /**
      * Validates headers that extend the stored block `after`, on any fork. Signatures are left to `add`. `wanted` has
      * one flag per header up to the rejected one: true if its body is missing. `earlyMs` is the time until the last
@@ -152,76 +143,34 @@ export const storageProtocol = defineProtocol('storage', {
     wanted: request<
       { after: Point; headers: TaggedHeader[] },
       { wanted: boolean[]; earlyMs: number; refused: Rejection | null }
-    >('normal', 10_000, ['after', 'headers'], ['wanted', 'earlyMs', 'refused']),
+    >('normal', 10_000),
     /**
      * Adds blocks ([kind, block], parents first) and runs chain selection. Known blocks are skipped, and those before a
      * rejected one are kept. `added` counts the new ones. Send 1 to 8 MB at a time while syncing, because signatures
      * are verified in batches, and single blocks at the tip.
      */
-    add: request<{ blocks: Uint8Array[] }, { tip: Tip; added: number; refused: Rejection | null }>(
-      'high',
-      60_000,
-      ['blocks'],
-      ['tip', 'added', 'refused'],
-    ),
+    add: request<{ blocks: Uint8Array[] }, { tip: Tip; added: number; refused: Rejection | null }>('high', 60_000),
     /** Builds a block template for the forge. @param delegate hash of the delegate key, hex */
-    prospect: request<{ slot: bigint; delegate: string }, BlockTemplate>(
-      'high',
-      10_000,
-      ['slot', 'delegate'],
-      ['standing', 'previous', 'number', 'items'],
-    ),
+    prospect: request<{ slot: bigint; delegate: string }, BlockTemplate>('high', 10_000),
     /** Removes the items of a template from the mempool, after the block with them turned out to be invalid. */
-    discard: request<{ items: MempoolItem[] }, object>('high', 10_000, ['items'], []),
+    discard: request<{ items: MempoolItem[] }, object>('high', 10_000),
     /**
      * Submits items to the mempool, in order. If it is full, `wait` waits up to 20 s for room. After that, or without
      * `wait`, the code is BYRON_MEMPOOL_FULL and the items may be submitted again.
      */
-    submit: request<{ items: MempoolItem[]; wait: boolean }, { verdicts: SubmitResult[] }>(
-      'bulk',
-      30_000,
-      ['items', 'wait'],
-      ['verdicts'],
-    ),
+    submit: request<{ items: MempoolItem[]; wait: boolean }, { verdicts: SubmitResult[] }>('bulk', 30_000),
     /** Mempool items added after a ticket (0 for all), in arrival order. */
-    pendingAfter: request<{ ticket: bigint; limit: number }, { entries: MempoolEntry[] }>(
-      'normal',
-      5_000,
-      ['ticket', 'limit'],
-      ['entries'],
-    ),
+    pendingAfter: request<{ ticket: bigint; limit: number }, { entries: MempoolEntry[] }>('normal', 5_000),
     /** Mempool items by id; null for those that were removed. */
-    pendingItems: request<{ ids: Uint8Array[] }, { items: (MempoolItem | null)[] }>(
-      'normal',
-      5_000,
-      ['ids'],
-      ['items'],
-    ),
+    pendingItems: request<{ ids: Uint8Array[] }, { items: (MempoolItem | null)[] }>('normal', 5_000),
     /** Mempool usage. `slot` is the slot for which its contents are valid. */
-    mempool: request<object, { slot: bigint; capacity: number; bytes: number; count: number }>(
-      'normal',
-      5_000,
-      [],
-      ['slot', 'capacity', 'bytes', 'count'],
-    ),
+    mempool: request<object, { slot: bigint; capacity: number; bytes: number; count: number }>('normal', 5_000),
   },
   emit: {
     /** The selected chain changed. Several changes may be coalesced. */
-    tip: message<{ tip: Tip }>('normal', ['tip']),
+    tip: message<{ tip: Tip }>('normal'),
     /** Items were added to the mempool, up to this ticket. */
-    pending: message<{ ticket: bigint }>('bulk', ['ticket']),
+    pending: message<{ ticket: bigint }>('bulk'),
   },
-  records: [
-    ['slot', 'hash'],
-    ['point', 'blockNumber'],
-    ['point', 'blockNumber', 'updateState'],
-    ['kind', 'header'],
-    ['kind', 'header', 'point', 'size'],
-    ['point', 'bytes'],
-    ['kind', 'bytes'],
-    ['kind', 'id', 'size', 'ticket'],
-    ['id', 'code', 'message', 'reason'],
-    ['index', 'code', 'message'],
-  ],
 });
 export type StorageProtocol = typeof storageProtocol;

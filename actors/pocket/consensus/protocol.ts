@@ -55,46 +55,19 @@ export const STEP_SUBSCRIPTION_MS = 5_000;
 export const consensusProtocol = defineProtocol('consensus', {
   tell: {
     /** Subscribes to `step` events for STEP_SUBSCRIPTION_MS. */
-    follow: message<object>('control', []),
+    follow: message<object>('control'),
   },
   ask: {
-    state: request<object, ConsensusState>(
-      'control',
-      5_000,
-      [],
-      [
-        'height',
-        'round',
-        'step',
-        'leader',
-        'isLeader',
-        'manual',
-        'syncing',
-        'quorum',
-        'sync',
-        'signer',
-        'stalledSeconds',
-        'aloneSeconds',
-        'clockErrorMs',
-        'missingBlock',
-        'halt',
-      ],
-    ),
+    state: request<object, ConsensusState>('control', 5_000),
     /** Starts the next view in manual mode. Fails with NOT_MANUAL in automatic mode. */
-    trigger: request<object, { height: bigint; round: number }>('control', 5_000, [], ['height', 'round']),
-    setManual: request<{ manual: boolean }, { manual: boolean }>('control', 5_000, ['manual'], ['manual']),
+    trigger: request<object, { height: bigint; round: number }>('control', 5_000),
+    setManual: request<{ manual: boolean }, { manual: boolean }>('control', 5_000),
   },
   emit: {
     /** A view was entered. */
-    view: message<{ height: bigint; round: number; leader: string }>('control', ['height', 'round', 'leader']),
+    view: message<{ height: bigint; round: number; leader: string }>('control'),
     /** A step was entered. Emitted only while there is a subscription (see `follow`). */
-    step: message<{ height: bigint; round: number; step: number; leader: string }>('control', [
-      'height',
-      'round',
-      'step',
-      'leader',
-    ]),
+    step: message<{ height: bigint; round: number; step: number; leader: string }>('control'),
   },
-  records: [['state', 'target', 'rate_blocks_per_s', 'eta_s', 'peers', 'snapshot']],
 });
 export type ConsensusProtocol = typeof consensusProtocol;

@@ -18,19 +18,9 @@ export const minerProtocol = defineProtocol('miner', {
      * Replies once the operating system has the relays, so that they survive a crash of this process.
      * @throws RELAY_LOG_FAILED
      */
-    append: request<ServedRelays, object>(
-      'high',
-      5_000,
-      ['servicer', 'application', 'service', 'sessionHeight', 'records', 'units'],
-      [],
-    ),
+    append: request<ServedRelays, object>('high', 5_000),
     /** The compute units in the log. */
-    served: request<RelayLogId, { units: bigint }>(
-      'high',
-      5_000,
-      ['servicer', 'application', 'service', 'sessionHeight'],
-      ['units'],
-    ),
+    served: request<RelayLogId, { units: bigint }>('high', 5_000),
   },
 });
 export type MinerProtocol = typeof minerProtocol;

@@ -10,12 +10,7 @@ export const servicerProtocol = defineProtocol('servicer', {
   ask: {
     ready: readyRequest,
     /** Counts a session's batches in progress. The miner delays its claim until they finish. */
-    underWay: request<RelayLogId, { batches: number }>(
-      'high',
-      1_000,
-      ['servicer', 'application', 'service', 'sessionHeight'],
-      ['batches'],
-    ),
+    underWay: request<RelayLogId, { batches: number }>('high', 1_000),
   },
 });
 export type ServicerProtocol = typeof servicerProtocol;

@@ -52,46 +52,26 @@ export interface ShownHeader {
 export const signerProtocol = defineProtocol('signer', {
   ask: {
     /** The validator's public key (32 bytes) and address (20 bytes). */
-    identity: request<object, { publicKey: Uint8Array; address: Uint8Array }>(
-      'control',
-      5_000,
-      [],
-      ['publicKey', 'address'],
-    ),
+    identity: request<object, { publicKey: Uint8Array; address: Uint8Array }>('control', 5_000),
     /**
      * Signs a consensus message. If this throws, nothing was signed.
      * @throws SIGN_CONFLICT, SIGN_BEHIND, SIGN_LOCKED, SIGN_BELOW_FLOOR if the request breaks a safety rule
      * @throws SIGNER_RECORD_STALE until an operator has resolved the stale record
      */
-    sign: request<SignRequest, { signature: Uint8Array }>(
-      'high',
-      5_000,
-      ['type', 'height', 'round', 'step', 'blockHash', 'justify'],
-      ['signature'],
-    ),
+    sign: request<SignRequest, { signature: Uint8Array }>('high', 5_000),
     /**
      * Computes this validator's VRF proof (80 bytes, RFC 9381) for the leader election of a round. A proof is not a
      * commitment, so it is not recorded. From protocol version 5, `parentHash` carries the epoch's seed.
      * @throws SORTITION_INVALID
      */
-    prove: request<{ height: bigint; round: number; parentHash: Uint8Array }, { proof: Uint8Array }>(
-      'high',
-      5_000,
-      ['height', 'round', 'parentHash'],
-      ['proof'],
-    ),
+    prove: request<{ height: bigint; round: number; parentHash: Uint8Array }, { proof: Uint8Array }>('high', 5_000),
     /**
      * Computes this validator's beacon proof (80 bytes) for a block that it proposes. It is not recorded either.
      * @throws HEADER_MALFORMED; SIGNER_OUTDATED if the remote signer does not know header version 2
      */
-    beacon: request<{ height: bigint; previous: Uint8Array }, { proof: Uint8Array }>(
-      'high',
-      5_000,
-      ['height', 'previous'],
-      ['proof'],
-    ),
+    beacon: request<{ height: bigint; previous: Uint8Array }, { proof: Uint8Array }>('high', 5_000),
     /** Returns the safety record, from which consensus restores its lock. */
-    record: request<object, SafetyRecord>('control', 5_000, [], ['height', 'round', 'step', 'prepareQc', 'lockedQc']),
+    record: request<object, SafetyRecord>('control', 5_000),
     /**
      * Checks a quorum certificate of the chain (canonical bytes) for a vote by this key that the record lacks. Such a
      * vote means that the record is an old copy or that another signer uses the key, and signing stops. A new record
@@ -100,19 +80,14 @@ export const signerProtocol = defineProtocol('signer', {
      * @returns `ok: false` once the signer has stopped signing because of this or an earlier check
      * @throws QC_* if the bytes are not a certificate, or if a new record cannot verify it
      */
-    witness: request<{ qc: Uint8Array }, { ok: boolean }>('normal', 5_000, ['qc'], ['ok']),
+    witness: request<{ qc: Uint8Array }, { ok: boolean }>('normal', 5_000),
     /**
      * Like `witness`, for a message that the node's journal shows this validator to have sent. Every signature is
      * recorded before it is released, so a valid one that the record lacks proves that the record is stale.
      * @returns `ok` as for `witness`
      * @throws SIGN_INVALID, QC_* if the message could never have been signed
      */
-    recognize: request<SignRequest & { signature: Uint8Array }, { ok: boolean }>(
-      'high',
-      5_000,
-      ['type', 'height', 'round', 'step', 'blockHash', 'justify', 'signature'],
-      ['ok'],
-    ),
+    recognize: request<SignRequest & { signature: Uint8Array }, { ok: boolean }>('high', 5_000),
     /**
      * Applies a header that changes the validator set, so that the signer can verify later certificates. Send all such
      * headers in order. Repeats and headers without a change are harmless. Verified sets survive restarts, and a signer
@@ -120,20 +95,15 @@ export const signerProtocol = defineProtocol('signer', {
      * @returns `from`, the first height of the newest known set. Changes at or after it must still be sent.
      * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_INVALID, SIGNER_VOTERS_FOREIGN if the header cannot be verified
      */
-    trust: request<ShownHeader, { from: bigint }>('normal', 5_000, ['header', 'commitQc', 'validators'], ['from']),
+    trust: request<ShownHeader, { from: bigint }>('normal', 5_000),
     /**
      * Signs the IBC checkpoint of a decided header. `validators` is the next height's set if the header changes it, and
      * otherwise empty. A height has one decided block, so nothing is recorded.
      * @throws LIGHT_*, QC_*, HEADER_*, SIGNER_VOTERS_* if the header cannot be verified; SIGNER_OUTDATED
      */
-    checkpoint: request<ShownHeader, { signature: Uint8Array }>(
-      'bulk',
-      5_000,
-      ['header', 'commitQc', 'validators'],
-      ['signature'],
-    ),
+    checkpoint: request<ShownHeader, { signature: Uint8Array }>('bulk', 5_000),
     /** Returns the height from which validator set changes must be sent with `trust`. */
-    voters: request<object, { from: bigint }>('control', 5_000, [], ['from']),
+    voters: request<object, { from: bigint }>('control', 5_000),
     /**
      * Issues a consensus stream certificate (canonical bytes) for this node's libp2p peer id. While a remote signer is
      * unreachable, the last certificate is returned, and it can expire earlier than requested.
@@ -141,17 +111,12 @@ export const signerProtocol = defineProtocol('signer', {
     certify: request<{ peerId: string; expires_ms: number }, { certificate: Uint8Array; expires_ms: number }>(
       'control',
       5_000,
-      ['peerId', 'expires_ms'],
-      ['certificate', 'expires_ms'],
     ),
     /** Issues such a certificate for a sentry. It is not cached, because a node cannot vote without its signer. */
     certifySentry: request<{ peerId: string; expires_ms: number }, { certificate: Uint8Array; expires_ms: number }>(
       'control',
       5_000,
-      ['peerId', 'expires_ms'],
-      ['certificate', 'expires_ms'],
     ),
   },
-  records: [['address', 'publicKey', 'power']],
 });
 export type SignerProtocol = typeof signerProtocol;

@@ -86,7 +86,7 @@ export interface DeliveryStatus {
 export const utilityProtocol = defineProtocol('utility', {
   ask: {
     /** Admits canonically encoded transactions in order. Replies once the accepted ones are durable. */
-    submit: request<{ transactions: ByteList }, SubmitReply>('bulk', 10_000, ['transactions'], ['hashes', 'refusals']),
+    submit: request<{ transactions: ByteList }, SubmitReply>('bulk', 10_000),
     /**
      * Builds, executes and stages a block on `parent`, the hash of a committed or staged block. `quorumCertificate` is
      * the parent's canonical commit QC, empty at height 1. Replies with the encoded block. Its transactions stay in the
@@ -112,70 +112,36 @@ export const utilityProtocol = defineProtocol('utility', {
         round?: number | undefined;
       },
       { block: Uint8Array; blockHash: Uint8Array }
-    >(
-      'high',
-      10_000,
-      [
-        'parent',
-        'height',
-        'timestamp_ms',
-        'proposer',
-        'quorumCertificate',
-        'beacon',
-        'lateVotes',
-        'maxBytes',
-        'timeoutMs',
-        'round',
-      ],
-      ['block', 'blockHash'],
-    ),
+    >('high', 10_000),
     /**
      * Executes and stages another node's block. A block that is already decided is not made durable until it is
      * committed. The caller has compared the transactions with the header's body root.
      * @throws BLOCK_INVALID (with the reason), PARENT_UNKNOWN
      */
-    execute: request<{ block: Uint8Array; isDecided?: boolean }, { blockHash: Uint8Array }>(
-      'high',
-      10_000,
-      ['block', 'isDecided'],
-      ['blockHash'],
-    ),
+    execute: request<{ block: Uint8Array; isDecided?: boolean }, { blockHash: Uint8Array }>('high', 10_000),
     /**
      * Executes and stages consecutive decided blocks on top of each other. Replies with the number that succeeded
      * before the first failure. `execute` reports the reason for that one. The caller has checked the body roots.
      */
-    executeRun: request<{ blocks: Uint8Array[] }, { executed: number }>('high', 30_000, ['blocks'], ['executed']),
+    executeRun: request<{ blocks: Uint8Array[] }, { executed: number }>('high', 30_000),
     /**
      * Executes an unsigned transaction on the tip, and keeps nothing. The caller has decoded it: it has at most
      * MAX_TRANSACTION_BYTES, and is no claim, report, proof or evidence.
      * @throws NOT_READY
      */
-    dryRun: request<{ signBytes: Uint8Array }, DryRunReply>(
-      'bulk',
-      10_000,
-      ['signBytes'],
-      ['height', 'balanceBefore', 'balanceAfter', 'isAccepted', 'code', 'error', 'created', 'charges'],
-    ),
+    dryRun: request<{ signBytes: Uint8Array }, DryRunReply>('bulk', 10_000),
     /** A page of the mempool, oldest first. Pages start at 1. */
     pending: request<{ page: number; perPage: number }, { transactions: PendingTransaction[]; total: number }>(
       'bulk',
       5_000,
-      ['page', 'perPage'],
-      ['transactions', 'total'],
     ),
     /** The size of the mempool. */
-    load: request<object, { transactions: number; bytes: number }>('control', 1_000, [], ['transactions', 'bytes']),
-    delivery: request<object, DeliveryStatus>('control', 1_000, [], ['overdue', 'dropped']),
+    load: request<object, { transactions: number; bytes: number }>('control', 1_000),
+    delivery: request<object, DeliveryStatus>('control', 1_000),
   },
   emit: {
     /** Emitted when the mempool becomes empty or non-empty, and when consensus restarts. */
-    mempool: message<{ transactions: number; bytes: number }>('high', ['transactions', 'bytes']),
+    mempool: message<{ transactions: number; bytes: number }>('high'),
   },
-  records: [
-    ['index', 'code', 'message'],
-    ['hash', 'bytes'],
-    ['fee', 'stateGrowth', 'serviceFee'],
-    ['transactions', 'seconds', 'cause'],
-  ],
 });
 export type UtilityProtocol = typeof utilityProtocol;
