@@ -6,6 +6,7 @@ import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
 import { decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
 import { encodeValidatorSet, validatorSet } from '../chain/consensus/validators.ts';
 import { testHeaders, testValidators } from '../chain/testing/fixtures.ts';
+import { CatchUp } from '../persistence/core/catch-up.ts';
 import { Checkpointer } from './checkpointer.ts';
 
 const BLOCKS = 20;
@@ -16,9 +17,13 @@ const blocks = testHeaders(BLOCKS, () => validators).map((header, index) => ({
   commitQc: new Uint8Array(),
 }));
 
-/** Commits the blocks, which look an hour old, with these delays in turn. `signed` has the heights that reach the signer. */
-async function commitOldBlocks(...delaysMs: number[]) {
+/**
+ * Commits the blocks, which look an hour old, with these delays in turn. `signed` has the heights that reach the signer.
+ * @param startedOn the tip at the node's start
+ */
+async function commitOldBlocks(startedOn: 'genesis' | 'old block', ...delaysMs: number[]) {
   const clock = new VirtualClock(3_600_000);
+  const catchUp = new CatchUp(clock, 1_000, { height: startedOn === 'genesis' ? 0n : 1n, timestamp_ms: 0n });
   const signed = new Set<bigint>();
   const replies: Record<string, (body: { from: bigint; header: Uint8Array }) => object> = {
     'persistence.checkpoint': () => ({ height: 0n, signedHeader: null }),
@@ -41,7 +46,7 @@ async function commitOldBlocks(...delaysMs: number[]) {
   checkpointer.start();
   for (const [index, block] of blocks.entries()) {
     await wait(delaysMs[index % delaysMs.length]!);
-    checkpointer.onDecided(block);
+    checkpointer.onDecided({ ...block, isCatchingUp: catchUp.onTip(decodeHeader(block.header).timestamp_ms) });
   }
   await wait(0);
   return { signed, wait };
@@ -49,13 +54,13 @@ async function commitOldBlocks(...delaysMs: number[]) {
 
 test('a validator whose clock is ahead signs while blocks keep coming', async () => {
   for (const jitterMs of [0, 30]) {
-    const { signed } = await commitOldBlocks(BLOCK_INTERVAL_MS - jitterMs, BLOCK_INTERVAL_MS + jitterMs);
+    const { signed } = await commitOldBlocks('genesis', BLOCK_INTERVAL_MS - jitterMs, BLOCK_INTERVAL_MS + jitterMs);
     assert.equal(signed.size, BLOCKS);
   }
 });
 
 test('a validator that catches up signs only once the sync has ended', async () => {
-  const { signed, wait } = await commitOldBlocks(BLOCK_INTERVAL_MS / 2);
+  const { signed, wait } = await commitOldBlocks('old block', BLOCK_INTERVAL_MS / 2);
   assert.equal(signed.size, 0);
   await wait(1_000);
   assert.equal(signed.size, BLOCKS);

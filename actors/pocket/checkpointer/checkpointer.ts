@@ -23,8 +23,6 @@ import { type CheckpointerMetrics, checkpointerMetrics } from './metrics.ts';
 import type { CheckpointerProtocol } from './protocol.ts';
 
 const TICK_MS = 500;
-/** A block that is older than this when it is committed may be synced. Checkpoints wait until a sync has ended. */
-const SYNCED_AGE_MS = 60_000;
 /** Old heights that peers, and separately API clients, may open. Each costs the signer one QC verification. */
 const REQUEST_RATE = { perSecond: 4, burst: 16 };
 
@@ -47,8 +45,7 @@ export class Checkpointer {
   /** The height of the newest stored checkpoint. */
   #newest = 0n;
   #latest: (CommittedHeader & { height: bigint }) | null = null;
-  /** The age of the latest block when it was committed. */
-  #latestAgeMs = Number.POSITIVE_INFINITY;
+  /** Checkpoints wait until a sync has paused or ended. */
   #isSyncing = false;
   #isFollowing = false;
   #address: Uint8Array | null = null;
@@ -83,14 +80,11 @@ export class Checkpointer {
     this.#p2p.tell('followCheckpoints', { isOn: false });
   }
 
-  onDecided(block: CommittedHeader): void {
-    const { height, timestamp_ms } = decodeHeader(block.header);
+  onDecided({ isCatchingUp, ...block }: CommittedHeader & { isCatchingUp: boolean }): void {
+    const { height } = decodeHeader(block.header);
     this.#latest = { ...block, height };
     this.#advance(height);
-    const ageMs = this.#context.clock.now() - Number(timestamp_ms);
-    // A clock that is ahead also makes blocks look old, but only in a sync does their age keep falling.
-    this.#isSyncing = ageMs > SYNCED_AGE_MS && ageMs < this.#latestAgeMs;
-    this.#latestAgeMs = ageMs;
+    this.#isSyncing = isCatchingUp;
     if (!this.#isSyncing) this.#spawn(this.#follow());
   }
 

@@ -4,6 +4,7 @@ import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/io/postgres/url
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
 import { stateSpaceOf } from '../chain/state/state-size.ts';
 import type { PersistenceStart } from './config.ts';
+import { CatchUp } from './core/catch-up.ts';
 import { RecentResults } from './core/history/recent-results.ts';
 import type { ProofLimits } from './core/recent-states.ts';
 import type { StagedBlock } from './core/staging.ts';
@@ -43,6 +44,7 @@ export type Reply<Name extends keyof Handlers> = Awaited<ReturnType<Handlers[Nam
 export interface Store {
   readonly context: Context<PersistenceProtocol, PersistenceStart>;
   readonly chain: LiveChain;
+  readonly catchUp: CatchUp;
   readonly results: RecentResults;
   readonly database: Database;
   /** Hide it before a write that may move the stored tip. */
@@ -162,6 +164,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const store = {
       context,
       chain,
+      catchUp: new CatchUp(clock, genesis.emptyBlockInterval_ms, chain.tip),
       results: new RecentResults(settings.proof_heights),
       database,
       sharedTip,

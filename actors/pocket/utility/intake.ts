@@ -158,7 +158,7 @@ export class Intake {
   #takeJournal(): Promise<void> {
     return this.#mempoolSync.journal.replay(async (transactions) => {
       const admission = await this.#admitter.admit(transactions, 'journal', this.#blocks);
-      if (!this.#mempoolSync.startLag.isBehind) this.#admitter.gossipAccepted(admission);
+      if (!this.#mempoolSync.isCatchingUp) this.#admitter.gossipAccepted(admission);
       return admission.codes;
     });
   }

@@ -2,7 +2,6 @@ import type { Context } from '../../../runtime/actor/actor.ts';
 import { sleep } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { MessageOf } from '../../../runtime/messaging/protocol.ts';
-import { RateLimiter } from '../../../runtime/util/rate-limiter.ts';
 import { ABSENT } from '../../../wasm/key-table.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { viewOf } from '../../../wasm/slices.ts';
@@ -25,7 +24,6 @@ import { GossipQueue } from './core/mempool/gossip-queue.ts';
 import { type Dropped, Mempool } from './core/mempool/mempool.ts';
 import type { BlockLoad } from './core/mempool/offer-schedule.ts';
 import { BatchPricing } from './core/mempool/pricing.ts';
-import { StartLag } from './core/mempool/start-lag.ts';
 import { weightOf } from './core/prepared-transaction.ts';
 import { feeOf, type LedgerRules, rulesAt, transferFee } from './core/rules.ts';
 import { type FilledSlots, hasSlot, isSuperseded, slotsFilledBy } from './core/slots.ts';
@@ -43,11 +41,6 @@ type Committed = MessageOf<(typeof persistenceProtocol)['emit']['committed']>;
 const MAX_READS = 8;
 /** Staged blocks whose slots are remembered until they commit. A forgotten one costs a reconciliation. */
 const REMEMBERED_BLOCKS = 64;
-/** A node is catching up while it commits more than twice as fast as a chain produces blocks, apart from a burst. */
-const LIVE_SPEED = 2;
-const LIVE_BURST_BLOCKS = 8;
-/** It has caught up when that has not happened for this long. */
-const CAUGHT_UP_MS = 2_000;
 
 /** Keeps the mempool in step with the chain. */
 export class MempoolSync {
@@ -55,15 +48,13 @@ export class MempoolSync {
   readonly journal: MempoolJournal;
   readonly gossip: GossipQueue;
   readonly delivery: DeliveryMonitor;
-  readonly startLag: StartLag;
   readonly #context: UtilityContext;
   readonly #genesisRules: LedgerRules;
   readonly #metrics: UtilityMetrics;
   readonly #forecaster: Forecaster;
   /** By hex block hash. */
   readonly #staged = new LruMap<string, { slots: FilledSlots; isFull: boolean }>(REMEMBERED_BLOCKS);
-  readonly #liveBlocks: RateLimiter;
-  #catchingUpUntilMs = 0;
+  #isCatchingUp = false;
   #height = 0n;
   /** The parameters in the state of `#height`. */
   #params: Params;
@@ -86,18 +77,13 @@ export class MempoolSync {
     this.gossip = new GossipQueue(rules.networkId, this.mempool.store.recent);
     this.journal = new MempoolJournal(context, this.mempool);
     const { clock, log } = context;
-    const { blockInterval_ms, emptyBlockInterval_ms: emptyBlockIntervalMs } = context.config.genesis;
+    const { emptyBlockInterval_ms: emptyBlockIntervalMs } = context.config.genesis;
     this.delivery = new DeliveryMonitor({ clock, log, metrics, mempool: this.mempool, emptyBlockIntervalMs });
-    this.startLag = new StartLag(emptyBlockIntervalMs);
-    this.#liveBlocks = new RateLimiter(
-      { perSecond: (LIVE_SPEED * 1_000) / blockInterval_ms, burst: LIVE_BURST_BLOCKS },
-      1,
-    );
   }
 
-  /** Derived from the rate of blocks and not from their timestamps, so it also holds with a wrong clock. */
+  /** While this is true, peers may long since have committed the pending transactions, or seen them expire. */
   get isCatchingUp(): boolean {
-    return this.#context.clock.monotonicMs() < this.#catchingUpUntilMs;
+    return this.#isCatchingUp;
   }
 
   /** The first height that can include a newly admitted transaction. */
@@ -129,8 +115,8 @@ export class MempoolSync {
     this.gossip.committed(event.hashes);
     const staged = this.#staged.get(toHex(event.blockHash));
     if (staged !== undefined) this.#left('superseded', this.mempool.dropFilled(staged.slots));
+    this.#isCatchingUp = event.isCatchingUp;
     this.#countBlock(replayKeys.length === 0 ? 'empty' : staged?.isFull ? 'full' : 'has_room');
-    this.#noteAge(event);
     this.#moveTo(event.height, event.params === null ? this.#params : new Map(event.params), event.stateBytes);
     const amounts = viewOf(balances);
     for (let at = 0; at < balances.length; at += BALANCE_BYTES)
@@ -149,7 +135,7 @@ export class MempoolSync {
   async reconcile(): Promise<void> {
     const { height, params, stateBytes } = await this.#context.peer(persistenceProtocol).ask('params', { at: null });
     if (height >= this.#height) this.#moveTo(height, new Map(params), stateBytes);
-    this.#noteAge(await this.#context.peer(persistenceProtocol).ask('tip', {}));
+    this.#isCatchingUp = (await this.#context.peer(persistenceProtocol).ask('catchUp', {})).isCatchingUp;
     await this.#check(this.#allReplayKeys());
   }
 
@@ -286,15 +272,7 @@ export class MempoolSync {
     this.#context.emit('mempool', isEmpty ? { transactions: 0, bytes: 0 } : { transactions: size + deferred, bytes });
   }
 
-  #noteAge({ height, timestamp_ms }: Pick<Committed, 'height' | 'timestamp_ms'>): void {
-    const { clock } = this.#context;
-    // The time in a genesis file does not tell whether its chain has started.
-    this.startLag.onTip(height === 0n ? 0 : clock.now() - Number(timestamp_ms), clock.monotonicMs());
-  }
-
   #countBlock(load: BlockLoad): void {
-    const nowMs = this.#context.clock.monotonicMs();
-    if (!this.#liveBlocks.take('', 1, nowMs)) this.#catchingUpUntilMs = nowMs + CAUGHT_UP_MS;
     this.mempool.offers.onBlock(load, !this.isCatchingUp);
     this.mempool.store.recent.onBlock();
     this.delivery.onBlock();

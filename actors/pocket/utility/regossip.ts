@@ -51,7 +51,7 @@ export class Regossip {
 
   /** Call after each block. */
   sendDue(): void {
-    if (this.#cancelPause !== null || this.#mempoolSync.isCatchingUp || this.#mempoolSync.startLag.isBehind) return;
+    if (this.#cancelPause !== null || this.#mempoolSync.isCatchingUp) return;
     const { mempool } = this.#mempoolSync;
     const due = mempool.dueForOffer();
     if (due.length === 0) return;

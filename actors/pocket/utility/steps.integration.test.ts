@@ -65,6 +65,9 @@ test('each step reads only its own payers and replay keys', async (t) => {
 
 test('a node that starts on an old block gossips its journal only after it has caught up', async (t) => {
   const [world, leader] = [await start(t), await start(t)];
+  await world.host.kill('persistence');
+  await world.host.restart('persistence');
+  await world.host.advance(1_000);
   world.store.write([send(ALICE, A.address, 1n, 'rolled back')]);
   await world.restart();
   world.emitConnected(A.address);
@@ -72,7 +75,7 @@ test('a node that starts on an old block gossips its journal only after it has c
   const { block } = await leader.propose(A.address);
   for (const node of [world, leader]) await node.follow(block);
   assert.deepEqual(world.gossiped, []);
-  await world.follow((await leader.propose(A.address, { timestamp_ms: 2_000_000n })).block);
+  await world.follow((await leader.propose(A.address, { timestamp_ms: BigInt(world.host.clock.now()) })).block);
   assert.equal(world.gossiped.length, 1);
 });
 

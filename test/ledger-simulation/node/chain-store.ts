@@ -27,6 +27,7 @@ export function storeOf(chain: Chain): Store {
   return {
     ...unasked(persistenceProtocol),
     tip: () => ({ ...tipOf(chain), commitQc: null, voters: [], validators: [...chain.validators.active.list] }),
+    catchUp: () => ({ isCatchingUp: false }),
     params: () => ({ ...tipOf(chain), params: [...chain.params] }),
     read({ accounts, pools, replayKeys }) {
       const addresses = toHex(accounts).match(/.{40}/g) ?? [];
@@ -64,5 +65,6 @@ export function committedEvent(
     balances: packBalances(changes.accounts),
     validators: [...chain.validators.active.list],
     params: changes.values.some(({ tree }) => tree === 'params') ? [...chain.params] : null,
+    isCatchingUp: false,
   };
 }

@@ -7,7 +7,7 @@
 /** The delays of live blocks differ by less than this. */
 export const JITTER_MS = 5_000;
 /** A slow sync gains little. Jitter cannot keep doing so, because each gain counts from the last. */
-const FURTHER_GAIN_MS = 250;
+export const FURTHER_GAIN_MS = 250;
 /** The longest pause between the blocks of a peer that syncs. */
 export const SYNC_PAUSE_MS = 15_000;
 

@@ -55,8 +55,8 @@ export function checkpointHandlers(store: () => Store): Handlers {
 }
 
 /** Announces the new tip to the checkpointer, if it has a checkpoint. */
-export function emitDecided({ chain, context }: Store): void {
+export function emitDecided({ catchUp, chain, context }: Store): void {
   const { header, commitQc, params } = chain.state.tip;
   if (commitQc !== null && isIbcEnabled(params, context.config.genesis))
-    context.emit('decided', { header: encodeHeader(header), commitQc });
+    context.emit('decided', { header: encodeHeader(header), commitQc, isCatchingUp: catchUp.isCatchingUp });
 }

@@ -33,7 +33,8 @@ export async function finishRestore(store: Store, { deadlineMs, trace }: Envelop
   const { params, stateBytes } = chain.state.tip;
   const { voters, commitQc, ...block } = chain.tip;
   const transactions = { hashes: new Uint8Array(), replayKeys: new Uint8Array(), balances: new Uint8Array() };
-  context.emit('committed', { ...block, ...transactions, params: [...params], stateBytes }, trace);
+  const isCatchingUp = store.catchUp.onTip(block.timestamp_ms);
+  context.emit('committed', { ...block, ...transactions, params: [...params], stateBytes, isCatchingUp }, trace);
   context.emit('paramsChanged', {});
   emitDecided(store);
   indexer.start();

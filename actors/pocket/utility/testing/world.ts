@@ -16,6 +16,7 @@ import { packAmounts, unpackBalances } from '../../chain/state/balance-list.ts';
 import { transactionHash } from '../../chain/transactions/transaction.ts';
 import { consensusProtocol } from '../../consensus/protocol.ts';
 import { p2pProtocol } from '../../p2p/protocol.ts';
+import { CatchUp } from '../../persistence/core/catch-up.ts';
 import { type AccountRow, persistenceProtocol } from '../../persistence/protocol.ts';
 import { utilityConfigSchema } from '../config.ts';
 import utility from '../index.ts';
@@ -41,6 +42,7 @@ export class Store {
   tip: State;
   readonly validators: Actor[];
   readonly params: [string, string][];
+  readonly emptyBlockIntervalMs: number;
   readonly states = new Map<string, State>();
   /** The rows of table `journal`, by hex hash. */
   readonly journal = new Map<string, { number: bigint; bytes: Uint8Array }>();
@@ -50,7 +52,8 @@ export class Store {
   #journaled = 0n;
 
   constructor(genesis: string) {
-    const { accounts, pools, validators, params } = parseGenesis(genesis);
+    const { accounts, pools, validators, params, emptyBlockInterval_ms } = parseGenesis(genesis);
+    this.emptyBlockIntervalMs = emptyBlockInterval_ms;
     this.params = [...params];
     this.validators = validators;
     this.tip = {
@@ -154,14 +157,19 @@ function ignored<P extends Protocol>({ tell }: P): Behaviour<P>['tell'] {
 }
 
 function persistenceOf(store: Store) {
+  let catchUp: CatchUp;
   return defineActor<typeof persistenceProtocol, object>({
     protocol: persistenceProtocol,
     uses: [],
     listens: [],
     start: (context) => ({
+      ready: () => {
+        catchUp = new CatchUp(context.clock, store.emptyBlockIntervalMs, store.tip);
+      },
       tell: {},
       ask: {
         ...unasked(persistenceProtocol),
+        catchUp: () => ({ isCatchingUp: catchUp.isCatchingUp }),
         tip: () => {
           const { height, hash, timestamp_ms } = store.tip;
           return {
@@ -195,6 +203,7 @@ function persistenceOf(store: Store) {
             validators: null,
             params: null,
             stateBytes: 0,
+            isCatchingUp: catchUp.onTip(timestamp_ms),
           });
           return { height, validators: [] };
         },

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { CatchUp } from '../catch-up.ts';
 import { SnapshotTiming } from './snapshot-timing.ts';
 
 /** The snapshots of 320 blocks, and the one that is left. */
 function snapshotsOf(ageMsAt: (height: number) => number): [bigint[], bigint | null] {
   const timing = new SnapshotTiming(50);
+  const catchUp = new CatchUp({ now: () => 0, monotonicMs: () => 0 }, 1_000, { height: 0n, timestamp_ms: 0n });
   const heights = Array.from({ length: 320 }, (_, index) => index + 2);
   return [
-    heights.flatMap((height) => timing.committed(BigInt(height), ageMsAt(height), height) ?? []),
+    heights.flatMap((height) => timing.committed(BigInt(height), catchUp.onTip(BigInt(-ageMsAt(height)))) ?? []),
     timing.takePostponed(),
   ];
 }

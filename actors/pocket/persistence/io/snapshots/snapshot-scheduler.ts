@@ -10,7 +10,7 @@ import { readExtent } from '../read-chain.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 import { writeSnapshot } from './snapshot-write.ts';
 
-/** After this time without a block, a node is no longer catching up. */
+/** After this time without a block, a postponed snapshot is created. */
 const QUIET_MS = 5_000;
 
 export interface SchedulerOptions {
@@ -47,10 +47,9 @@ export class SnapshotScheduler {
     this.#timing = new SnapshotTiming(options.interval);
   }
 
-  /** @param ageMs the time since the block was proposed */
-  committed(tip: bigint, ageMs: number): void {
+  committed(tip: bigint, isCatchingUp: boolean): void {
     this.#cancelTimer();
-    this.#want(this.#timing.committed(tip, ageMs, this.#options.clock.monotonicMs()));
+    this.#want(this.#timing.committed(tip, isCatchingUp));
     if (this.#timing.isPostponing)
       this.#cancelTimer = this.#options.clock.after(QUIET_MS, () => this.#want(this.#timing.takePostponed()));
   }

@@ -101,9 +101,9 @@ export class Snapshots {
     }
   }
 
-  committed(tip: bigint, ageMs: number): void {
+  committed(tip: bigint, isCatchingUp: boolean): void {
     this.#tip = tip;
-    this.#scheduler.committed(tip, ageMs);
+    this.#scheduler.committed(tip, isCatchingUp);
     this.#makeJoinable(tip);
   }
 
