@@ -27,7 +27,7 @@ function start(context: Context<TelemetryProtocol, TelemetryStart>): Behaviour<T
     async ready() {
       const totals = await memory.load();
       const keep = () => memory.save(totals);
-      const collect = createCollector({ clock, config, metrics, totals, keep, observe: () => context.observe() });
+      const collect = createCollector({ clock, config, metrics, totals, keep, observe: context.observe });
       traces = await openTraces(context);
       server = createMetricsServer({ collect, isReady, traces, log });
       await listen(server, config, log);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { Counter } from 'prom-client';
 import { defineActor } from '../../runtime/actor/actor.ts';
+import { sleep } from '../../runtime/clock.ts';
 import { defineProtocol } from '../../runtime/messaging/protocol.ts';
 import { mainProtocol } from '../../runtime/supervision/main-protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../runtime/testing/single-thread.ts';
@@ -16,6 +17,8 @@ let host: SingleThreadHost;
 /** What the main thread keeps for telemetry. */
 let kept: Uint8Array | null = null;
 let work: Counter | undefined;
+/** How long the worker takes to report its metrics. */
+let busyMs = 0;
 
 const main = defineActor({
   protocol: mainProtocol,
@@ -40,8 +43,9 @@ const worker = defineActor({
   protocol: defineProtocol('worker', {}),
   uses: [],
   listens: [],
-  start({ metrics }) {
-    work = new Counter({ name: 'work_total', help: 'Work done.', registers: [metrics] });
+  start({ metrics, clock }) {
+    const collect = () => sleep(clock, busyMs);
+    work = new Counter({ name: 'work_total', help: 'Work done.', registers: [metrics], collect });
     return { tell: {}, ask: {}, stop: () => undefined };
   },
 });
@@ -49,6 +53,7 @@ const worker = defineActor({
 beforeEach(async () => {
   directory = temporaryDirectory();
   kept = null;
+  busyMs = 0;
   const config = telemetryConfigSchema.parse({ port: 0, cache_ms: 0, address_file: join(directory, 'url') });
   const actors = [main, worker, definition].map((one) => ({ definition: one, config })) as unknown as HostedActor[];
   host = new SingleThreadHost(actors, { seed: 1n });
@@ -93,6 +98,17 @@ test('counters survive restarts of their actor, of telemetry, and of both betwee
   await replace('telemetry', 'worker');
   assert.equal(await scrape(WORK), 8);
   assert.equal(await scrape(SCRAPES), 7);
+});
+
+test('a scrape waits for a busy actor until collect_timeout_ms, and then omits only that actor', async () => {
+  const { collect_timeout_ms } = telemetryConfigSchema.parse({});
+  work?.inc(5);
+  busyMs = collect_timeout_ms - 100;
+  assert.equal(await scrape(WORK), 5);
+  busyMs = collect_timeout_ms + 500;
+  assert.equal(await scrape(SCRAPES), 2);
+  assert.equal(await scrape('potoroo_actor_up{actor="worker"}'), 0);
+  assert.equal(await scrape('potoroo_actor_up{actor="main"}'), 1);
 });
 
 test('an invalid checkpoint is ignored: counters start at 0, and scrapes continue', async () => {

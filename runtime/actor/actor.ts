@@ -25,8 +25,8 @@ export interface Context<P extends Protocol, C> {
   peer<Q extends Protocol>(protocol: Q): Peer<Q>;
   /** Sends an event to every actor that listens to it. */
   emit<K extends keyof P['emit'] & string>(type: K, body: MessageOf<P['emit'][K]>, trace?: string): void;
-  /** Collects the metrics of all running threads. Available only to an actor that declares `observes`. */
-  observe(): Promise<Observation[]>;
+  /** Collects the metrics of the threads that respond in time. Available only to an actor that declares `observes`. */
+  observe(timeoutMs: number): Promise<Observation[]>;
   /** Its links, for a layer that has handles of its own. */
   readonly links?: Links;
   /** Present only if tracing is enabled. */

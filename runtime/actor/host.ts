@@ -61,8 +61,8 @@ export interface Binding {
   readonly tallies?: TallyMemory | undefined;
 }
 
-/** Time for a thread to report its metrics, ms; a scrape waits for the slowest. */
-const OBSERVE_DEADLINE_MS = 1_000;
+/** Time for a thread to report its spans. */
+const SPANS_TIMEOUT_MS = 1_000;
 
 /** Runs one actor: its links, its mailbox and its lifecycle. */
 export class ActorHost {
@@ -238,23 +238,23 @@ export class ActorHost {
         }
       },
       links: this.#links,
-      observe: () => this.#observe(),
+      observe: (timeoutMs) => this.#observe(timeoutMs),
       tracer: this.#tracer(),
       reserveMemory: (bytes) => this.#environment.thread?.box.reserve(bytes),
       fail: (error) => this.#fail(error),
     };
   }
 
-  async #observe(): Promise<Observation[]> {
+  async #observe(timeoutMs: number): Promise<Observation[]> {
     const { name, incarnation } = this.#environment;
     const own = { actor: name, incarnation, metrics: await this.#registry.getMetricsAsJSON() };
-    const answers = await this.#askAll<Pick<Observation, 'metrics'>>(OBSERVE.metrics);
+    const answers = await this.#askAll<Pick<Observation, 'metrics'>>(OBSERVE.metrics, timeoutMs);
     return [own, ...answers.map(({ actor, incarnation, reply }) => ({ actor, incarnation, metrics: reply.metrics }))];
   }
 
   /** Requests metrics or spans from every other thread. Threads that are down or late are omitted. */
-  async #askAll<T>(type: number): Promise<{ actor: string; incarnation: number; reply: T }[]> {
-    const options = { timeoutMs: OBSERVE_DEADLINE_MS, trace: '' };
+  async #askAll<T>(type: number, timeoutMs: number): Promise<{ actor: string; incarnation: number; reply: T }[]> {
+    const options = { timeoutMs, trace: '' };
     const requests = [...this.#links].map(([actor, { link, incarnation }]) =>
       link.ask(OP.observe, type, 'control', {}, options).then(
         (reply) => [{ actor, incarnation, reply: reply as T }],
@@ -270,7 +270,7 @@ export class ActorHost {
       recorder && {
         note: (work) => recorder.note(work),
         collect: async () => {
-          const answers = await this.#askAll<Recorded>(OBSERVE.spans);
+          const answers = await this.#askAll<Recorded>(OBSERVE.spans, SPANS_TIMEOUT_MS);
           const all = [recorder.take(), ...answers.map(({ reply }) => reply)];
           return {
             spans: all.flatMap(({ spans }) => spans),

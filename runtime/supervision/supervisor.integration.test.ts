@@ -145,7 +145,7 @@ test('a flood is bounded by the window and the queue; the excess is rejected and
     (state) => state.noted.length === sent,
   );
   assert.deepEqual(noted.slice(0, 3), ['n0', 'n1', 'n2'], 'in order');
-  const observed = await context.observe();
+  const observed = await context.observe(1_000);
   const dropped = observed
     .find(({ actor }) => actor === 'caller')
     ?.metrics.find(({ name }) => name === 'potoroo_actor_messages_dropped_total');
@@ -289,7 +289,7 @@ test('with human-readable logs, the last lines of a crashed thread reach the mai
 
 /** This node's restart counter of `echo`, by reason. */
 async function reasons(context: Started['context']): Promise<Record<string, number>> {
-  const [main] = await context.observe();
+  const [main] = await context.observe(1_000);
   const values = main?.metrics.find(({ name }) => name === 'potoroo_actor_restarts_total')?.values ?? [];
   return Object.fromEntries(
     values.filter(({ labels }) => labels.actor === 'echo').map(({ labels, value }) => [labels.reason, value]),

@@ -10,7 +10,7 @@ interface CollectorOptions {
   readonly clock: Clock;
   readonly config: TelemetryConfig;
   readonly metrics: TelemetryMetrics;
-  readonly observe: () => Promise<Observation[]>;
+  readonly observe: (timeoutMs: number) => Promise<Observation[]>;
   /** Totals across all incarnations. */
   readonly totals: Totals;
   /** Saves the totals for the next incarnation. */
@@ -34,7 +34,9 @@ export function createCollector(options: CollectorOptions): () => Promise<string
 
   const collect = async (): Promise<string> => {
     const done = metrics.duration.startTimer();
-    const observations = await withDeadline(clock, config.collect_timeout_ms, options.observe());
+    const timeoutMs = config.collect_timeout_ms;
+    // The outer deadline discards every response, so it must come after the one that omits a late actor.
+    const observations = await withDeadline(clock, 2 * timeoutMs, options.observe(timeoutMs));
     done();
     recordTargets(known, observations, metrics);
     const sums = totals.add(observations);
