@@ -4,7 +4,8 @@ import fc from 'fast-check';
 import { Packr } from 'msgpackr/pack';
 import { Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
 import type { Observation } from '../../../runtime/actor/actor.ts';
-import { checkpointSchema, encodeWithinLimit } from './checkpoint.ts';
+import { encodeWithinLimit } from './checkpoint.ts';
+import { checkpointSchema } from './checkpoint-schema.ts';
 import { formatExposition } from './exposition.ts';
 import { Totals } from './totals.ts';
 

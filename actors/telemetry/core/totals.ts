@@ -1,5 +1,5 @@
 import type { Observation } from '../../../runtime/actor/actor.ts';
-import type { TotalsCheckpoint } from './checkpoint.ts';
+import type { TotalsCheckpoint } from './checkpoint-schema.ts';
 
 /**
  * The maximum number of series that are preserved across actor restarts. A node has about 800. A series beyond the

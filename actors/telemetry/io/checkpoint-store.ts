@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import type { Peer } from '../../../runtime/actor/actor.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { MAX_NOTE_BYTES, type MainProtocol } from '../../../runtime/supervision/main-protocol.ts';
-import { checkpointSchema, encodeWithinLimit } from '../core/checkpoint.ts';
+import { encodeWithinLimit } from '../core/checkpoint.ts';
 import { Totals } from '../core/totals.ts';
 
 /** The main thread is mostly idle. If it takes this long, the machine is overloaded. */
@@ -27,7 +27,10 @@ export class CheckpointStore {
   async load(): Promise<Totals> {
     try {
       const { note } = await this.#main.ask('kept', {}, { timeoutMs: KEPT_TIMEOUT_MS });
-      return note === null ? new Totals() : new Totals(checkpointSchema.parse(packr.unpack(note)));
+      if (note === null) return new Totals();
+      // Only a restarted actor pays for loading zod.
+      const { checkpointSchema } = await import('../core/checkpoint-schema.ts');
+      return new Totals(checkpointSchema.parse(packr.unpack(note)));
     } catch (error) {
       this.#log.warn(
         { code: toErrorRecord(error).code },
