@@ -62,6 +62,21 @@ const SCRIPT = {
   outExtension: { '.js': '.cjs' },
 };
 
+/**
+ * The ES module with which every thread begins. It requires Node's modules, because importing one reads all its exports,
+ * which loads its lazy parts. Node.js 22.2 lacks `getBuiltinModule`.
+ */
+const LOADER = {
+  ...BUNDLE,
+  entryPoints: ['runtime/actor/compiled-code.ts'],
+  format: 'iife',
+  globalName: 'loader',
+  banner: {
+    js: "const require = process.getBuiltinModule ?? (await import('node:module')).createRequire(import.meta.url);",
+  },
+  footer: { js: 'export const { runCompiled } = loader;' },
+};
+
 /** A call of import(). A method named `import` is followed by its body. */
 const DYNAMIC_IMPORT = /(?<![\w$.#])import\((?![\w,\s]*\)\s*\{).*/;
 
@@ -85,9 +100,10 @@ export function writtenEntries(textOf) {
   };
 }
 
-/** An actor's entry point, which serves its definition. */
+/** An actor's entry point. With import(), esbuild would wrap every module in a function, and keep more unused code. */
 const entryOf = (path) => `import { serveActor } from './runtime/actor/serve-actor.ts';
-serveActor(() => import('./${path}/index.ts'), keepCode);`;
+import definition from './${path}/index.ts';
+serveActor(async () => ({ default: definition }), keepCode);`;
 
 /**
  * Writes dist/threads/ and returns esbuild's metafiles. The directory has the same depth as the compiled modules that
@@ -97,8 +113,7 @@ export async function bundleThreads(dist) {
   const directory = join(dist, 'threads');
   const bundles = await Promise.all([
     bundle({ ...PARTS, outdir: directory, entryPoints: ENTRIES }),
-    // Every thread begins with this module, so it is one file.
-    bundle({ ...BUNDLE, format: 'esm', outdir: directory, entryPoints: ['runtime/actor/compiled-code.ts'] }),
+    bundle({ ...LOADER, outdir: directory }),
     bundle({ ...PARTS, outdir: directory, entryPoints: LIBRARY, chunkNames: 'actors-[name]-[hash]' }),
     compileScripts(
       directory,

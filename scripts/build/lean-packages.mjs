@@ -1,3 +1,5 @@
+import { join } from 'node:path';
+
 /**
  * Replaces the main files of some packages with only the exports that we use. Otherwise every thread would load fifty
  * locales, proxy agents and more at start-up. Importing a name that is not listed here fails the build.
@@ -34,6 +36,10 @@ export const leanPackages = {
       importer.includes('@fastify') ? { path, namespace: 'empty' } : undefined,
     );
     onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
+    // The formatter of jsonc-parser fills a table of 270 kB when it is loaded. This leaves it out unless it is used.
+    onResolve({ filter: /^\.\/impl\/(format|edit)$/ }, ({ path, resolveDir }) =>
+      resolveDir.includes('jsonc-parser') ? { path: join(resolveDir, `${path}.js`), sideEffects: false } : undefined,
+    );
     // Fastify loads its default compilers, with Ajv, although rpc sets its own.
     onLoad({ filter: /[\\/]@fastify[\\/](ajv|fast-json-stringify)-compiler[\\/]index\.js$/ }, () => ({
       contents: "module.exports = () => () => { throw new Error('the default schema compilers are not bundled'); };",
