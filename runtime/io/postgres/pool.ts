@@ -13,7 +13,7 @@ export interface PoolOptions<Types extends TypeMap> {
   readonly session: SessionOptions;
   /** The maximum number of connections. When all are busy, statements are pipelined on the least busy one. */
   readonly size: number;
-  /** Close a connection after this many idle seconds; 0 for never. */
+  /** Close even the last connection after this many seconds without a statement; 0 for never. */
   readonly idleTimeoutS: number;
   readonly types: Types;
   readonly clock: Clock;
@@ -24,7 +24,16 @@ interface Slot<Types extends TypeMap> {
   /** Undefined while it is being opened. */
   connection?: Connection<Types>;
   users: number;
+  lastUsedMs: number;
 }
+
+/**
+ * A spare connection is closed once it has been unused for this long, because it holds about 3 MB in the server.
+ * One that is needed at every scrape, usually every 15 s, stays open.
+ */
+const SPARE_IDLE_MS = 16_000;
+const SPARE_CHECK_MS = 4_000;
+const SPARE_CLOSE_TIMEOUT_S = 1;
 
 /** Connections to the server of a URL, opened on demand. Each one is checked and configured before its first use. */
 export class Pool<Types extends TypeMap> {
@@ -33,6 +42,7 @@ export class Pool<Types extends TypeMap> {
   readonly #closing = new AbortController();
   /** The host that worked last. It is tried first, so a dead host costs one timeout and not one per connection. */
   #preferred = '';
+  #cancelSpareCheck: (() => void) | undefined;
 
   /** @throws DATABASE_URL_INVALID */
   constructor(options: PoolOptions<Types>) {
@@ -70,6 +80,7 @@ export class Pool<Types extends TypeMap> {
       throw standbyRefusal(error);
     } finally {
       slot.users--;
+      slot.lastUsedMs = this.#options.clock.monotonicMs();
       cancelTimer();
     }
   }
@@ -82,6 +93,7 @@ export class Pool<Types extends TypeMap> {
   /** Waits at most `timeoutS` seconds for running statements. */
   async close(timeoutS: number): Promise<void> {
     this.#closing.abort(new LostConnection('the connection pool is closed'));
+    this.#cancelSpareCheck?.();
     await Promise.all([...this.#slots].map(({ connection }) => connection?.close(timeoutS)));
   }
 
@@ -96,15 +108,30 @@ export class Pool<Types extends TypeMap> {
   }
 
   #addSlot(): Slot<Types> {
-    const slot: Slot<Types> = { opening: this.#connect(), users: 0 };
+    const slot: Slot<Types> = { opening: this.#connect(), users: 0, lastUsedMs: this.#options.clock.monotonicMs() };
     this.#slots.add(slot);
     slot.opening.then(
       (connection) => {
         slot.connection = connection;
+        this.#closeSpares();
       },
       () => this.#slots.delete(slot),
     );
     return slot;
+  }
+
+  /** Repeats until one open connection is left. That is the oldest, which `#pick` prefers. */
+  #closeSpares(): void {
+    const { clock } = this.#options;
+    const spares = [...this.#slots].filter(({ connection }) => connection?.isUsable).slice(1);
+    if (spares.length === 0 || this.#closing.signal.aborted) return;
+    for (const slot of spares) {
+      if (slot.users > 0 || clock.monotonicMs() - slot.lastUsedMs < SPARE_IDLE_MS) continue;
+      this.#slots.delete(slot);
+      void slot.connection?.close(SPARE_CLOSE_TIMEOUT_S);
+    }
+    this.#cancelSpareCheck?.();
+    this.#cancelSpareCheck = clock.after(SPARE_CHECK_MS, () => this.#closeSpares());
   }
 
   /** Tries the hosts in turn. The URL is parsed each time, so rotated certificates and password files take effect. */

@@ -23,6 +23,6 @@ export function createPool(
   statementTimeoutMs: number,
 ): ChainPool {
   const session = { schema, application: 'potoroo persistence', isReadOnly: false, statementTimeoutMs };
-  // Idle connections stay open: the next vote would have to wait for a new one.
+  // One connection stays open for the next vote. The driver's timeout would also end a transaction between statements.
   return new Pool({ url, session, size, idleTimeoutS: 0, types: TYPES, clock });
 }
