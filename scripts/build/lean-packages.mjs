@@ -31,9 +31,9 @@ export const leanPackages = {
       const usual = await resolve(path, { kind, resolveDir, pluginData: 'usual' });
       return { ...usual, path: usual.path.replace(/(@opentelemetry.[\w-]+.build.)src/, '$1esm') };
     });
-    // Fastify's Swagger plugin loads this for YAML output, which we do not use. Our own imports get the real package.
-    onResolve({ filter: /^yaml$/ }, ({ path, importer }) =>
-      importer.includes('@fastify') ? { path, namespace: 'empty' } : undefined,
+    // Fastify loads these for HTTP/2 and for Swagger's YAML output, which we do not use. Others get the real modules.
+    onResolve({ filter: /^(node:http2|yaml)$/ }, ({ path, importer }) =>
+      /node_modules.@?fastify/.test(importer) ? { path, namespace: 'empty' } : undefined,
     );
     onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
     // The formatter of jsonc-parser fills a table of 270 kB when it is loaded. This leaves it out unless it is used.

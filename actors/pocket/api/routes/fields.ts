@@ -93,11 +93,15 @@ export const historyRequest = latestRequest
   })
   .meta({ title: 'HistoryRequest' });
 
+/** Describing a schema copies it and keeps the original, at 1 kB each. So hundreds of fields share these originals. */
+const anyInteger = z.custom<number>(Number.isInteger);
+const anyString = z.string();
+
 /** A JSON integer of any size. `JSON.parse` rounds one above 2^53. */
 export const integer = (what: string) =>
-  z.custom<number>(Number.isInteger).meta({ type: 'integer', format: 'int64', description: what });
+  anyInteger.meta({ type: 'integer', format: 'int64', description: what });
 
-export const hex = (what: string) => z.string().describe(`${what} Hex.`);
+export const hex = (what: string) => anyString.describe(`${what} Hex.`);
 export const amount = z.string().describe('uPOKT, base 10.');
 export const coin = z
   .object({ amount, denom: z.literal('upokt').meta({ title: 'NativeDenom' }) })
