@@ -15,3 +15,12 @@ test('only a thread whose heartbeat was late takes additional samples', async ()
   await sleep(300);
   assert.deepEqual(maxSeconds().map(Boolean), [false, true]);
 });
+
+test('percentiles cover the latest samples', () => {
+  const delay = new LoopDelay();
+  for (let lateMs = 50; lateMs > 0; lateMs--) delay.record(lateMs);
+  assert.deepEqual(delay.takePercentiles([50, 99, 100]), [0.025, 0.05, 0.05]);
+  delay.record(50);
+  for (let count = 0; count < 10_000; count++) delay.record(1);
+  assert.deepEqual(delay.takePercentiles([100]), [0.001]);
+});

@@ -1,4 +1,3 @@
-import { createHistogram } from 'node:perf_hooks';
 import { systemClock } from '../../clock.ts';
 
 /** A timer that is this late shows a thread that is worth watching more closely. */
@@ -7,6 +6,8 @@ const SUSPICIOUS_MS = 100;
 const SAMPLE_MS = 200;
 /** Additional samples are taken for this long after the last suspicious one. It spans several scrapes. */
 const SAMPLING_MS = 60_000;
+/** At least five minutes of samples. A thread that nobody scrapes drops the oldest. */
+const MAX_SAMPLES = 2_048;
 
 /**
  * The event loop delay of a thread, measured by how late its timers fire. A healthy thread has only the samples of its
@@ -14,13 +15,13 @@ const SAMPLING_MS = 60_000;
  * timer.
  */
 export class LoopDelay {
-  /** In µs, up to an hour. The default range would take 350 KB on every thread. */
-  readonly #histogram = createHistogram({ highest: 3_600e6 });
+  readonly #samplesMs: number[] = [];
   #sampleUntilMs = 0;
   #isSampling = false;
 
   record(lateMs: number): void {
-    this.#histogram.record(Math.max(1, Math.round(lateMs * 1_000)));
+    // A timer can fire early, and 0 is reserved for a thread without samples.
+    if (this.#samplesMs.push(Math.max(0.001, lateMs)) > MAX_SAMPLES) this.#samplesMs.shift();
     if (lateMs < SUSPICIOUS_MS) return;
     this.#sampleUntilMs = systemClock.monotonicMs() + SAMPLING_MS;
     if (!this.#isSampling) this.#sample();
@@ -28,10 +29,8 @@ export class LoopDelay {
 
   /** The delays in seconds at these percentiles, among the samples since the last call. They are 0 without samples. */
   takePercentiles(percentiles: readonly number[]): number[] {
-    const histogram = this.#histogram;
-    const delays = percentiles.map((percentile) => (histogram.count > 0 ? histogram.percentile(percentile) / 1e6 : 0));
-    histogram.reset();
-    return delays;
+    const sorted = this.#samplesMs.splice(0).sort((a, b) => a - b);
+    return percentiles.map((percent) => (sorted[Math.ceil((sorted.length * percent) / 100) - 1] ?? 0) / 1_000);
   }
 
   #sample(): void {
