@@ -12,7 +12,7 @@ import { build } from 'esbuild';
 import { COMMAND_SOURCE, commandPlugins, mainModule } from './command-script.mjs';
 import { UNBUNDLED } from './installed-packages.mjs';
 import { leanPackages } from './lean-packages.mjs';
-import { patchedPostgres } from './patched-postgres.mjs';
+import { patchedPackages } from './patched-packages.mjs';
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
@@ -184,7 +184,7 @@ runCompiled(new URL('./${script}', import.meta.url));
 
 /** Returns esbuild's metafile and output files, and writes nothing. */
 function bundle(options, entryPlugins = []) {
-  const plugins = [...entryPlugins, leanPackages, patchedPostgres];
+  const plugins = [...entryPlugins, leanPackages, patchedPackages];
   return build({
     ...options,
     plugins,

@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { PARTS, writtenEntries } from './bundle.mjs';
-import { POSTGRES_PATCH, patchedPostgres } from './patched-postgres.mjs';
+import { PATCHES, patchedPackages } from './patched-packages.mjs';
 
 /**
  * Built-in modules, browser-only packages, packages that load their own files, and packages that esbuild resolves
@@ -34,7 +34,7 @@ export async function bundlePackages(root, dist) {
   const lock = readFileSync(join(root, 'package-lock.json'));
   const made = createHash('sha256')
     .update(lock)
-    .update(JSON.stringify([modules, SETUP, POSTGRES_PATCH]))
+    .update(JSON.stringify([modules, SETUP, PATCHES]))
     .digest('hex');
   const record = join(directory, 'made-of');
   if (existsSync(record) && readFileSync(record, 'utf8') === made) return;
@@ -49,7 +49,7 @@ export async function bundlePackages(root, dist) {
     // Resolve the same files as Node does.
     conditions: [],
     plugins: [
-      patchedPostgres,
+      patchedPackages,
       writtenEntries((module) => {
         const exported = names.get(module).filter((name) => IDENTIFIER.test(name));
         return `export { ${exported} } from '${module}'; ${SETUP[module] ?? ''}`;

@@ -113,7 +113,7 @@ process.report.getReport = () => ({ header: { glibcVersionRuntime: '${glibc}' } 
   });
 
   it('applies a hunk of a patch only where it alone fits', async () => {
-    const { applyPatch } = await script('patched-postgres.mjs');
+    const { applyPatch } = await script('patched-packages.mjs');
     const patch = 'Reason\n--- a/file\n+++ b/file\n@@ -1,3 +1,3 @@\n a\n \n--b\n++$&\n';
     assert.equal(applyPatch('a\n\n-b\n', patch), 'a\n\n+$&\n');
     assert.equal(applyPatch('moved\na\n\n-b\nc\n', patch), 'moved\na\n\n+$&\nc\n');
