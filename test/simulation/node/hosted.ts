@@ -129,7 +129,7 @@ export class HostedValidator {
 
   /** The sum of a metric of an actor's current incarnation, over the series with this label value. */
   async metric(actor: string, name: string, label = ''): Promise<number> {
-    const observed = await this.answer(this.#probe!.observe());
+    const observed = await this.answer(this.#probe!.observe(1_000));
     const metrics = observed.find((one) => one.actor === actor)?.metrics as Observation['metrics'];
     const values = metrics.find((metric) => metric.name === name)?.values ?? [];
     const wanted = values.filter(({ labels }) => label === '' || Object.values(labels).includes(label));
