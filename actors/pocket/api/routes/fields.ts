@@ -98,8 +98,7 @@ const anyInteger = z.custom<number>(Number.isInteger);
 const anyString = z.string();
 
 /** A JSON integer of any size. `JSON.parse` rounds one above 2^53. */
-export const integer = (what: string) =>
-  anyInteger.meta({ type: 'integer', format: 'int64', description: what });
+export const integer = (what: string) => anyInteger.meta({ type: 'integer', format: 'int64', description: what });
 
 export const hex = (what: string) => anyString.describe(`${what} Hex.`);
 export const amount = z.string().describe('uPOKT, base 10.');
