@@ -56,7 +56,8 @@ export class BalanceTable implements LeafTable {
   apply(list: BalanceList, height: bigint): void {
     const source = viewOf(list);
     const [high, low] = [Number(height >> 32n), Number(height & 0xffff_ffffn)];
-    const entries = this.#entriesOf(list);
+    const entries = this.#entriesOf(list, true);
+    this.#expected = new Int32Array();
     for (let row = 0, at = 0; row < entries.length; row++, at += BALANCE_BYTES) {
       const position = entries[row]! * VALUE_BYTES;
       this.#sum.replace(this.#view, position, source, at + ADDRESS_BYTES);
@@ -65,6 +66,11 @@ export class BalanceTable implements LeafTable {
       this.#view.setUint32(position + AMOUNT_BYTES + 4, low);
       this.changed.add(entries[row]!);
     }
+  }
+
+  /** The entry of each row of a block that is not applied yet, or ABSENT. */
+  findRows(list: BalanceList): Int32Array {
+    return this.#entriesOf(list, false);
   }
 
   /** Sets stored balances. */
@@ -161,18 +167,19 @@ export class BalanceTable implements LeafTable {
     return list;
   }
 
-  /** The entry of each row. New addresses are added. */
-  #entriesOf(list: BalanceList): Int32Array {
+  /** The entry of each row. A new address is added, or else ABSENT. */
+  #entriesOf(list: BalanceList, addsNew: boolean): Int32Array {
     const entries = new Int32Array(list.length / BALANCE_BYTES);
     const expected = this.#expected;
     const known = this.addresses.size;
-    this.#expected = new Int32Array();
     for (let row = 0, next = 0; row < entries.length; row++, next++) {
       const at = row * BALANCE_BYTES;
-      const guess = next < expected.length ? expected[next]! : ABSENT;
-      const entry = guess !== ABSENT && this.addresses.isKeyOf(guess, list, at) ? guess : this.#add(list, at);
+      let entry = next < expected.length ? expected[next]! : ABSENT;
+      if (entry === ABSENT || !this.addresses.isKeyOf(entry, list, at)) {
+        entry = addsNew ? this.#add(list, at) : this.addresses.find(list, at);
+      }
       // Skips the accounts that were read and did not change.
-      while (entry < known && next < expected.length && expected[next] !== entry) next++;
+      while (entry !== ABSENT && entry < known && next < expected.length && expected[next] !== entry) next++;
       entries[row] = entry;
     }
     return entries;

@@ -17,8 +17,9 @@ export function totalsAfter(committed: BalanceTable, blocks: readonly BalanceLis
   const growth = new AmountSum();
   return blocks.map((balances) => {
     const [before, view] = [growth.total, viewOf(balances)];
-    for (let at = 0; at < balances.length; at += BALANCE_BYTES) {
-      const amount = (earlier && findAmount(earlier, balances, at)) ?? findAmount(committed, balances, at);
+    const [entries, earlierEntries] = [committed.findRows(balances), earlier?.findRows(balances)];
+    for (let row = 0, at = 0; row < entries.length; row++, at += BALANCE_BYTES) {
+      const amount = (earlier && amountOf(earlier, earlierEntries![row]!)) ?? amountOf(committed, entries[row]!);
       growth.replace(amount ?? NO_BALANCE, 0, view, at + ADDRESS_BYTES);
     }
     earlier?.apply(balances, 0n);
@@ -27,8 +28,7 @@ export function totalsAfter(committed: BalanceTable, blocks: readonly BalanceLis
 }
 
 /** The result is valid until the next call. */
-function findAmount(table: BalanceTable, addresses: Uint8Array, at: number): DataView | undefined {
-  const entry = table.addresses.find(addresses, at);
+function amountOf(table: BalanceTable, entry: number): DataView | undefined {
   if (entry === ABSENT) return undefined;
   table.copyValue(entry, scratch, 0);
   return scratch;

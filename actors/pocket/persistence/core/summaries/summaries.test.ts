@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '../../../../../runtime/random.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { type BalanceList, packBalances } from '../../../chain/state/balance-list.ts';
+import { AMOUNT_BYTES, type BalanceList, packBalances, unpackBalances } from '../../../chain/state/balance-list.ts';
 import { BalanceTable } from '../balance-table.ts';
 import { totalsAfter } from './account-totals.ts';
 import { BalanceRanking } from './balance-ranking.ts';
@@ -35,10 +35,13 @@ test('the ranking is the true one, while balances rise, fall and tie', () => {
   }
 });
 
-test('the totals of a branch are those that its blocks then leave', () => {
+test('the totals of a branch are those that its blocks then leave, whatever was read before', () => {
   const [table, blocks] = [new BalanceTable(), randomBlocks(200).map(pack)];
   for (let turn = 0; blocks.length > 0; turn++) {
     const branch = blocks.splice(0, 1 + (turn % 4));
+    // The accounts of the first block, or those of a rival.
+    const read = unpackBalances((turn % 3 === 0 ? blocks[0] : undefined) ?? branch[0]!).map(({ address }) => address);
+    table.read(Buffer.concat(read), new Uint8Array(read.length * AMOUNT_BYTES), new Uint8Array(read.length));
     for (const [index, total] of totalsAfter(table, branch).entries()) {
       const before = table.total;
       table.apply(branch[index]!, 0n);
