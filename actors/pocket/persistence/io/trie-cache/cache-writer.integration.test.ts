@@ -14,7 +14,7 @@ import { StateTries } from '../../core/tries.ts';
 import { silent } from '../../testing/harness.ts';
 import { holder } from '../../testing/holders.ts';
 import { cachePath } from './cache-file.ts';
-import { CacheWriter } from './cache-writer.ts';
+import { CacheWriter, URGENT_LEAVES } from './cache-writer.ts';
 import { MIN_CACHED_LEAVES, readCachedTrie } from './read-cache.ts';
 
 const HOUR_MS = 3_600_000;
@@ -75,6 +75,16 @@ test('a file is replaced after enough changes and a pause, while blocks go on', 
   await chain.checkAfter(5_000);
   assert.equal(await chain.hashedAtStart(), 5_020);
   await chain.checkAfter(HOUR_MS);
+  assert.equal(await chain.hashedAtStart(), 0);
+});
+
+test('a file is replaced soon only if a start would have much to hash', async (t) => {
+  const chain = await startChain(t);
+  chain.commit(5_000, 2n);
+  await chain.checkAfter(60_000);
+  assert.equal(await chain.hashedAtStart(), 5_000);
+  chain.commit(URGENT_LEAVES, 3n);
+  await chain.checkAfter(5_000);
   assert.equal(await chain.hashedAtStart(), 0);
 });
 

@@ -15,8 +15,10 @@ const CHECK_INTERVAL_MS = 5_000;
 const STALE_SHARE = 1 / 16;
 /** The average rate at which one file is written, at most: 4 MB/s, or about 2% of a core. */
 const BYTES_PER_MS = 4_000;
+/** With fewer changed leaves, a new file would save a start less than a second of hashing. */
+export const URGENT_LEAVES = 200_000;
 /** The least time between two writes of a file, however small it is. */
-const MIN_PAUSE_MS = 30_000;
+const MIN_PAUSE_MS = { urgent: 30_000, other: 600_000 };
 /** The cache gives way to the chain. Twice the largest floor of `core/disk-space.ts`. */
 const MIN_FREE_BYTES = 2 ** 29;
 
@@ -83,7 +85,9 @@ export class CacheWriter {
     }
     const bytes = fileBytes(table);
     const isStale = this.#failing.has(tree) || table.changed.size >= STALE_SHARE * table.size;
-    if (!isStale || clock.monotonicMs() - this.#usedMs[tree] < Math.max(MIN_PAUSE_MS, bytes / BYTES_PER_MS)) return;
+    const isUrgent = this.#failing.has(tree) || table.changed.size >= URGENT_LEAVES;
+    const pauseMs = Math.max(isUrgent ? MIN_PAUSE_MS.urgent : MIN_PAUSE_MS.other, bytes / BYTES_PER_MS);
+    if (!isStale || clock.monotonicMs() - this.#usedMs[tree] < pauseMs) return;
     if (freeBytes < MIN_FREE_BYTES + bytes)
       throw new Error(`it needs ${MIN_FREE_BYTES + bytes} bytes of free disk space`);
     await this.#write(tree, path);
