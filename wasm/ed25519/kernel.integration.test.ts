@@ -86,6 +86,22 @@ for (const build of BUILDS) {
     }
   });
 
+  test(`${build}: additions pair up for any count, bucket and sign, also with small-order and equal points`, () => {
+    const unusual = cases.filter((_, i) => verdicts[i]);
+    // Coefficients of 16 equal bytes, in a short cycle, send runs of points to the same few buckets.
+    const cycles = fc.array(fc.constantFrom(0x01, 0x7a, 0x85, 0xfe), { minLength: 1, maxLength: 5 });
+    fc.assert(
+      fc.property(cycles, (cycle) => {
+        const random = (length: number) => Uint8Array.from({ length }, (_, at) => cycle[(at >> 4) % cycle.length]!);
+        const items = unusual.flatMap((item, i) => [many[i]!, many[i]!, item]);
+        assert.ok(kernel.verifyAll(items, random));
+        assert.ok(kernel.verifyAll(items.slice(1), random));
+        assert.ok(!kernel.verifyAll(spoiled(items, [items.length - 2]), random));
+      }),
+      { numRuns: 5 },
+    );
+  });
+
   test(`${build}: repeated single verification with the same keys`, () => {
     const items = spoiled(many, [600, 650]);
     assert.deepEqual(

@@ -16,7 +16,7 @@ const directory = join(dirname(fileURLToPath(import.meta.url)), 'generated');
 const asLeft = (field, code, x) => (field.fitsLeft(x.bound) ? x : field.carry(code, x));
 const asRight = (field, code, x) => (field.fitsRight(x.bound) ? x : field.carry(code, x));
 
-/** Emits a function whose parameters are pointers. */
+/** Emits a function whose parameters are pointers or flags. */
 function define(code, comment, name, parameters, body) {
   code.line(`/** ${comment} */`);
   code.line(`export function ${name}(${parameters.map((parameter) => `${parameter}: usize`).join(', ')}): void {`);
@@ -79,6 +79,53 @@ function tail(field, code, comment, name, body) {
   });
 }
 
+/**
+ * Two additions to different points, one in each lane. Both addends must have Z = 1, which saves a product, so the two
+ * take seven multiplications of pairs instead of eight. A sign is 1 to subtract, and otherwise 0.
+ */
+function pairedAddition(field, code) {
+  const comment = 'first += p and second += q, with their signs.';
+  define(code, comment, 'addTwo', ['first', 'p', 'pSign', 'second', 'q', 'qSign'], () => {
+    const allocate = () => code.name('memory.data(80, 16)');
+    const store = (value) => {
+      const pointer = allocate();
+      field.store(code, pointer, value);
+      return { pointer, bound: value.bound };
+    };
+    const load = ({ pointer, bound }) => field.load(code, pointer, bound);
+    const multiply = (left, right) => {
+      const pointer = allocate();
+      code.line(`  multiply(${pointer}, ${left.pointer}, ${right.pointer});`);
+      return { pointer, bound: field.product(left.bound, right.bound) };
+    };
+    // X, Y, T and Z begin at bytes 0, 8, 80 and 88. A negated addend has its first two lanes swapped.
+    const ofPoints = (offset) => field.gather(code, `first + ${offset}`, `second + ${offset}`);
+    const ofAddends = (lane) =>
+      field.gather(code, `p + 8 * (pSign ^ ${lane})`, `q + 8 * (qSign ^ ${lane})`, cachedBound(field));
+
+    const [x, y] = [ofPoints(0), ofPoints(8)];
+    const operands = [
+      [field.subtract(code, y, x), ofAddends(0)].map(store),
+      [field.add(code, y, x), ofAddends(1)].map(store),
+      [ofPoints(80), field.negateIf(code, field.gather(code, 'p + 80', 'q + 80'), 'pSign', 'qSign')].map(store),
+    ];
+    const [a, b, c] = operands.map(([left, right]) => multiply(left, right)).map(load);
+    const z = ofPoints(88);
+    const d = field.add(code, z, z);
+    const e = store(asLeft(field, code, field.subtract(code, b, a)));
+    const h = store(asRight(field, code, field.add(code, b, a)));
+    const f = store(asRight(field, code, field.subtract(code, d, c)));
+    const g = store(asLeft(field, code, field.add(code, d, c)));
+    const xy = [multiply(e, f), multiply(g, h)];
+    const tz = [multiply(e, h), multiply(g, f)];
+    for (const [index, pair] of [xy, tz].entries()) {
+      const [left, right] = pair.map(load);
+      field.store(code, `first + ${80 * index}`, field.zip(code, left, right, 0));
+      field.store(code, `second + ${80 * index}`, field.zip(code, left, right, 1));
+    }
+  });
+}
+
 /** Doubling squares (X | Y) and (X + Y | Z). E, F, G and H are all negated, which cancels in their products. */
 function doubling(field, code) {
   const head = define(code, 'Before a doubling: (X + Y | Z).', 'doubleHead', ['target', 'xy', 'tz'], () => {
@@ -137,6 +184,7 @@ function textOf(field) {
   sums(field, code);
   addition(field, code, false);
   addition(field, code, true);
+  if (field instanceof Wide) pairedAddition(field, code);
   doubling(field, code);
   caching(field, code);
   uncaching(field, code, false);

@@ -1,7 +1,9 @@
 /**
  * Multi-scalar multiplication for many points (Pippenger). Scalars are split into windows of signed digits. In each
  * window, every point is added to the bucket of its digit, and the buckets are summed, weighted by their digits.
+ * Every point must have Z = 1, as a decompressed one does. The first is exempt, because its bucket is always empty.
  */
+import * as relaxed from './generated/relaxed';
 import { add, assign, assignNegated, cache, double, POINT_BYTES, setIdentity, subtract } from './point';
 
 /** The window width in bits. */
@@ -87,8 +89,12 @@ export function finish(): void {
   }
 }
 
-/** Adds each of the first `count` points to the bucket of its digit. */
+/** Adds each of the first `count` points to the bucket of its digit. The relaxed build adds to two buckets at once. */
 function distribute(digits: usize, count: u32): void {
+  // An addition that waits for one to another bucket. There is none while the bucket is 0.
+  let heldBucket: usize = 0;
+  let heldCached: usize = 0;
+  let heldSign: usize = 0;
   let point = POINTS;
   for (const end = point + ((<usize>count) << 2); point < end; point += 4) {
     const digit = <i32>load<i16>(digits);
@@ -96,16 +102,29 @@ function distribute(digits: usize, count: u32): void {
     if (digit === 0) continue;
     const number = <usize>(abs<i32>(digit) - 1);
     const bucket = BUCKETS + number * POINT_BYTES;
+    const cached = <usize>load<u32>(point);
+    const sign = <usize>(digit >>> 31);
     if (load<u8>(FILLED + number) === 0) {
       store<u8>(FILLED + number, 1);
-      if (digit > 0) assign(bucket, load<u32>(point));
-      else assignNegated(bucket, load<u32>(point));
-    } else if (digit > 0) {
-      add(bucket, load<u32>(point));
+      if (sign === 0) assign(bucket, cached);
+      else assignNegated(bucket, cached);
+    } else if (!ASC_FEATURE_RELAXED_SIMD || bucket === heldBucket) {
+      addSigned(bucket, cached, sign);
+    } else if (heldBucket === 0) {
+      heldBucket = bucket;
+      heldCached = cached;
+      heldSign = sign;
     } else {
-      subtract(bucket, load<u32>(point));
+      relaxed.addTwo(heldBucket, heldCached, heldSign, bucket, cached, sign);
+      heldBucket = 0;
     }
   }
+  if (heldBucket !== 0) addSigned(heldBucket, heldCached, heldSign);
+}
+
+function addSigned(bucket: usize, cached: usize, sign: usize): void {
+  if (sign === 0) add(bucket, cached);
+  else subtract(bucket, cached);
 }
 
 /** Sets WINDOW_SUM to the buckets weighted by their digits. The running sum adds bucket i a total of i times. */

@@ -98,6 +98,24 @@ export class Wide {
     return { parts: code.names(parts), bound: Math.max(x.bound, y.bound) };
   }
 
+  /** One lane of x in lane A, and the same lane of y in lane B. */
+  zip(code, x, y, lane) {
+    const parts = PARTS.map((i) => `v128.shuffle<u64>(${x.parts[i]}, ${y.parts[i]}, ${lane}, ${lane + 2})`);
+    return { parts: code.names(parts), bound: Math.max(x.bound, y.bound) };
+  }
+
+  /** Loads lane A and lane B from two addresses, each of which points at a lane of some pair. */
+  gather(code, a, b, bound = REDUCED) {
+    const parts = PARTS.map((i) => `v128.load64_lane(${b}, v128.load64_zero(${a}, ${16 * i}), 1, ${16 * i})`);
+    return { parts: code.names(parts), bound };
+  }
+
+  /** Negates lane A if `a` is 1, and lane B if `b` is 1. */
+  negateIf(code, x, a, b) {
+    const signs = code.name(`i64x2.replace_lane(i64x2.splat(<i64>${a} << 63), 1, <i64>${b} << 63)`);
+    return { ...x, parts: code.names(x.parts.map((part) => `v128.xor(${part}, ${signs})`)) };
+  }
+
   /** Carries the nearest multiple of 2^51 out of all limbs in parallel. No limb receives more than 19 * 4. */
   carry(code, x) {
     const constant = code.name(`f64x2.splat(${HIGH})`);
