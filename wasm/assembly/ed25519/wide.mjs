@@ -163,11 +163,18 @@ function products(code, pairs) {
     columns[column].total = total === undefined ? value : code.name(`i64x2.add(${total}, ${value})`);
     columns[column].constant += constant;
   };
-  for (const { i, j, left, right } of [...pairs].sort((x, y) => x.i + x.j - y.i - y.j)) {
-    const upper = code.name(`f64x2.relaxed_madd(${left}, ${right}, ${high})`);
-    const lower = code.name(`f64x2.relaxed_madd(${left}, ${right}, f64x2.sub(${both}, ${upper}))`);
-    collect(i + j, lower, bits(LOW));
-    collect(i + j + 1, upper, bits(HIGH));
+  const finished = code.name(`memory.data(${16 * columns.length}, 16)`);
+  for (let column = 0; column < columns.length - 1; column++) {
+    for (const { left, right } of pairs.filter(({ i, j }) => i + j === column)) {
+      const upper = code.name(`f64x2.relaxed_madd(${left}, ${right}, ${high})`);
+      const lower = code.name(`f64x2.relaxed_madd(${left}, ${right}, f64x2.sub(${both}, ${upper}))`);
+      collect(column, lower, bits(LOW));
+      collect(column + 1, upper, bits(HIGH));
+    }
+    if (column === columns.length - 2) break;
+    // Without these stores, Binaryen moves each sum to its use, and V8 then spills all products.
+    for (const at of [column, column + 1]) code.line(`  v128.store(${finished}, ${columns[at].total}, ${16 * at});`);
+    if (column < LIMBS) columns[column].total = `v128.load(${finished}, ${16 * column})`;
   }
   return carryColumns(code, columns);
 }
