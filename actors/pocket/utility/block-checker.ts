@@ -5,8 +5,11 @@ import { splitBlock, splitBody } from '../chain/blocks/body.ts';
 import { hashAt } from '../chain/encoding/hash-list.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { isInvalidData } from '../chain/encoding/invalid-data.ts';
+import type { BatchView } from './core/batch/batch-ledger.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { Mempool } from './core/mempool/mempool.ts';
+import { RelayOverlay } from './core/relays/relay-overlay.ts';
+import type { LedgerRules } from './core/rules.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { Verifier } from './verifier.ts';
 
@@ -37,6 +40,16 @@ export class BlockChecker {
       throw asBlockInvalid(new CodedError('TX_SIGNATURE_INVALID', message));
     }
     return batch;
+  }
+
+  /** Verifies evidence and relay records, whose keys are in the state. @throws CodedError BLOCK_INVALID */
+  async checkWithState(batch: TransactionBatch, view: BatchView, rules: LedgerRules, height: bigint): Promise<void> {
+    await this.#verifier.verifyEvidence(batch, batch.others, view.validators, (_, error) => {
+      throw asBlockInvalid(error);
+    });
+    if (view.relays !== null && batch.decodeOthers().some(({ claim }) => claim !== null)) {
+      await this.#verifier.verifyRecords(batch, batch.others, new RelayOverlay(view.relays, rules.relays!, height));
+    }
   }
 
   /** Verifies the signatures of several small blocks in one batch. Faults are left for their execution to report. */

@@ -15,7 +15,7 @@ import { transactionTrace } from '../chain/transactions/trace.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import type { PersistenceProtocol, RelayRequest } from '../persistence/protocol.ts';
 import { asBlockInvalid, asBlockValidation, BlockChecker } from './block-checker.ts';
-import { AdaptiveBlockSize, limitForRound } from './core/adaptive-block-size.ts';
+import { AdaptiveBlockSize, scaleLimit } from './core/adaptive-block-size.ts';
 import { BatchLedger, type BatchView, type BlockOutcome } from './core/batch/batch-ledger.ts';
 import { BlockBalances } from './core/batch/block-balances.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
@@ -38,7 +38,7 @@ import type { BlockTerms } from './core/ledger.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
 import { encodeDraft, MIN_PREVIEWED_BYTES, Previews } from './core/preview.ts';
 import { dueDepositors } from './core/referenda/end-referenda.ts';
-import { RelayOverlay, type RelayView } from './core/relays/relay-overlay.ts';
+import type { RelayView } from './core/relays/relay-overlay.ts';
 import { relayPayees, relayRequest, relayView } from './core/relays/relay-view.ts';
 import { type LedgerRules, relaysAt } from './core/rules.ts';
 import { RulesCache } from './core/rules-cache.ts';
@@ -52,6 +52,7 @@ import { readGroups } from './reads/read-groups.ts';
 import { readIbc } from './reads/read-ibc.ts';
 import { readValidators } from './reads/read-validators.ts';
 import type { Verifier } from './verifier.ts';
+import { WorkTimer } from './work-timer.ts';
 
 /** Ends the search for includable transactions after 17 reads, even if new ones keep arriving. */
 const MAX_LOOKAHEAD_BLOCKS = 65_536;
@@ -71,21 +72,18 @@ interface Applied {
   readonly parent: Parent;
   readonly rules: LedgerRules;
   readonly outcome: BlockOutcome;
+  readonly work: WorkTimer;
 }
-
-/** The same for a draft, with the time that it took. */
-type AppliedDraft = Applied & { readonly tookMs: number };
 
 /** Proposes and executes blocks: reads all touched keys, runs the pure ledger, and stages the result. */
 export class BlockExecutor {
-  readonly previews: Previews<Promise<AppliedDraft | null>> = new Previews((draft) =>
+  readonly previews: Previews<Promise<Applied | null>> = new Previews((draft) =>
     this.prioritize(this.#applyDraft(draft)),
   );
   readonly #context: UtilityContext;
   readonly #persistence: Peer<PersistenceProtocol>;
   readonly #rules: RulesCache;
   readonly #mempoolSync: MempoolSync;
-  readonly #verifier: Verifier;
   readonly #checker: BlockChecker;
   readonly #gossip: GossipIntake;
   readonly #metrics: UtilityMetrics;
@@ -112,7 +110,6 @@ export class BlockExecutor {
     this.#persistence = persistence;
     this.#rules = new RulesCache(rules);
     this.#mempoolSync = mempoolSync;
-    this.#verifier = verifier;
     this.#checker = new BlockChecker(mempoolSync.mempool, verifier, metrics);
     this.#gossip = gossip;
     this.#metrics = metrics;
@@ -159,13 +156,15 @@ export class BlockExecutor {
     const basis = await this.#basisOf(terms.parent, terms.height, trace);
     const { rules } = basis;
     if (terms.timeoutMs !== undefined) this.#blockSize.setTimeout(terms.timeoutMs);
-    await this.#gossip.admitForProposal(this.#maxTransactions);
+    const work = new WorkTimer(this.#context.clock);
+    // This is where a leader verifies signatures.
+    await work.time(() => this.#gossip.admitForProposal(this.#maxTransactions));
     const limits = this.#limits(terms, rules);
-    const { batch, parent, outcome } = await this.#select(ledgerTerms, basis, limits, trace);
+    const { batch, parent, outcome } = await this.#select(ledgerTerms, basis, limits, work, trace);
     const draft = draftHeader(terms, parent.stateHash, bodyRootOf(batch.transactions), rules);
     // Consensus has the block saved after its broadcast.
-    const staged = await this.#stage(encodeHeader(draft), batch, outcome, { basis, skipsSave: true, trace });
-    this.#noteTime(batch, 1_000 * stop());
+    const staged = await this.#stage(encodeHeader(draft), batch, outcome, { basis, skipsSave: true, work, trace });
+    stop();
     this.#note('proposed', batch, { sinceNs, height: terms.height, trace });
     return { block: joinBlock(staged.header, batch.transactions.bytes), blockHash: staged.blockHash };
   }
@@ -177,35 +176,32 @@ export class BlockExecutor {
     const { header } = block;
     checkBlock(block, bytes.length, this.#rules.genesis);
     const early = await this.previews.take(block);
-    const { clock } = this.#context;
-    const beganMs = clock.monotonicMs() - (early?.tookMs ?? 0);
     if (early !== null) {
       checkSuccession(header, early.parent, early.rules);
       this.#metrics.previews.inc({ outcome: 'used' });
     }
-    const { basis, batch, outcome } = early ?? (await this.#apply(block, trace));
+    const { basis, batch, outcome, work } = early ?? (await this.#apply(block, trace));
     // Only a vote needs the block on disk. A decided block can be fetched again.
-    const staging = { basis, skipsSave: isDecided, trace };
+    const staging = { basis, skipsSave: isDecided, work, trace };
     const { blockHash } = await this.#stage(block.headerBytes, batch, outcome, staging).catch((error: unknown) => {
       const invalid = hasCode(error, 'STATE_HASH_MISMATCH') || hasCode(error, 'HEADER_INVALID');
       throw invalid ? asBlockInvalid(error) : error;
     });
     stop();
-    this.#noteTime(batch, clock.monotonicMs() - beganMs);
     this.#note('executed', batch, { sinceNs, height: header.height, trace });
     return { blockHash };
   }
 
   /** Resolves to null on any failure. If the block is proposed, its own execution reports the reason. */
-  async #applyDraft(draft: LocatedBlock): Promise<AppliedDraft | null> {
-    const { clock, log } = this.#context;
-    const beganMs = clock.monotonicMs();
+  async #applyDraft(draft: LocatedBlock): Promise<Applied | null> {
+    const { log } = this.#context;
     this.#metrics.previews.inc({ outcome: 'started' });
     try {
       checkBlock(draft, fieldBytes(draft.headerBytes.length) + draft.transactions.bytes.length, this.#rules.genesis);
       const applied = await this.#apply(draft, '');
-      await this.#persistence.ask('prehash', { balances: applied.outcome.balances });
-      return { ...applied, tookMs: clock.monotonicMs() - beganMs };
+      const { hashMs } = await this.#persistence.ask('prehash', { balances: applied.outcome.balances });
+      applied.work.add(hashMs);
+      return applied;
     } catch (error) {
       if (isTrap(error)) this.#context.fail(error);
       log.debug({ height: draft.header.height, error: toErrorRecord(error) }, "a leader's draft block failed");
@@ -218,7 +214,8 @@ export class BlockExecutor {
     const { parentHash, proposerAddress: proposer, height, timestamp_ms } = header;
     // First, because a block of an unknown version may hold messages that look invalid.
     const basis = await this.#basisOf(parentHash, height, trace);
-    const batch = await this.#checker.check(transactions);
+    const work = new WorkTimer(this.#context.clock);
+    const batch = await work.time(() => this.#checker.check(transactions));
     const { parent, view, rules } = await this.#read(parentHash, batch, { proposer, height }, basis, trace);
     // A draft has no hashes. That of its block is compared later.
     checkSuccession(
@@ -226,25 +223,22 @@ export class BlockExecutor {
       parent,
       rules,
     );
-    await this.#verifier.verifyEvidence(batch, batch.others, view.validators, (_, error) => {
-      throw asBlockInvalid(error);
-    });
-    if (view.relays !== null && batch.decodeOthers().some(({ claim }) => claim !== null)) {
-      await this.#verifier.verifyRecords(batch, batch.others, new RelayOverlay(view.relays, rules.relays!, height));
-    }
+    await work.time(() => this.#checker.checkWithState(batch, view, rules, height));
     const parentSigners = asBlockValidation(() => signersOf(header));
     const terms = { height, timestamp_ms, proposer, parentSigners };
     const ledger = asBlockValidation(() => new BatchLedger(batch, view, rules, terms));
-    const outcome = await this.#runLedger(ledger.applyInSteps());
+    const outcome = await this.#runLedger(ledger.applyInSteps(), work);
     this.#gossip.onExecuted(height);
-    return { basis, batch, parent, rules, outcome };
+    return { basis, batch, parent, rules, outcome, work };
   }
 
   /** @throws CodedError BLOCK_INVALID */
-  #runLedger(steps: Steps<BlockOutcome>): Promise<BlockOutcome> {
-    return runSteps(steps, this.#context.clock).catch((error: unknown) => {
-      throw asBlockInvalid(error);
-    });
+  #runLedger(steps: Steps<BlockOutcome>, work: WorkTimer): Promise<BlockOutcome> {
+    return work
+      .time(() => runSteps(steps, this.#context.clock))
+      .catch((error: unknown) => {
+        throw asBlockInvalid(error);
+      });
   }
 
   /** @throws UPGRADE_NEEDED, HALT_HEIGHT_REACHED */
@@ -254,10 +248,6 @@ export class BlockExecutor {
     const halt = findHaltReason(params, height, this.#context.config);
     if (halt !== null) throw halt;
     return { params, rules: this.#rules.rulesAt(params, height, 0) };
-  }
-
-  #noteTime(batch: TransactionBatch, tookMs: number): void {
-    this.#blockSize.note(batch.others.length > 0 ? 'mixed' : 'transfers', batch.weight(), tookMs);
   }
 
   /** Counts the block, and records a span for each transaction if tracing is enabled. */
@@ -282,6 +272,7 @@ export class BlockExecutor {
     terms: ProposalTerms & BlockTerms,
     basis: Basis,
     limits: BlockLimits,
+    work: WorkTimer,
     trace: string,
   ): Promise<{ batch: TransactionBatch; parent: Parent; outcome: BlockOutcome }> {
     const { mempool } = this.#mempoolSync;
@@ -294,9 +285,9 @@ export class BlockExecutor {
       const { parent, view, rules } = await this.#read(terms.parent, batch, terms, basis, trace);
       checkProposal(terms, parent, rules);
       const ledger = new BatchLedger(batch, view, rules, terms);
-      const { chosen, rejected } = await runSteps(ledger.selectInSteps(limits), this.#context.clock);
+      const { chosen, rejected } = await work.time(() => runSteps(ledger.selectInSteps(limits), this.#context.clock));
       if (isFirst) this.#wereAllChosen = chosen.length === batch.count;
-      if (chosen.length === batch.count) return { batch, parent, outcome: await this.#runLedger(ledger.end()) };
+      if (chosen.length === batch.count) return { batch, parent, outcome: await this.#runLedger(ledger.end(), work) };
       const entriesOf = (indexes: number[]): Entry[] =>
         indexes.map((index) => mempool.store.findExactly(batch, index)).filter((entry) => entry !== ABSENT);
       for (const entry of entriesOf(rejected)) excluded.add(entry);
@@ -328,7 +319,7 @@ export class BlockExecutor {
     return {
       bytes: Math.min(bytes, terms.maxBytes ?? bytes),
       overheadBytes: TRANSACTION_OVERHEAD_BYTES,
-      transactions: limitForRound(this.#maxTransactions, terms.round ?? 0),
+      transactions: scaleLimit(this.#maxTransactions, terms.share),
       claims: Math.max(0, ...sessions.map(({ claimsPerBlock }) => claimsPerBlock)),
       proofs: Math.max(0, ...sessions.map(({ proofsPerBlock }) => proofsPerBlock)),
       reports: Math.max(0, ...sessions.map(({ reportsPerBlock }) => reportsPerBlock)),
@@ -385,7 +376,7 @@ export class BlockExecutor {
     header: Uint8Array,
     batch: TransactionBatch,
     outcome: BlockOutcome,
-    { basis, skipsSave, trace }: { basis: Basis; skipsSave: boolean; trace: string },
+    { basis, skipsSave, work, trace }: { basis: Basis; skipsSave: boolean; work: WorkTimer; trace: string },
   ) {
     const parts = splitValues(outcome.changes.values);
     const changes = { ...outcome.changes, values: parts.pop()! };
@@ -395,6 +386,7 @@ export class BlockExecutor {
     const staged = await this.#persistence.ask('stage', block, { trace });
     this.#rules.remember(staged.blockHash, paramsAfter(basis.params, outcome.changes.values));
     this.#mempoolSync.staged(staged.blockHash, batch, this.#maxTransactions);
+    this.#blockSize.note(batch.others.length > 0 ? 'mixed' : 'transfers', batch.weight(), work.totalMs + staged.hashMs);
     return staged;
   }
 }

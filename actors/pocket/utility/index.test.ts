@@ -205,14 +205,29 @@ test('accepted transactions that are currently unfunded also survive an actor cr
   assert.deepEqual(await w.pendingHashes(), [hashOf(tx)]);
 });
 
-test('blocks shrink from the third round of a height on', async () => {
+test('blocks shrink to the share that consensus allows, but not below 100 transactions', async () => {
   const w = await world({ max_proposed_transactions: 440 });
   for (const from of [alice, bob])
     await w.submit(...Array.from({ length: 60 }, (_, n) => send(from, carol.address, 1n, `${n}`)));
   const sizes = [];
-  for (const round of [0, 1, 2, 3, 1_000])
-    sizes.push(decodeBlock((await w.propose(leader.address, { round })).block).transactions.length);
+  for (const share of [undefined, 1, 1 / 4, 1 / 16, 0])
+    sizes.push(decodeBlock((await w.propose(leader.address, { share })).block).transactions.length);
   assert.deepEqual(sizes, [120, 120, 110, 100, 100]);
+});
+
+test('slow hashing shrinks the next block, and a slow flush does not', async () => {
+  const w = await world({ max_proposed_transactions: 440 });
+  for (const from of [alice, bob])
+    await w.submit(...Array.from({ length: 60 }, (_, n) => send(from, carol.address, 1n, `${n}`)));
+  const { block } = await w.propose(leader.address);
+  const sizeAfterExecution = async (): Promise<number> => {
+    await w.execute(block);
+    return decodeBlock((await w.propose(leader.address)).block).transactions.length;
+  };
+  w.store.flushMs = 1_500;
+  assert.equal(await sizeAfterExecution(), 120);
+  w.store.hashMs = 1_500;
+  assert.equal(await sizeAfterExecution(), 100);
 });
 
 test('transfers that an account can no longer fund do not keep other senders out of blocks', async () => {

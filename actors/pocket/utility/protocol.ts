@@ -108,8 +108,8 @@ export const utilityProtocol = defineProtocol('utility', {
         maxBytes?: number | undefined;
         /** The current timeout of round 0, of which the block may take a share. */
         timeoutMs?: number | undefined;
-        /** A late round gets a smaller block. */
-        round?: number | undefined;
+        /** The part of the usual number of transactions that the block may have: below 1 after failed rounds. */
+        share?: number | undefined;
       },
       { block: Uint8Array; blockHash: Uint8Array }
     >('high', 10_000),

@@ -70,7 +70,7 @@ class RunPipeline implements Persistence {
         () => false,
       ),
     );
-    return { header: block.header, blockHash: sha256(block.header) };
+    return { header: block.header, blockHash: sha256(block.header), hashMs: 0 };
   }
 
   /** Requests are handled concurrently, so a read can overtake the staging of its block. It is then repeated. */

@@ -48,7 +48,7 @@ export function storeOf(chain: Chain): Store {
     relays: (request) => chain.relays.answer(request, chain.beacon),
     groups: (request) => chain.relays.groups(request),
     // The chain executes the block again, as another validator would.
-    stage: ({ header }) => ({ header, blockHash: hashAt(chain.height) }),
+    stage: ({ header }) => ({ header, blockHash: hashAt(chain.height), hashMs: 0 }),
     journaled: ({ after }) => ({ transactions: [], last: after }),
   };
 }

@@ -415,7 +415,7 @@ export class SimulatedNode {
       case 'prove':
         return fixed({ kind: 'proved', id, proof: this.#world.keys.prove(this.options.address, drawInput(ask)) });
       case 'propose': {
-        const load = this.processor?.fill(ask.timeoutMs, ask.round) ?? [];
+        const load = this.processor?.fill(ask.timeoutMs, ask.share) ?? [];
         const { block } = disk.propose(ask, [...this.#world.transactions(this), ...load]);
         this.#world.built(this, block);
         return { ...fixed({ kind: 'proposed', id, block }), blocks: [block] };

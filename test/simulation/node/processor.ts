@@ -1,5 +1,5 @@
 import { decodeBlock } from '../../../actors/pocket/chain/blocks/block.ts';
-import { AdaptiveBlockSize, limitForRound } from '../../../actors/pocket/utility/core/adaptive-block-size.ts';
+import { AdaptiveBlockSize, scaleLimit } from '../../../actors/pocket/utility/core/adaptive-block-size.ts';
 import { memoize } from '../memoize.ts';
 
 /** The first byte of a transaction that stands for many transfers. The next two bytes are their number. */
@@ -42,22 +42,22 @@ export class Processor {
   }
 
   /** The transactions that fill a proposal. */
-  fill(timeoutMs: number | undefined, round: number): Uint8Array[] {
+  fill(timeoutMs: number | undefined, share: number): Uint8Array[] {
     if (timeoutMs !== undefined) this.#blockSize.setTimeout(timeoutMs);
     if (this.batchSize === 0) return [];
-    const limit = limitForRound(this.limit, round);
+    const limit = scaleLimit(this.limit, share);
     const count = limit - (limit % this.batchSize);
     return [Uint8Array.of(TRANSFERS, count >> 8, count & 255)];
   }
 
-  /** Queues blocks. As in a node, the limit sees a block's flush as part of its time. @returns when they are done */
+  /** Queues blocks. As in a node, the limit sees only the work that grows with a block. @returns when they are done */
   enqueue(blocks: readonly Uint8Array[], flushMs: number, nowMs: number): number {
     this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs);
     for (const block of blocks) {
       const count = countTransfers(block);
-      const tookMs = Math.ceil(this.costs.blockMs + count * this.costs.transferMs + flushMs);
-      this.#blockSize.note('transfers', count, tookMs);
-      this.#busyUntilMs += tookMs;
+      const workMs = count * this.costs.transferMs;
+      this.#blockSize.note('transfers', count, workMs);
+      this.#busyUntilMs += Math.ceil(this.costs.blockMs + workMs + flushMs);
     }
     return this.#busyUntilMs;
   }

@@ -50,7 +50,8 @@ export type CoreRequest =
       maxBytes?: number;
       /** That of round 0. A later round is longer so that the same work fits, and gets no larger block. */
       timeoutMs: number;
-      round: number;
+      /** See `blockShare`. `maxBytes` already includes it. */
+      share: number;
       /** The parent's beacon, if the block needs a beacon proof from the signer. */
       previousBeacon?: Uint8Array;
     }

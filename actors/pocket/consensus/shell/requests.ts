@@ -125,7 +125,7 @@ async function propose(
     lateVotes,
     maxBytes,
     timeoutMs,
-    round,
+    share,
     ...terms
   }: Extract<CoreRequest, { kind: 'propose' }>,
   trace: string,
@@ -134,7 +134,7 @@ async function propose(
     ...(await signer.ask('beacon', { height: terms.height, previous }, { trace })),
     previous,
   };
-  const { block } = await utility.ask(kind, { ...terms, beacon, lateVotes, maxBytes, timeoutMs, round }, { trace });
+  const { block } = await utility.ask(kind, { ...terms, beacon, lateVotes, maxBytes, timeoutMs, share }, { trace });
   return block;
 }
 

@@ -15,6 +15,12 @@ import type { Reply, Request, Store } from '../store.ts';
 /** More values than these are hashed in steps. That hashes the upper nodes of their tries several times. */
 const AT_ONCE = { values: 2_000, bytes: 1_000_000 };
 
+interface Hashed {
+  readonly block: StagedBlock;
+  /** Utility sizes its proposals by this time, so it includes no wait for the database. */
+  readonly hashMs: number;
+}
+
 /** Computes the state of an executed block and keeps it until it is committed or dropped. */
 export async function stageBlock(
   store: Store,
@@ -32,7 +38,7 @@ export async function stageBlock(
     if (known && !request.skipsSave) await saveStaged(store, known, deadlineMs);
     const isOld = header.height <= chain.state.tip.header.height;
     if (known || (isOld && (await isCommitted(store, hash, header.height, deadlineMs)))) {
-      return { header: request.header, blockHash: hash };
+      return { header: request.header, blockHash: hash, hashMs: 0 };
     }
   }
   chain.requireNotRestoring();
@@ -42,7 +48,7 @@ export async function stageBlock(
   const executed = { ...request, header, changes: { ...request.changes, values } };
   // In a run, the reads for its child overtake such a block, and are repeated.
   const hashed = isHeavy(values) ? await hashInSteps(store, executed) : undefined;
-  const block = request.skipsSave
+  const { block, hashMs } = request.skipsSave
     ? (hashed ?? hashState(store, executed))
     : await hashAndSave(store, executed, { hash, hashed }, deadlineMs);
   // Other blocks may have been staged or committed while it was being saved.
@@ -50,14 +56,15 @@ export async function stageBlock(
   else block.tries.release();
   metrics.staged.set(chain.state.stagedBlocks);
   done();
-  return { header: encodeHeader(block.header), blockHash: block.hash };
+  return { header: encodeHeader(block.header), blockHash: block.hash, hashMs };
 }
 
 /** Does most of the hashing for a block whose proposal is expected. */
-export function prehash({ chain }: Store, { balances }: Request<'prehash'>): Reply<'prehash'> {
+export function prehash({ chain, context }: Store, { balances }: Request<'prehash'>): Reply<'prehash'> {
   chain.requireNotRestoring();
+  const beganMs = context.clock.monotonicMs();
   chain.state.prehash(balances);
-  return {};
+  return { hashMs: context.clock.monotonicMs() - beganMs };
 }
 
 /** Makes a block durable that was staged only in memory. */
@@ -98,42 +105,45 @@ async function isCommitted(
   return stored !== null && equalBytes(stored, hash);
 }
 
-function hashState({ chain, metrics }: Store, executed: ExecutedBlock): StagedBlock {
+function hashState({ chain, metrics }: Store, executed: ExecutedBlock): Hashed {
   chain.requireNotRestoring();
   const done = metrics.hashSeconds.startTimer();
   const block = chain.state.execute(executed);
-  done();
-  return block;
+  return { block, hashMs: 1_000 * done() };
 }
 
 function isHeavy(values: readonly ValueChange[]): boolean {
   return values.length > AT_ONCE.values || valueBytes(values) > AT_ONCE.bytes;
 }
 
-async function hashInSteps({ chain, metrics }: Store, executed: ExecutedBlock): Promise<StagedBlock> {
+async function hashInSteps({ chain, metrics }: Store, executed: ExecutedBlock): Promise<Hashed> {
   const done = metrics.hashSeconds.startTimer();
   const block = await runSteps(chain.state.executeInSteps(executed, () => chain.requireNotRestoring()));
-  done();
-  return block;
+  return { block, hashMs: 1_000 * done() };
 }
 
 /** If the hash is known in advance, the server writes the pages while this thread hashes the state */
 async function hashAndSave(
   store: Store,
   executed: ExecutedBlock,
-  { hash, hashed }: { hash: Uint8Array | null; hashed: StagedBlock | undefined },
+  { hash, hashed }: { hash: Uint8Array | null; hashed: Hashed | undefined },
   deadlineMs: number,
-): Promise<StagedBlock> {
-  let block = hashed;
-  const hashOnce = (): StagedBlock => (block ??= hashState(store, executed));
+): Promise<Hashed> {
+  let result = hashed;
+  const hashOnce = (): Hashed => (result ??= hashState(store, executed));
   try {
-    await insertProposal(store.database, hash === null ? hashOnce() : { ...executed, hash }, deadlineMs, hashOnce);
+    await insertProposal(
+      store.database,
+      hash === null ? hashOnce().block : { ...executed, hash },
+      deadlineMs,
+      hashOnce,
+    );
   } catch (error) {
-    block?.tries.release();
+    result?.block.tries.release();
     throw error;
   }
-  store.saved.add(hashOnce());
-  store.indexer.prepare(hashOnce());
+  store.saved.add(hashOnce().block);
+  store.indexer.prepare(hashOnce().block);
   return hashOnce();
 }
 

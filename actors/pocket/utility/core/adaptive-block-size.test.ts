@@ -57,10 +57,10 @@ test('after a start, blocks grow in steps, so that cold code does not miss its r
 });
 
 /** Processes full blocks of whole batches. @returns their sizes */
-function fill(room: AdaptiveBlockSize, blocks: number, timeOf: (size: number, at: number) => number, batch = 1) {
-  return Array.from({ length: blocks }, (_, at) => {
+function fill(room: AdaptiveBlockSize, blocks: number, timeOf: (size: number) => number, batch = 1) {
+  return Array.from({ length: blocks }, () => {
     const size = batch * Math.floor(room.messages('transfers', 20_000) / batch);
-    room.note('transfers', size, timeOf(size, at));
+    room.note('transfers', size, timeOf(size));
     return size;
   });
 }
@@ -68,17 +68,6 @@ function fill(room: AdaptiveBlockSize, blocks: number, timeOf: (size: number, at
 /** 5,800 transfers fit in the aim. */
 const healthyMs = (size: number): number => 10 + size / 20;
 const meanOf = (sizes: number[]): number => sizes.reduce((sum, size) => sum + size) / sizes.length;
-
-test('a fixed delay is not taken for a cost per transfer, even if own blocks do not have it', () => {
-  for (const delayMs of [200, 280, 400, 2_000]) {
-    for (const validators of [4, 20, 1_000]) {
-      const room = new AdaptiveBlockSize();
-      fill(room, 40, healthyMs);
-      const mean = meanOf(fill(room, 200, (size, at) => healthyMs(size) + (at % validators === 0 ? 0 : delayMs)));
-      assert.ok(mean > 2_900 && mean < 7_000, `${mean} with ${delayMs} ms among ${validators}`);
-    }
-  }
-});
 
 test('the limit is normal within 50 blocks after any delay or overload, also with batches', () => {
   const trouble = fc.tuple(fc.nat(60), fc.nat(3_000), fc.constantFrom(1, 2, 5, 30, 1_000));
@@ -92,29 +81,7 @@ test('the limit is normal within 50 blocks after any delay or overload, also wit
   );
 });
 
-test('the blocks of an earlier overload do not hide a fixed delay', () => {
-  const room = new AdaptiveBlockSize();
-  room.setTimeout(2_000);
-  for (const size of [4_096, 1_877, 3_289, 1_145, 3_212, 1_040, 1_004, 1_752, 0])
-    room.note('transfers', size, 8 + size / 2);
-  const mean = meanOf(fill(room, 24, (size) => 725 + healthyMs(size)).slice(16));
-  assert.ok(mean > 5_000, `${mean}`);
-});
-
-test('a fixed delay just below the time allowed is found, whatever size the blocks had before', () => {
-  for (let delayMs = 380; delayMs <= 520; delayMs++) {
-    for (const before of [200, 500, 1_000, 2_000, 4_000]) {
-      const room = new AdaptiveBlockSize();
-      room.setTimeout(2_000);
-      fill(room, 8, healthyMs);
-      for (let block = 0; block < 40; block++) room.note('transfers', before, 501);
-      const mean = meanOf(fill(room, 24, (size) => delayMs + size / 20).slice(16));
-      assert.ok(mean > 2_000, `${mean} with ${delayMs} ms after blocks of ${before}`);
-    }
-  }
-});
-
-test('noise is not taken for a fixed delay', () => {
+test('noise does not inflate the limit', () => {
   const random = seededRandom(1n);
   const sizes = fill(new AdaptiveBlockSize(), 1_000, (size) => healthyMs(size) * (0.5 + random.fraction()));
   assert.ok(meanOf(sizes) < 7_000, `${meanOf(sizes)}`);

@@ -1,5 +1,3 @@
-import { FixedDelay } from './fixed-delay.ts';
-
 /** A round may pay for a block twice, on the leader and then on the replicas. Half of it is left for the network. */
 const ROUND_SHARE = 1 / 4;
 /** Below this time, most of a block's cost is fixed, so a smaller one would not be much quicker. */
@@ -10,23 +8,18 @@ const MAX_AIM_MS = 1_000;
 const MIN_MESSAGES = 100;
 /** Cold code is many times slower. A block may have this many messages, plus twice as many as all blocks before it. */
 const FIRST_MESSAGES = 1_000;
-/** A block that tests for a fixed delay is this much larger. It still fits in its round. */
-const PROBE_RATIO = 4 / 3;
 
 /** What a block or a mempool holds: only plain transfers, or also other messages, which cost several times as much. */
 export type Content = 'transfers' | 'mixed';
 
 /**
  * Limits a proposal to the messages that this machine has recently processed in a quarter of a round. Under load, blocks
- * get smaller instead of late, so rounds do not time out. A long fixed delay does not count, because smaller blocks
- * would have it too.
+ * get smaller instead of late, so rounds do not time out.
  */
 export class AdaptiveBlockSize {
   /** Null until a proposal has had a round to fit in. */
   #timeoutMs: number | null = null;
   #processed = 0;
-  #largestInTime = 0;
-  readonly #delay = new FixedDelay(MIN_MESSAGES);
   /** The time for one message in all blocks, and in those of transfers alone. 0 until such a block was late. */
   readonly #eachMs: Record<Content, number> = { mixed: 0, transfers: 0 };
 
@@ -35,12 +28,9 @@ export class AdaptiveBlockSize {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Records the time that a block took to build or execute. */
-  note(content: Content, messages: number, tookMs: number): void {
+  /** Records the work of building or executing a block. It must not include a fixed delay, such as a flush. */
+  note(content: Content, messages: number, workMs: number): void {
     this.#processed += messages;
-    if (tookMs <= this.#aimMs) this.#largestInTime = Math.max(this.#largestInTime, messages);
-    this.#delay.note({ size: messages, tookMs });
-    const workMs = this.#withoutDelayMs(tookMs);
     const costs = this.#eachMs;
     costs.mixed = this.#nextCostMs(costs.mixed, messages, workMs);
     if (content === 'transfers') costs.transfers = this.#nextCostMs(costs.transfers, messages, workMs);
@@ -51,21 +41,11 @@ export class AdaptiveBlockSize {
     const eachMs = this.#eachMs[content];
     const measured = eachMs === 0 ? most : Math.max(MIN_MESSAGES, Math.floor(this.#aimMs / eachMs));
     const warmed = this.#timeoutMs === null ? most : FIRST_MESSAGES + 2 * this.#processed;
-    // A fixed delay may be why the limit has settled far below what this machine has managed.
-    const isProbe = measured > MIN_MESSAGES && measured < this.#largestInTime / 2 && !this.#delay.isMeasurable;
-    return Math.min(most, isProbe ? Math.floor(PROBE_RATIO * measured) : measured, warmed);
+    return Math.min(most, measured, warmed);
   }
 
   get #aimMs(): number {
     return Math.min(MAX_AIM_MS, Math.max(MIN_AIM_MS, ROUND_SHARE * (this.#timeoutMs ?? 0)));
-  }
-
-  #withoutDelayMs(tookMs: number): number {
-    const delayMs = this.#delay.ms;
-    // A short delay fits in the aim, and costs at most half of the block.
-    if (delayMs <= this.#aimMs / 2) return tookMs;
-    // The delay is an estimate, so a full block that seems to have cost nothing only doubles the limit.
-    return Math.min(tookMs, Math.max(tookMs - delayMs, this.#aimMs / 4));
   }
 
   #nextCostMs(knownMs: number, messages: number, tookMs: number): number {
@@ -83,10 +63,7 @@ export class AdaptiveBlockSize {
   }
 }
 
-/**
- * A leader measures only its own machine, so its blocks may be too slow for the replicas in every round. One failed
- * round usually means an offline leader. Each further one divides the limit by four.
- */
-export function limitForRound(limit: number, round: number): number {
-  return Math.min(limit, Math.max(MIN_MESSAGES, Math.floor(limit / 4 ** (round - 1))));
+/** The part of a limit that consensus allows after failed rounds. */
+export function scaleLimit(limit: number, share = 1): number {
+  return Math.min(limit, Math.max(MIN_MESSAGES, Math.floor(limit * share)));
 }

@@ -37,8 +37,8 @@ export interface ProposalTerms {
   readonly maxBytes?: number | undefined;
   /** The current timeout of round 0, of which the block may take a share. */
   readonly timeoutMs?: number | undefined;
-  /** A late round gets a smaller block. */
-  readonly round?: number | undefined;
+  /** The part of the usual number of transactions that the block may have: below 1 after failed rounds. */
+  readonly share?: number | undefined;
 }
 
 /** Bytes that state hash and tree roots add to a draft header: at most 32 trees of about 110 bytes each. */

@@ -1,4 +1,5 @@
 import { type Behaviour, defineActor, listen, type Peer } from '../../../../runtime/actor/actor.ts';
+import { sleep } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Protocol, ReplyOf, RequestOf } from '../../../../runtime/messaging/protocol.ts';
 import { unasked } from '../../../../runtime/testing/actors/unasked.ts';
@@ -47,6 +48,9 @@ export class Store {
   /** The rows of table `journal`, by hex hash. */
   readonly journal = new Map<string, { number: bigint; bytes: Uint8Array }>();
   reads = 0;
+  /** The time that `stage` reports, and the time that it waits. */
+  hashMs = 0;
+  flushMs = 0;
   /** The request kinds that currently fail. */
   failing = new Set<string>();
   #journaled = 0n;
@@ -113,7 +117,7 @@ export class Store {
     const complete = { ...header, ...set, stateHash: computed, stateTreeHashes: [{ name: 'account', root: computed }] };
     const hash = blockHash(complete);
     this.states.set(toHex(hash), { ...state, hash });
-    return { header: encodeHeader(complete), blockHash: hash };
+    return { header: encodeHeader(complete), blockHash: hash, hashMs: this.hashMs };
   }
 
   commit(hash: Uint8Array): State {
@@ -188,8 +192,11 @@ function persistenceOf(store: Store) {
           actors: store.validators,
           voters: store.validators.map(({ address }) => address),
         }),
-        prehash: () => ({}),
-        stage: (request) => store.stage(request),
+        prehash: () => ({ hashMs: 0 }),
+        stage: async (request) => {
+          if (store.flushMs > 0) await sleep(context.clock, store.flushMs);
+          return store.stage(request);
+        },
         commit: ({ blockHash }) => {
           const { height, hash, timestamp_ms, staged } = store.commit(blockHash);
           context.emit('committed', {

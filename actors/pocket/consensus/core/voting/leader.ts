@@ -26,7 +26,7 @@ import {
 import { isEarlierPrepareQc, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
 import { candidatesWaitMs } from './election.ts';
 import { buildHeaderCertificates, lateVotesWaitMs } from './late-votes.ts';
-import { currentBudget } from './link-budget.ts';
+import { blockShare, currentBudget } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
 import { roundTimeMs } from './pacemaker.ts';
 import { draftMessage, type UnsignedMessage } from './replica.ts';
@@ -98,7 +98,8 @@ function proposeWhenDue(s: State, lead: PlannedLead) {
   const nextMs = tip.timestamp_ms + 1n;
   const hasBeacon = settings.beaconFrom !== null && s.height >= settings.beaconFrom;
   const presentMs = BigInt(Math.floor(wallClockMs(s)));
-  const maxBytes = currentBudget(s);
+  const share = blockShare(s.view.round, s.distant.size > 0);
+  const maxBytes = currentBudget(s, share);
   ask(s, {
     kind: 'propose',
     parent: tip.blockHash,
@@ -106,7 +107,7 @@ function proposeWhenDue(s: State, lead: PlannedLead) {
     timestamp_ms: presentMs > nextMs ? presentMs : nextMs,
     proposer: settings.self,
     timeoutMs: roundTimeMs(s, 0),
-    round: s.view.round,
+    share,
     ...buildHeaderCertificates(s),
     ...(maxBytes !== null && { maxBytes }),
     ...(hasBeacon ? { previousBeacon: tip.beacon ?? tip.blockHash } : {}),

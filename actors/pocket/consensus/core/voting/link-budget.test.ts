@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MIN_BUDGET_BYTES, nextBudget, nextSharedBudget } from './link-budget.ts';
+import { blockShare, MIN_BUDGET_BYTES, nextBudget, nextSharedBudget } from './link-budget.ts';
 
 const MB = 1_000_000;
 const after = (budget: number | null, bytes: number, tookMs: number | null, latencyMs = 0) =>
@@ -10,6 +10,12 @@ test('a slow block lowers the budget to what takes half a round, and a failed on
   assert.equal(after(null, 3 * MB, 1_500), 2 * MB);
   assert.equal(after(4 * MB, 3 * MB, null), 1.5 * MB);
   assert.equal(after(null, 300_000, 60_000), MIN_BUDGET_BYTES);
+});
+
+test('blocks shrink from the third round on, and with distant validators from the second', () => {
+  const shares = (hasDistant: boolean) => [0, 1, 2, 3, 1_000].map((round) => blockShare(round, hasDistant));
+  assert.deepEqual(shares(false), [1, 1, 1 / 4, 1 / 16, 0]);
+  assert.deepEqual(shares(true), [1, 1 / 4, 1 / 16, 1 / 64, 0]);
 });
 
 test('a fast block at most doubles the budget, and never lowers it', () => {

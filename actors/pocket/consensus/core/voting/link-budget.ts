@@ -28,14 +28,19 @@ export interface BlockDelivery {
 }
 
 /**
- * Rule V11. The most bytes of transactions that this validator proposes now, or null for no limit. With distant
- * validators, each failed round divides it by four: the block of that round may have been too large to arrive and be
- * measured.
+ * Rule V11. The part of its limits, in bytes and in transactions, that a leader uses in this round. Each failed round
+ * divides it by four: its block may have been too large to arrive, or too slow for the replicas. Without distant
+ * validators the first one does not count, because it usually means an offline leader.
  */
-export function currentBudget(s: State): number | null {
+export function blockShare(round: number, hasDistant: boolean): number {
+  const failedRounds = hasDistant ? round : Math.max(0, round - 1);
+  return 1 / 4 ** failedRounds;
+}
+
+/** Rule V11. The most bytes of transactions that this validator proposes now, or null for no limit. */
+export function currentBudget(s: State, share: number): number | null {
   const budget = learnedBudget(s);
-  if (budget === null || s.distant.size === 0) return budget;
-  return Math.max(MIN_BUDGET_BYTES, Math.floor(budget / 4 ** s.view.round));
+  return budget === null ? null : Math.max(MIN_BUDGET_BYTES, Math.floor(budget * share));
 }
 
 /** The own limit also applies, because other leaders may have faster uplinks. */
