@@ -126,7 +126,7 @@ test("behind the manual's nginx, a browser's requests share a connection and ski
   assert.deepEqual(await send('/v1/query/tx?general', { hash }), committed);
   assert.equal(handlers!.callCount(), 1);
   assert.ok(connections!.callCount() < 4);
-  assert.equal((await call(`${proxy}/v1/node/crashes`)).status, 200);
+  assert.equal((await call(`${proxy}/v1/node/crashes`, {})).status, 200);
 });
 
 test('a commit is found if its event comes before the reply of the mempool, or is lost', async () => {
