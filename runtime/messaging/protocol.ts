@@ -7,9 +7,14 @@
 export type Lane = 'control' | 'high' | 'normal' | 'bulk';
 export const LANES: readonly Lane[] = ['control', 'high', 'normal', 'bulk'];
 
+/** Field names, which programs of releases up to 0.8.0 may pass and read. */
+type Names = readonly string[];
+
 /** A one-way message or an event. */
 export interface MessageSpec<T> {
   readonly lane: Lane;
+  /** @deprecated Ignored. */
+  readonly fields: Names;
   /** Carries the type only; never set. */
   readonly type?: T;
 }
@@ -18,6 +23,10 @@ export interface MessageSpec<T> {
 export interface RequestSpec<Q, A> {
   readonly lane: Lane;
   readonly timeoutMs: number;
+  /** @deprecated Ignored. */
+  readonly fields: Names;
+  /** @deprecated Ignored. */
+  readonly reply: Names;
   readonly type?: [Q, A];
 }
 
@@ -29,14 +38,16 @@ export interface Protocol {
   readonly tell: Readonly<Record<string, AnyMessage>>;
   readonly ask: Readonly<Record<string, AnyRequestSpec>>;
   readonly emit: Readonly<Record<string, AnyMessage>>;
+  /** @deprecated Ignored. */
+  readonly records: readonly Names[];
 }
 
 /** Declares a one-way message or an event. */
 export function message<T extends object>(lane?: Lane): MessageSpec<T>;
 /** @deprecated The field names are ignored. */
 export function message<T extends object>(lane?: Lane, fields?: readonly (keyof T & string)[]): MessageSpec<T>;
-export function message(lane: Lane = 'normal'): AnyMessage {
-  return { lane };
+export function message(lane: Lane = 'normal', fields: Names = []): AnyMessage {
+  return { lane, fields };
 }
 
 /** Declares a request and its reply. */
@@ -48,8 +59,13 @@ export function request<Q extends object, A extends object>(
   fields?: readonly (keyof Q & string)[],
   reply?: readonly (keyof A & string)[],
 ): RequestSpec<Q, A>;
-export function request(lane: Lane = 'normal', timeoutMs = 5_000): AnyRequestSpec {
-  return { lane, timeoutMs };
+export function request(
+  lane: Lane = 'normal',
+  timeoutMs = 5_000,
+  fields: Names = [],
+  reply: Names = [],
+): AnyRequestSpec {
+  return { lane, timeoutMs, fields, reply };
 }
 
 /** Declares a protocol; parts that are absent are empty. */
@@ -64,10 +80,16 @@ export function defineProtocol<
     ask?: A;
     emit?: E;
     /** @deprecated Ignored. */
-    records?: readonly (readonly string[])[];
+    records?: readonly Names[];
   },
-): { name: string; tell: T; ask: A; emit: E } {
-  return { name, tell: parts.tell ?? ({} as T), ask: parts.ask ?? ({} as A), emit: parts.emit ?? ({} as E) };
+): { name: string; tell: T; ask: A; emit: E; records: readonly Names[] } {
+  return {
+    name,
+    tell: parts.tell ?? ({} as T),
+    ask: parts.ask ?? ({} as A),
+    emit: parts.emit ?? ({} as E),
+    records: parts.records ?? [],
+  };
 }
 
 export type MessageOf<S> = S extends MessageSpec<infer T> ? T : never;
