@@ -22,7 +22,7 @@ const BEATS_PER_CPU_READING = 2;
 
 /**
  * Runs the actor of this thread. An entry file calls it once.
- * @param load imports the module with the actor's definition, when the supervisor requests it
+ * @param load gives the module with the actor's definition. A bundle has evaluated it before this call
  * @param started called once the actor is ready
  */
 export function serveActor(load: Load, started: () => void = () => undefined): void {

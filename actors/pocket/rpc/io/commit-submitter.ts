@@ -1,3 +1,4 @@
+import { attempt } from '../../../../runtime/util/attempt.ts';
 import type { SubmitResult } from '../../api/routes/transactions/broadcast.ts';
 import { type ByteList, LENGTH_BYTES } from '../../chain/encoding/byte-list.ts';
 import { isAccepted, RESULT_COMMITTED, RESULT_OK } from '../../chain/transactions/submission-codes.ts';
@@ -76,7 +77,8 @@ export class CommitSubmitter {
 
   #report(waiter: Waiter): void {
     const { hash, list, result } = waiter;
-    const json = this.#memory.transferJson(result.hash, hash, list.subarray(LENGTH_BYTES));
+    // An error must not reach the other waiters.
+    const json = attempt(() => this.#memory.transferJson(result.hash, hash, list.subarray(LENGTH_BYTES))) ?? null;
     if (json === null) void this.#readAndReport(waiter);
     else this.#sendCommitted(waiter, json);
   }
