@@ -55,7 +55,7 @@ export class ParamCache {
   }
 
   #spanOf(height: bigint): Span | null {
-    if (height === this.#tip.height) this.#span ??= spanAt(height);
+    if (this.#span === null && height === this.#tip.height) this.#span = spanAt(height);
     const span = this.#span;
     return span !== null && span.first <= height && height <= span.last ? span : null;
   }
