@@ -25,9 +25,7 @@ export async function measureReads(
     for (const length of splitIntoTurns(warmUp)) await measureRound(length);
     const rounds: Turn[][] = [];
     for (const length of splitIntoTurns(seconds)) rounds.push(await measureRound(length));
-    // The first merge is of the transfers of earlier workloads, which have paid for a merge each.
-    const inherited = rounds.find((round) => round.some(({ index_merges }) => index_merges === 1));
-    return rounds.filter((round) => round !== inherited || rounds.length === 1).flat();
+    return rounds.flat();
   } finally {
     for (const one of wallets) one.close();
   }

@@ -1,6 +1,6 @@
 /** The workloads that send as many transfers as a network commits. */
 import { urlsOf } from './network.ts';
-import { choosePending, sendingSeconds, splitIntoTurns } from './schedule.ts';
+import { choosePending, sendingSeconds, turnsWithMerge } from './schedule.ts';
 import { type Contender, followIndex, runRound, type Settings, type Turn } from './turns.ts';
 import { createDriver, endlessLoop, waitForEdge } from './under-load.ts';
 import { Wallets } from './wallets.ts';
@@ -97,11 +97,14 @@ async function saturate(
   const turns: Turn[] = [];
   try {
     for (const [measurement, total] of phases) {
-      for (const seconds of splitIntoTurns(total)) {
-        await runRound(contenders, async (contender, at) => {
+      const row: Turn[] = [];
+      for (const seconds of turnsWithMerge(total, row)) {
+        const round = await runRound(contenders, (contender, at) => {
           const earlier = turns.filter(({ system }) => system === contender.system);
-          turns.push(await takeTurn(contender, loops[at]!, [measurement, seconds], earlier));
+          return takeTurn(contender, loops[at]!, [measurement, seconds], earlier);
         });
+        row.push(...round);
+        turns.push(...round);
       }
     }
     return turns.filter(({ measurement }) => measurement !== WARM_UP);

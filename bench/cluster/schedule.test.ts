@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { choosePending, sendingSeconds, splitIntoTurns } from './schedule.ts';
+import { choosePending, sendingSeconds, splitIntoTurns, turnsWithMerge } from './schedule.ts';
 
 /** The pending transfers of eight turns. */
 function play(candidates: readonly number[], rateOf: (pending: number, turn: number) => number): number[] {
@@ -42,4 +42,16 @@ test('neither the cold turn nor the measured turns change the choice', () => {
 
 test('a given pending applies to every turn', () => {
   assert.deepEqual(new Set(play([5], () => 1)), new Set([5]));
+});
+
+test('a row of a merge cycle goes on until a merge has ended in it, within a limit', () => {
+  const countRounds = (seconds: number, mergeRound: number): number => {
+    const taken: { system: string; index_merges?: number }[] = [];
+    let rounds = 0;
+    for (const _ of turnsWithMerge(seconds, taken)) {
+      taken.push({ system: 'Potoroo', index_merges: Number(++rounds === mergeRound) }, { system: 'CometBFT' });
+    }
+    return rounds;
+  };
+  assert.deepEqual([countRounds(96, 3), countRounds(96, 10), countRounds(96, 99), countRounds(24, 10)], [8, 10, 20, 2]);
 });

@@ -1,15 +1,34 @@
 import { mean } from '../support/sums.ts';
 import type { Row } from './table.ts';
 
-/** Long enough for two segments of Potoroo's index, and shorter than the 15 s after which a tip is overdue. */
+/** Shorter than the 15 s after which a tip is overdue. */
 const TURN_SECONDS = 12;
-/** Potoroo merges its index after 16 segments, so these turns include a merge. */
+/** About the least time from one merge of Potoroo's index to the next. */
 export const MERGE_CYCLE_SECONDS = 8 * TURN_SECONDS;
+/** A turn adds at least one segment, and 16 are merged. */
+const MAX_EXTRA_TURNS = 12;
 
 /** The lengths of the fewest equal turns that add up to `seconds`. */
 export function splitIntoTurns(seconds: number, longest = TURN_SECONDS): number[] {
   const count = Math.ceil(seconds / longest);
   return Array.from({ length: count }, () => seconds / count);
+}
+
+/**
+ * The turns of a row at full load. One that is as long as a merge cycle goes on until each system has finished a merge
+ * in it, or the next workload's warm-up would hide that cost.
+ * @param taken the row's turns of all systems, to which the caller adds
+ */
+export function* turnsWithMerge(
+  seconds: number,
+  taken: readonly Pick<Row, 'system' | 'index_merges'>[],
+): Generator<number> {
+  yield* splitIntoTurns(seconds);
+  if (seconds < MERGE_CYCLE_SECONDS) return;
+  const hasMerged = (name: string): boolean =>
+    taken.some(({ system, index_merges }) => system === name && index_merges);
+  const owesMerge = (): boolean => taken.some(({ system, index_merges }) => index_merges === 0 && !hasMerged(system));
+  for (let extra = 0; extra < MAX_EXTRA_TURNS && owesMerge(); extra++) yield TURN_SECONDS;
 }
 
 /**
