@@ -1,5 +1,5 @@
+import { formatSerialTimes, measureSerialTime, type SerialTime } from './cluster/comparison/serial.ts';
 import { medianOf } from './cluster/median.ts';
-import { formatSerialTimes, measureSerialTime, type SerialTime } from './cluster/serial.ts';
 import { potoroo } from './cluster/validator.ts';
 import { WORKLOAD_OPTIONS, Workload } from './cluster/workload.ts';
 import { COMPARISON_OPTIONS, chooseComparison, pairOf, SIDES } from './support/comparison.ts';

@@ -1,17 +1,17 @@
 import { writeResult } from '../support/measure.ts';
 import { choices, parseOptions, wholeNumber } from '../support/options.ts';
+import { poolTurns } from './comparison/pool.ts';
+import { measureIdle, measureLight, measureWarmIdle, QUICK_BLOCKS } from './comparison/quiet.ts';
+import { measureReads } from './comparison/reads.ts';
+import { formatReport, HEADLINES } from './comparison/report.ts';
+import { measureBusy, measureSaturated, measureSustained, measureWallets } from './comparison/saturation.ts';
+import { MERGE_CYCLE_SECONDS } from './comparison/schedule.ts';
+import { measureSerialTime, type SerialTime } from './comparison/serial.ts';
+import { type Contender, type Settings, type Turn, withContenders } from './comparison/turns.ts';
 import { groupRows, medianRows } from './median.ts';
-import { poolTurns } from './pool.ts';
-import { measureIdle, measureLight, measureWarmIdle, QUICK_BLOCKS } from './quiet.ts';
 import { computeRatios } from './ratios.ts';
-import { measureReads } from './reads.ts';
-import { formatReport, HEADLINES } from './report.ts';
-import { measureBusy, measureSaturated, measureSustained, measureWallets } from './saturation.ts';
-import { MERGE_CYCLE_SECONDS } from './schedule.ts';
-import { measureSerialTime, type SerialTime } from './serial.ts';
 import { BASELINE, chooseSystems, planRuns, SYSTEM_OPTIONS } from './systems.ts';
 import { formatProfile, formatReads, formatTable, type Row } from './table.ts';
-import { type Contender, type Settings, type Turn, withContenders } from './turns.ts';
 import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from './workload.ts';
 
 /** Workloads that follow each other on one new chain for each system. */

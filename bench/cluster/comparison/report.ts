@@ -1,10 +1,10 @@
-import { describeMachine, today } from '../support/measure.ts';
-import { formatRatios, type Headline } from './ratios.ts';
+import { describeMachine, today } from '../../support/measure.ts';
+import { formatRatios, type Headline } from '../ratios.ts';
+import { BASELINE } from '../systems.ts';
+import { computeCpuShares, formatReads, formatTable, formatValidators, type Row } from '../table.ts';
 import { READ_LOAD } from './reads.ts';
 import { FIRST_MINUTE } from './saturation.ts';
 import { formatSerialTimes, type SerialTime } from './serial.ts';
-import { BASELINE } from './systems.ts';
-import { computeCpuShares, formatReads, formatTable, formatValidators, type Row } from './table.ts';
 
 export const HEADLINES: readonly Headline<Row>[] = [
   ['saturated, transfers/s', 'saturated', (row) => row.payments_per_s],

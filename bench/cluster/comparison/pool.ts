@@ -1,5 +1,5 @@
-import { sum } from '../support/sums.ts';
-import { sumByName } from './threads.ts';
+import { sum } from '../../support/sums.ts';
+import { sumByName } from '../threads.ts';
 import type { Turn } from './turns.ts';
 
 type Percentiles = NonNullable<Turn['latency_ms']>;

@@ -1,10 +1,10 @@
 /** The workloads that send as many transfers as a network commits. */
-import { urlsOf } from './network.ts';
+import { urlsOf } from '../network.ts';
+import { createDriver, endlessLoop, waitForEdge } from '../under-load.ts';
+import { Wallets } from '../wallets.ts';
+import { type Driver, deductUnindexed, measureDuring } from '../window.ts';
 import { choosePending, sendingSeconds, turnsWithMerge } from './schedule.ts';
 import { type Contender, followIndex, runRound, type Settings, type Turn } from './turns.ts';
-import { createDriver, endlessLoop, waitForEdge } from './under-load.ts';
-import { Wallets } from './wallets.ts';
-import { type Driver, deductUnindexed, measureDuring } from './window.ts';
 
 export const FIRST_MINUTE = 'first minute';
 const WARM_UP = 'warm-up';

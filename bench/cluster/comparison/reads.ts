@@ -1,13 +1,13 @@
 /** The workload of readers beside a steady flow of transfers. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { urlsOf } from './network.ts';
-import { type Query, Readers } from './readers.ts';
+import { urlsOf } from '../network.ts';
+import { type Query, Readers } from '../readers.ts';
+import { waitForEdge } from '../under-load.ts';
+import { Wallets } from '../wallets.ts';
+import { measureDuring } from '../window.ts';
+import type { Workload } from '../workload.ts';
 import { splitIntoTurns } from './schedule.ts';
 import { type Contender, followIndex, runRound, type Settings, type Turn } from './turns.ts';
-import { waitForEdge } from './under-load.ts';
-import { Wallets } from './wallets.ts';
-import { measureDuring } from './window.ts';
-import type { Workload } from './workload.ts';
 
 /** The transfers that go on during the reads. */
 export const READ_LOAD = { wallets: 1_000, rate: 500 };

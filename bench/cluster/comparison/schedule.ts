@@ -1,5 +1,5 @@
-import { mean } from '../support/sums.ts';
-import type { Row } from './table.ts';
+import { mean } from '../../support/sums.ts';
+import type { Row } from '../table.ts';
 
 /** Shorter than the 15 s after which a tip is overdue. */
 const TURN_SECONDS = 12;

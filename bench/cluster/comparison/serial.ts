@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../../test/support/command.ts';
-import { scrape } from '../support/exposition.ts';
-import { table } from '../support/table.ts';
+import { until } from '../../../test/support/command.ts';
+import { scrape } from '../../support/exposition.ts';
+import { table } from '../../support/table.ts';
+import { type Network, urlsOf, withNetwork } from '../network.ts';
+import { createDriver } from '../under-load.ts';
+import type { System } from '../validator.ts';
+import type { Workload } from '../workload.ts';
 import { HeightTimes } from './height-times.ts';
-import { type Network, urlsOf, withNetwork } from './network.ts';
-import { createDriver } from './under-load.ts';
-import type { System } from './validator.ts';
-import type { Workload } from './workload.ts';
 
 const BLOCK_TRANSFERS = 4_000;
 /** Long enough for a block's transfers to be admitted before it is proposed. */

@@ -1,9 +1,9 @@
-import { type Network, type NetworkPlan, withNetwork } from './network.ts';
-import { freeze, thaw } from './process.ts';
-import type { Row } from './table.ts';
-import type { IndexState, System } from './validator.ts';
-import type { LoadMetrics } from './window.ts';
-import type { Workload } from './workload.ts';
+import { type Network, type NetworkPlan, withNetwork } from '../network.ts';
+import { freeze, thaw } from '../process.ts';
+import type { Row } from '../table.ts';
+import type { IndexState, System } from '../validator.ts';
+import type { LoadMetrics } from '../window.ts';
+import type { Workload } from '../workload.ts';
 
 /** The options of `cluster` for one workload. Durations are in seconds, for each system. */
 export interface Settings {

@@ -1,13 +1,13 @@
 /** The workloads that leave most of the machine idle. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LoadSupply } from '../../local-network/load/driver.ts';
-import type { Network } from './network.ts';
-import { thaw } from './process.ts';
+import type { LoadSupply } from '../../../local-network/load/driver.ts';
+import type { Network } from '../network.ts';
+import { thaw } from '../process.ts';
+import { BASELINE } from '../systems.ts';
+import { createDriver, waitForEdge } from '../under-load.ts';
+import { type Driver, measureDuring } from '../window.ts';
 import { splitIntoTurns } from './schedule.ts';
-import { BASELINE } from './systems.ts';
 import { type Contender, runRound, type Settings, type Turn } from './turns.ts';
-import { createDriver, waitForEdge } from './under-load.ts';
-import { type Driver, measureDuring } from './window.ts';
 
 /** Transfers per second. */
 const LIGHT_RATE = 50;
