@@ -1,7 +1,7 @@
 import { attempt } from '../../../../runtime/util/attempt.ts';
 import type { SubmitResult } from '../../api/routes/transactions/broadcast.ts';
 import { type ByteList, LENGTH_BYTES } from '../../chain/encoding/byte-list.ts';
-import { isAccepted, RESULT_COMMITTED, RESULT_OK } from '../../chain/transactions/submission-codes.ts';
+import { isAccepted, RESULT_COMMITTED } from '../../chain/transactions/submission-codes.ts';
 import { toJson } from '../core/json.ts';
 import { renderIndexed } from '../core/render.ts';
 import { CommitWatch, type WaitEnd, type Watched } from '../core/submit/commit-watch.ts';
@@ -99,7 +99,7 @@ export class CommitSubmitter {
 
   #sendCommitted({ result: { code, hash, message }, reply }: Waiter, json: string): void {
     const { metrics, position } = this.#context;
-    const reason = code === RESULT_OK ? '""' : JSON.stringify(message);
+    const reason = JSON.stringify(message);
     metrics.commitWaits.inc({ outcome: 'committed' });
     reply.send(`{"code":${code},"hash":"${hash}","message":${reason},"committed":${json}}`, position.headers());
   }

@@ -14,7 +14,7 @@ export type Content = 'transfers' | 'mixed';
 
 /**
  * Limits a proposal to the messages that this machine has recently processed in a quarter of a round. Under load, blocks
- * get smaller instead of late, so rounds do not time out.
+ * shrink, so rounds do not time out.
  */
 export class AdaptiveBlockSize {
   /** Null until a proposal has had a round to fit in. */
