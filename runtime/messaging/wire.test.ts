@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { pack, unpack } from 'msgpackr/pack';
 import { estimateSize, type Frame, FrameCodec, OP } from './wire.ts';
 
 const codecs = () => [new FrameCodec(), new FrameCodec()] as const;
@@ -121,6 +122,25 @@ test('an encoded frame owns its buffer, so that it can be transferred', () => {
   const [sender] = codecs();
   const bytes = sender.encode(frame([]));
   assert.equal(bytes.byteLength, bytes.buffer.byteLength);
+});
+
+test('frames of any size can be transferred, carry nothing else, and leave the results of other encoders intact', () => {
+  const [sender, receiver] = codecs();
+  const message = fc.tuple(fc.nat(60_000), fc.nat(6_000), fc.boolean());
+  fc.assert(
+    fc.property(message, ([length, letters, failsFirst]) => {
+      const body = { nested: { bytes: new Uint8Array(length).fill(7) }, text: 'x'.repeat(letters) };
+      const foreign = pack({ length });
+      if (failsFirst) assert.throws(() => sender.encode(frame([body, Symbol()])));
+      const encoded = sender.encode(frame([body]));
+      const bytes = structuredClone(encoded, { transfer: [encoded.buffer] });
+      pack('x'.repeat(100));
+      assert.deepEqual(receiver.decode(bytes), frame([body]));
+      const spare = new Uint8Array(bytes.buffer, bytes.length);
+      assert.ok(spare.length <= bytes.length / 2 && spare.every((byte) => byte === 0));
+      assert.deepEqual(unpack(foreign), { length });
+    }),
+  );
 });
 
 test('garbage gives a coded error', () => {

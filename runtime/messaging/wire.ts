@@ -1,4 +1,4 @@
-import { Packr, RESET_BUFFER_MODE, Unpackr } from 'msgpackr/pack';
+import { Packr, RESET_BUFFER_MODE, REUSE_BUFFER_MODE, Unpackr } from 'msgpackr/pack';
 import { CodedError, type ErrorRecord, invariant } from '../errors.ts';
 
 /** Frames between threads are msgpack. Their bytes are never hashed, signed or stored. */
@@ -51,6 +51,11 @@ const ENVELOPE_ITEMS = 8;
 /** After a larger frame, the thread's packing buffer is released. It would count against the actor's memory limit. */
 const MAX_KEPT_BYTES = 6 << 20;
 
+/** A frame with this many binary bytes is packed into its own buffer. For fewer, a second copy is cheaper. */
+const MIN_BULK_BYTES = 16_384;
+/** The room in that buffer for new shapes, and the depth to which its content is measured. */
+const SPARE_BYTES = 4_096;
+const MEASURED_DEPTH = 8;
 /** The shapes that have ids of one byte. A further one takes the id of the oldest. A busy link uses about 20. */
 const MAX_SHAPES = 64;
 
@@ -68,9 +73,9 @@ export class FrameCodec {
   /** Returns a new buffer that can be transferred. */
   encode(frame: Frame): Uint8Array<ArrayBuffer> {
     try {
-      // Every frame is packed into the same buffer and then copied out, which reduces garbage.
-      const bytes = new Uint8Array(this.#packr.pack(flatten(frame, this.#encoded), RESET_BUFFER_MODE));
-      if (bytes.length > MAX_KEPT_BYTES) this.#packr.useBuffer(Buffer.allocUnsafeSlow(Buffer.poolSize));
+      const items = flatten(frame, this.#encoded);
+      const bulk = frame.envelopes.reduce((sum, { body }) => sum + binaryBytes(body, 2), 0);
+      const bytes = bulk < MIN_BULK_BYTES ? packAndCopy(this.#packr, items) : packInPlace(this.#packr, items, bulk);
       this.#encoded++;
       return bytes;
     } catch (error) {
@@ -97,6 +102,42 @@ export class FrameCodec {
 function createPackr(): Packr {
   // A bigint may exceed 64 bits.
   return new Packr({ sequential: true, maxOwnStructures: MAX_SHAPES, useBigIntExtension: true });
+}
+
+/** Packs into the buffer that all encoders of this thread share, and copies the result out. */
+function packAndCopy(packr: Packr, items: unknown[]): Uint8Array<ArrayBuffer> {
+  const bytes = new Uint8Array(packr.pack(items, RESET_BUFFER_MODE));
+  if (bytes.length > MAX_KEPT_BYTES) packr.useBuffer(Buffer.allocUnsafeSlow(Buffer.poolSize));
+  return bytes;
+}
+
+/** Packs into a new buffer, so that a batch or a block is copied only once on its way to another thread. */
+function packInPlace(packr: Packr, items: unknown[], bulkBytes: number): Uint8Array<ArrayBuffer> {
+  // These modes return the shared buffer itself. Other encoders may still use what it has before the position.
+  const shared = packr.pack(null, REUSE_BUFFER_MODE | RESET_BUFFER_MODE);
+  const { position } = packr;
+  // Small values need up to as much again for their tags and lengths.
+  const own = Buffer.allocUnsafeSlow(bulkBytes + 2 * (payload(items, MEASURED_DEPTH) - bulkBytes) + SPARE_BYTES);
+  packr.useBuffer(own);
+  try {
+    const packed = packr.pack(items);
+    // Without room, msgpackr has moved to a much larger buffer.
+    if (packed.buffer !== own.buffer) return new Uint8Array(packed);
+    // The receiver gets the whole buffer, and must not find old memory in it.
+    return new Uint8Array(own.fill(0, packed.length).buffer, 0, packed.length);
+  } finally {
+    packr.useBuffer(shared);
+    packr.position = position;
+  }
+}
+
+/** The bytes in the binary fields of nested objects. Lists are skipped, because they can be long. */
+function binaryBytes(value: unknown, depth: number): number {
+  if (value instanceof Uint8Array) return value.length;
+  if (depth === 0 || typeof value !== 'object' || value?.constructor !== Object) return 0;
+  let sum = 0;
+  for (const key in value) sum += binaryBytes(value[key as never], depth - 1);
+  return sum;
 }
 
 /** A frame is one list, because a record for each envelope is slower to write. */
