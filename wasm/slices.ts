@@ -53,6 +53,11 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   return whole;
 }
 
+/** For keeping bytes that do not change: the view itself if it has most of its buffer, and otherwise a copy. */
+export function withoutSlack(bytes: Uint8Array): Uint8Array {
+  return 4 * bytes.length >= 3 * bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
+}
+
 /** True if `a` from `aStart` and `b` from `bStart` have the same `length` bytes. */
 export function equalRanges(a: Uint8Array, aStart: number, b: Uint8Array, bStart: number, length: number): boolean {
   for (let i = 0; i < length; i++) if (a[aStart + i] !== b[bStart + i]) return false;

@@ -28,7 +28,7 @@ export class MemoryJournal implements NodeJournal {
 
   append(s: State, input: Input, nowMs: number) {
     if (this.#records.length > 0)
-      this.#write(encodeInput(this.#records.length, { nowMs, number: s.nextNumber, input }));
+      this.#write(Buffer.from(encodeInput(this.#records.length, { nowMs, number: s.nextNumber, input })));
   }
 
   follow(s: State) {

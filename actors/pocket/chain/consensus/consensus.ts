@@ -154,10 +154,11 @@ export function encodeConsensusMessage(message: ConsensusMessage): Uint8Array {
 /**
  * Reads a message and checks its form. The block and the justify QC inside are not decoded; that the block has the
  * hash that the message names is for the caller to check.
+ * @param inPlace as for `decodeCanonical`
  * @throws CONSENSUS_*
  */
-export function decodeConsensusMessage(bytes: Uint8Array): ConsensusMessage {
-  const wire = decodeCanonical(MESSAGE, bytes);
+export function decodeConsensusMessage(bytes: Uint8Array, inPlace = false): ConsensusMessage {
+  const wire = decodeCanonical(MESSAGE, bytes, inPlace);
   ensureVersion(wire.version, CONSENSUS_VERSION, 'CONSENSUS', 'consensus');
   ensure(wire.partialSignature !== undefined, 'CONSENSUS', 'partial_signature', 'is missing');
   const { type, height, step, round, networkId, partialSignature } = wire;

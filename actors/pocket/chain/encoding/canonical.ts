@@ -69,7 +69,7 @@ function encodeGenerally<D extends DescMessage>(schema: D, init: MessageInitShap
 /**
  * Decodes untrusted bytes and rejects any encoding but the canonical one. The result shares no memory with the input,
  * so keeping a field does not pin a network buffer.
- * @param inPlace set if the input is already a copy; the result then has views into it
+ * @param inPlace set if the input never changes and may be retained; the result then has views into it
  */
 export function decodeCanonical<D extends DescMessage>(
   format: Format<D>,

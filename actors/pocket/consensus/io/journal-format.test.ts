@@ -78,7 +78,10 @@ const head = record({ circumstances: fc.string(), memory: tree }) as unknown as 
 const journal = record({ head, inputs: fc.array(taken, { maxLength: 5 }) });
 
 function encode(one: { head: Head; inputs: readonly JournaledInput[] }): Buffer {
-  return Buffer.concat([encodeHead(one.head), ...one.inputs.map((each, index) => encodeInput(index + 1, each))]);
+  return Buffer.concat([
+    encodeHead(one.head),
+    ...one.inputs.map((each, index) => Buffer.from(encodeInput(index + 1, each))),
+  ]);
 }
 
 /** Asserts that the records read are a prefix of those written. */
@@ -135,7 +138,7 @@ test('a duplicated, missing or reordered record ends the journal', () => {
     (number): JournaledInput => ({ nowMs: 5, number, input: { kind: 'executed', id: number } }),
   );
   const start = encodeHead({ circumstances: '', memory: {} as Head['memory'] });
-  const [one, two, three] = inputs.map((each, index) => encodeInput(index + 1, each));
+  const [one, two, three] = inputs.map((each, index) => Buffer.from(encodeInput(index + 1, each)));
   const count = (...records: Uint8Array[]) => scanRecords(Buffer.concat([start, ...records])).payloads.length;
   assert.deepEqual(
     [count(one!, two!, three!), count(one!, one!), count(one!, three!), count(two!, one!)],

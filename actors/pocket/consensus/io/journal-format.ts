@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { Packr, RESET_BUFFER_MODE } from 'msgpackr/pack';
+import { Packr, RESERVE_START_SPACE, RESET_BUFFER_MODE } from 'msgpackr/pack';
 import type { JournaledInput } from '../core/recovery.ts';
 import type { SavedState } from '../core/saved-state.ts';
 
@@ -29,12 +29,12 @@ const inputPackr = new Packr({ moreTypes: true, useBigIntExtension: true });
 
 /** Encodes a journal that has no inputs yet. */
 export function encodeHead(head: Head): Uint8Array {
-  return Buffer.concat([MAGIC, record(0, packr.pack(head, RESET_BUFFER_MODE))]);
+  return Buffer.concat([MAGIC, record(0, packr, head)]);
 }
 
-/** Encodes an input record. The first input has sequence 1. */
+/** Encodes an input record. The first input has sequence 1. The result is valid until this thread packs anything else. */
 export function encodeInput(sequence: number, taken: JournaledInput): Uint8Array {
-  return record(sequence, inputPackr.pack(taken, RESET_BUFFER_MODE));
+  return record(sequence, inputPackr, taken);
 }
 
 /** The result does not share memory with the file. @throws if the payload was not written by `encodeHead` */
@@ -72,12 +72,11 @@ export function scanRecords(bytes: Uint8Array): { payloads: Uint8Array[]; whole:
   return { payloads, whole: payloads.length > 0 ? whole : 0 };
 }
 
-/** Copies the payload, so a packer can reuse its buffer. It would otherwise abandon megabytes every few blocks. */
-function record(sequence: number, payload: Uint8Array): Uint8Array {
-  const bytes = Buffer.allocUnsafe(PREFIX_BYTES + payload.length);
-  bytes.writeUInt32BE(payload.length);
+/** A view of the packer's buffer, which it reuses. It would otherwise abandon megabytes every few blocks. */
+function record(sequence: number, packer: Packr, payload: object): Uint8Array {
+  const bytes = packer.pack(payload, RESET_BUFFER_MODE | RESERVE_START_SPACE | PREFIX_BYTES);
+  bytes.writeUInt32BE(bytes.length - PREFIX_BYTES);
   bytes.writeUInt32BE(sequence, SEQUENCE_AT);
-  bytes.set(payload, PREFIX_BYTES);
   bytes.writeUInt32BE(checksum(bytes), CRC_AT);
   return bytes;
 }

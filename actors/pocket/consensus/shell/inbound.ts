@@ -1,3 +1,4 @@
+import { withoutSlack } from '../../../../wasm/slices.ts';
 import { decodeConsensusMessage, verifyConsensusMessage } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
@@ -19,7 +20,7 @@ type Verdict =
 /** Decodes and verifies a message from a peer. The cheap checks run before the signature check. */
 export function validateMessage(state: State | null, from: Uint8Array, bytes: Uint8Array, nowMs: number): Verdict {
   try {
-    const decoded = decodeConsensusMessage(bytes);
+    const decoded = decodeConsensusMessage(withoutSlack(bytes), true);
     const message = equalBytes(decoded.address, from) ? decoded : { ...decoded, via: from };
     if (!state) return { kind: 'ignored', reason: 'starting' };
     if (message.networkId !== state.settings.networkId) return { kind: 'ignored', reason: 'other_network' };

@@ -1,6 +1,6 @@
 import { invariant } from '../../../../../runtime/errors.ts';
 import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
-import { concatBytes, type Slices, sliceAt } from '../../../../../wasm/slices.ts';
+import { concatBytes, type Slices, sliceAt, withoutSlack } from '../../../../../wasm/slices.ts';
 import { type ByteList, joinByteList, LENGTH_BYTES, splitByteList } from '../../../chain/encoding/byte-list.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
@@ -87,11 +87,11 @@ export class GossipQueue {
   }
 
   /**
-   * Queues a copy of a batch. Returns the number of transactions that were dropped to make room.
+   * Queues a batch, which must not change. Returns the number of transactions that were dropped to make room.
    * @param isGrowthFree if not, a message may cost more than admission has reserved, so none overtakes a transfer
    */
   add({ transactions: list, peerId, isForwarded }: Gossip, nowMs: number, isGrowthFree = true): number {
-    const transactions = splitByteList(new Uint8Array(list));
+    const transactions = splitByteList(withoutSlack(list));
     if (transactions.starts.length === 0) return 0;
     const queue = this.#peers.get(peerId) ?? { batches: [], weight: 0 };
     this.#peers.set(peerId, queue);
