@@ -1,7 +1,7 @@
 import { equalSlices } from '../../../../../wasm/bytes.ts';
 import type { Slices } from '../../../../../wasm/slices.ts';
 import { signatureTag } from '../../../chain/transactions/plain-transfer.ts';
-import type { TransferColumns } from './transfer-columns.ts';
+import type { BatchRows, TransferColumns } from './transfer-columns.ts';
 
 /** Few transfers wait longer for their block. */
 export const KEPT_BLOCKS = 4;
@@ -14,9 +14,7 @@ const MIN_NEW_TRANSFERS = 8;
 /** The number of signature tags. Batch numbers wrap around at it too, which is far more than are kept. */
 const TAGS = 2 ** 16;
 
-interface Kept {
-  readonly transactions: Slices;
-  readonly columns: TransferColumns;
+interface Kept extends BatchRows {
   readonly weight: number;
   readonly untilBlock: number;
 }

@@ -26,6 +26,7 @@ export interface BatchRange {
  */
 export class TransactionBatch {
   readonly transactions: Slices;
+  readonly columns: TransferColumns;
   readonly count: number;
   /** The indexes of the transactions that are not plain transfers, ascending. */
   readonly others: number[] = [];
@@ -38,19 +39,19 @@ export class TransactionBatch {
   /** The indexes of the transactions that were not among the recent transfers, and so have to be hashed. */
   readonly unseen: readonly number[];
   readonly #unseenPlain: number[] = [];
-  readonly #columns: TransferColumns;
   readonly #decoded = new Map<number, PreparedTransaction>();
 
-  constructor(transactions: Slices, networkId: string, recent?: RecentTransfers) {
+  /** @param known supplies the rows that were read before */
+  constructor(transactions: Slices, networkId: string, known?: Pick<RecentTransfers, 'recall'>) {
     const columns = new TransferColumns(transactions.starts.length);
     this.transactions = transactions;
     this.count = transactions.starts.length;
-    this.#columns = columns;
+    this.columns = columns;
     this.parties = columns.parties;
     this.lastHeights = columns.lastHeights;
     this.hashes = columns.hashes;
     this.replayKeys = columns.replayKeys;
-    this.unseen = recent?.recall(transactions, columns) ?? [...transactions.starts.keys()];
+    this.unseen = known?.recall(transactions, columns) ?? [...transactions.starts.keys()];
     if (this.unseen.length > 0) columns.read(transactions, this.unseen, networkId);
     for (const index of this.unseen) (this.isPlain(index) ? this.#unseenPlain : this.others).push(index);
   }
@@ -75,27 +76,27 @@ export class TransactionBatch {
 
   /** Lets later batches reuse the columns of this one. It must be hashed, and its bytes must not change. */
   keepIn(recent: RecentTransfers): void {
-    recent.keep(this.transactions, this.#columns, this.#unseenPlain.length);
+    recent.keep(this.transactions, this.columns, this.#unseenPlain.length);
   }
 
   /** True for a plain transfer whose public key belongs to its sender. */
   isPlain(index: number): boolean {
-    return this.#columns.signatureFields[index] !== 0;
+    return this.columns.signatureFields[index] !== 0;
   }
 
   /** The amount of a plain transfer. */
   amountOf(index: number): bigint {
-    return BigInt(this.#columns.amounts[index]!);
+    return BigInt(this.columns.amounts[index]!);
   }
 
   /** True for a plain transfer with a memo or a maximum fee. */
   hasOptionalFields(index: number): boolean {
-    return this.#columns.maxFees[index] !== 0;
+    return this.columns.maxFees[index] !== 0;
   }
 
   /** True only if a plain transfer allows this fee. Otherwise `maxFeeError` decides. */
   allowsFee(index: number, fee: bigint): boolean {
-    return !this.hasOptionalFields(index) || Number(fee) <= this.#columns.maxFees[index]!;
+    return !this.hasOptionalFields(index) || Number(fee) <= this.columns.maxFees[index]!;
   }
 
   lengthOf(index: number): number {
@@ -165,7 +166,7 @@ export class TransactionBatch {
    */
   signedSlices(indexes: readonly number[]): SignedSlices {
     const { bytes, starts, ends } = pickSlices(this.transactions, indexes);
-    const gaps = pick(this.#columns.signatureFields, indexes);
+    const gaps = pick(this.columns.signatureFields, indexes);
     for (let at = gaps.indexOf(0); at !== -1; at = gaps.indexOf(0, at + 1)) {
       gaps[at] = signatureFieldOf(this.decode(indexes[at]!).bytes);
     }

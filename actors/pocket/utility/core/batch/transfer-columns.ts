@@ -1,10 +1,20 @@
-import { hashSlices } from '../../../../../wasm/hash/hash-slices.ts';
-import { copyWords, equalWords, type Slices, viewOf } from '../../../../../wasm/slices.ts';
+import { sha256Batch } from '../../../../../wasm/hash/sha256-batch.ts';
+import { copyWords, equalRanges, type Slices, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES, PUBLIC_KEY_BYTES } from '../../../chain/encoding/sizes.ts';
 import { FROM_AT, KEY_AT, PlainTransferReader, TO_AT } from '../../../chain/transactions/plain-transfer.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
+
+const NUMBER_BYTES = Float64Array.BYTES_PER_ELEMENT;
+/** Of all columns together. */
+export const ROW_BYTES = 3 * NUMBER_BYTES + Uint32Array.BYTES_PER_ELEMENT + 2 * HASH_BYTES + PARTIES_BYTES;
+
+/** The part of a batch that outlives its admission. */
+export interface BatchRows {
+  readonly transactions: Slices;
+  readonly columns: TransferColumns;
+}
 
 /** What is derived from the bytes of plain transfers, with one row for each transaction. It depends on no state. */
 export class TransferColumns {
@@ -19,13 +29,14 @@ export class TransferColumns {
   readonly signatureFields: Uint32Array;
 
   constructor(count: number) {
-    this.hashes = new Uint8Array(count * HASH_BYTES);
-    this.replayKeys = new Uint8Array(count * HASH_BYTES);
-    this.parties = new Uint8Array(count * PARTIES_BYTES);
-    this.amounts = new Float64Array(count);
-    this.maxFees = new Float64Array(count);
-    this.lastHeights = new Float64Array(count);
-    this.signatureFields = new Uint32Array(count);
+    const buffer = new ArrayBuffer(count * ROW_BYTES);
+    this.amounts = new Float64Array(buffer, 0, count);
+    this.maxFees = new Float64Array(buffer, endOf(this.amounts), count);
+    this.lastHeights = new Float64Array(buffer, endOf(this.maxFees), count);
+    this.signatureFields = new Uint32Array(buffer, endOf(this.lastHeights), count);
+    this.hashes = new Uint8Array(buffer, endOf(this.signatureFields), count * HASH_BYTES);
+    this.replayKeys = new Uint8Array(buffer, endOf(this.hashes), count * HASH_BYTES);
+    this.parties = new Uint8Array(buffer, endOf(this.replayKeys), count * PARTIES_BYTES);
   }
 
   /** Fills the rows of the plain transfers among these ascending indexes, except for their two digests. */
@@ -33,14 +44,11 @@ export class TransferColumns {
     const reader = new PlainTransferReader(bytes, networkId);
     const source = viewOf(bytes);
     const parties = viewOf(this.parties);
-    const keys = { bytes, starts: new Uint32Array(indexes.length), ends: new Uint32Array(indexes.length) };
-    for (let at = 0; at < indexes.length; at++) {
-      const index = indexes[at]!;
+    const plain: number[] = [];
+    for (const index of indexes) {
       const start = starts[index]!;
-      const isPlain = reader.read(start, ends[index]!);
-      keys.starts[at] = isPlain ? reader.signatureField + KEY_AT : start;
-      keys.ends[at] = isPlain ? reader.signatureField + KEY_AT + PUBLIC_KEY_BYTES : start;
-      if (!isPlain) continue;
+      if (!reader.read(start, ends[index]!)) continue;
+      plain.push(index);
       this.amounts[index] = reader.amount;
       this.maxFees[index] = reader.maxFee;
       this.lastHeights[index] = reader.lastHeight;
@@ -48,7 +56,7 @@ export class TransferColumns {
       copyWords(source, start + FROM_AT, parties, index * PARTIES_BYTES, ADDRESS_BYTES);
       copyWords(source, start + TO_AT, parties, index * PARTIES_BYTES + ADDRESS_BYTES, ADDRESS_BYTES);
     }
-    this.#checkKeys(keys, indexes);
+    this.#checkKeys(source, starts, plain);
   }
 
   /** Copies the rows `[first, end)` of `source` to the rows from `to` on. */
@@ -62,13 +70,25 @@ export class TransferColumns {
     this.signatureFields.set(source.signatureFields.subarray(first, end), to);
   }
 
-  #checkKeys(keys: Slices, indexes: readonly number[]): void {
-    const digests = viewOf(hashSlices('sha256', keys));
-    const parties = viewOf(this.parties);
-    for (let at = 0; at < indexes.length; at++) {
-      const index = indexes[at]!;
-      const isOwnKey = equalWords(digests, at * HASH_BYTES, parties, index * PARTIES_BYTES, ADDRESS_BYTES);
-      if (!isOwnKey) this.signatureFields[index] = 0;
-    }
+  #checkKeys(source: DataView, starts: Uint32Array, indexes: readonly number[]): void {
+    const { parties, signatureFields } = this;
+    let input: DataView | undefined;
+    sha256Batch(
+      indexes.length,
+      PUBLIC_KEY_BYTES,
+      (number, buffer, at) => {
+        const index = indexes[number]!;
+        input ??= viewOf(buffer);
+        copyWords(source, starts[index]! + signatureFields[index]! + KEY_AT, input, at, PUBLIC_KEY_BYTES);
+      },
+      (number, digests, at) => {
+        const index = indexes[number]!;
+        if (!equalRanges(digests, at, parties, index * PARTIES_BYTES, ADDRESS_BYTES)) signatureFields[index] = 0;
+      },
+    );
   }
+}
+
+function endOf({ byteOffset, byteLength }: ArrayBufferView): number {
+  return byteOffset + byteLength;
 }

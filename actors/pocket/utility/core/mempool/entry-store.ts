@@ -1,21 +1,36 @@
 import { invariant } from '../../../../../runtime/errors.ts';
 import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
-import { copyBytes, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
-import { fieldBytes, splitBody, writeTransactionHead } from '../../../chain/blocks/body.ts';
+import { copyBytes, equalRanges, type Slices, viewOf } from '../../../../../wasm/slices.ts';
+import { fieldBytes, writeTransactionHead } from '../../../chain/blocks/body.ts';
 import { type ByteList, LENGTH_BYTES } from '../../../chain/encoding/byte-list.ts';
 import { type HashList, hashAt } from '../../../chain/encoding/hash-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { RecentTransfers } from '../batch/recent-transfers.ts';
 import { TransactionBatch } from '../batch/transaction-batch.ts';
+import { type BatchRows, ROW_BYTES, TransferColumns } from '../batch/transfer-columns.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 
 /** The number of a pending transaction. It is reused after removal, so it is not valid across an await. */
 export type Entry = number;
 
-const MIN_ARENA_BYTES = 65_536;
+/** The objects of a batch. Without it, tiny batches would take many times their share. */
+const BATCH_OVERHEAD_BYTES = 2_048;
+/** Compaction builds batches of this many rows, so that blocks can free them one by one. */
+const COMPACTED_ROWS = 2_048;
+/** Batches may take this multiple of the memory of their pending rows, and SPARE_BYTES more. */
+const MAX_WASTE = 4 / 3;
+export const SPARE_BYTES = 4 * 2 ** 20;
 
-/** The bytes, hashes and order of arrival of pending transactions, in typed arrays. They are found by replay key. */
+/** A batch that has pending transactions. */
+interface HeldBatch extends BatchRows {
+  pending: number;
+}
+
+/**
+ * Pending transactions in order of arrival, which are found by replay key. An entry names a row of the batch in which
+ * its transaction arrived, so nothing is copied or parsed again before a proposal.
+ */
 export class EntryStore {
   /** It also has transfers that are not pending, such as deferred gossip. */
   readonly recent = new RecentTransfers();
@@ -25,17 +40,15 @@ export class EntryStore {
   readonly #others = new Map<Entry, PreparedTransaction>();
   /** The same by hex hash. */
   readonly #othersByHash = new Map<string, PreparedTransaction>();
-  #hashes = new Uint8Array();
-  #starts = new Uint32Array();
-  #lengths = new Uint32Array();
+  /** By entry. Null after its removal. */
+  readonly #batches: (HeldBatch | null)[] = [];
+  #rows = new Uint32Array();
   /** A doubly linked list in order of arrival. */
   #newer = new Int32Array();
   #older = new Int32Array();
   #oldest = ABSENT;
   #newest = ABSENT;
-  /** The bytes of the transactions. It is appended to, and replaced by a compact copy when it is full. */
-  #arena = new Uint8Array();
-  #arenaEnd = 0;
+  #heldBytes = 0;
   #bytes = 0;
 
   constructor(networkId: string) {
@@ -48,6 +61,11 @@ export class EntryStore {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** The memory of the batches that have pending transactions. */
+  get heldBytes(): number {
+    return this.#heldBytes;
   }
 
   /** All entries are below this. */
@@ -86,11 +104,13 @@ export class EntryStore {
   findExactly({ replayKeys, hashes }: { replayKeys: HashList; hashes: HashList }, index: number): Entry {
     const entry = this.find(replayKeys, index);
     if (entry === ABSENT) return ABSENT;
-    return equalRanges(this.#hashes, entry * HASH_BYTES, hashes, index * HASH_BYTES, HASH_BYTES) ? entry : ABSENT;
+    const own = this.#batches[entry]!.columns.hashes;
+    return equalRanges(own, this.#rows[entry]! * HASH_BYTES, hashes, index * HASH_BYTES, HASH_BYTES) ? entry : ABSENT;
   }
 
   lengthOf(entry: Entry): number {
-    return this.#lengths[entry]!;
+    const { starts, ends } = this.#batches[entry]!.transactions;
+    return ends[this.#rows[entry]!]! - starts[this.#rows[entry]!]!;
   }
 
   /** Null for a plain transfer. */
@@ -111,20 +131,17 @@ export class EntryStore {
     }
   }
 
-  /** Copies a transaction whose replay key is not in the store. */
+  /** Adds a transaction whose replay key is not in the store. The batch must own its buffer, and must not change. */
   add(batch: TransactionBatch, index: number): Entry {
-    const { bytes, starts, ends } = batch.transactions;
-    const length = batch.lengthOf(index);
-    if (this.#arenaEnd + length > this.#arena.length) this.#compact(length);
+    const held = this.#hold(batch);
     const { size } = this;
     const entry = this.#keys.add(batch.replayKeys, index * HASH_BYTES);
     invariant(this.size > size, 'a replay key is pending at most once');
-    if (entry >= this.#starts.length) this.#grow();
-    copyBytes(batch.hashes, index * HASH_BYTES, (index + 1) * HASH_BYTES, this.#hashes, entry * HASH_BYTES);
-    this.#starts[entry] = this.#arenaEnd;
-    this.#lengths[entry] = length;
-    this.#arenaEnd = copyBytes(bytes, starts[index]!, ends[index]!, this.#arena, this.#arenaEnd);
-    this.#bytes += length;
+    if (entry >= this.#rows.length) this.#grow();
+    held.pending++;
+    this.#batches[entry] = held;
+    this.#rows[entry] = index;
+    this.#bytes += batch.lengthOf(index);
     const other = batch.other(index);
     if (other !== null) {
       this.#others.set(entry, other);
@@ -143,13 +160,19 @@ export class EntryStore {
     const other = this.other(entry);
     if (other !== null) this.#othersByHash.delete(other.hashHex);
     this.#others.delete(entry);
-    this.#bytes -= this.#lengths[entry]!;
+    this.#bytes -= this.lengthOf(entry);
+    const held = this.#batches[entry]!;
+    this.#batches[entry] = null;
+    if (--held.pending === 0) this.#heldBytes -= memoryOf(held);
   }
 
   hashesOf(entries: readonly Entry[]): HashList {
     const list = new Uint8Array(entries.length * HASH_BYTES);
     let at = 0;
-    for (const entry of entries) at = copyBytes(this.#hashes, entry * HASH_BYTES, (entry + 1) * HASH_BYTES, list, at);
+    for (const entry of entries) {
+      const start = this.#rows[entry]! * HASH_BYTES;
+      at = copyBytes(this.#batches[entry]!.columns.hashes, start, start + HASH_BYTES, list, at);
+    }
     return list;
   }
 
@@ -161,11 +184,11 @@ export class EntryStore {
 
   /** A copy of these transactions. */
   toList(entries: readonly Entry[]): ByteList {
-    const list = new Uint8Array(entries.reduce((sum, entry) => sum + LENGTH_BYTES + this.#lengths[entry]!, 0));
+    const list = new Uint8Array(entries.reduce((sum, entry) => sum + LENGTH_BYTES + this.lengthOf(entry), 0));
     const view = viewOf(list);
     let at = 0;
     for (const entry of entries) {
-      view.setUint32(at, this.#lengths[entry]!);
+      view.setUint32(at, this.lengthOf(entry));
       at = this.#copy(entry, list, at + LENGTH_BYTES);
     }
     return list;
@@ -173,22 +196,52 @@ export class EntryStore {
 
   /** A copy of these transactions, hashed and decoded. Its buffer is a block body. */
   toBatch(entries: readonly Entry[]): TransactionBatch {
-    const body = new Uint8Array(entries.reduce((sum, entry) => sum + fieldBytes(this.#lengths[entry]!), 0));
-    let at = 0;
-    for (const entry of entries) at = this.#copy(entry, body, writeTransactionHead(body, at, this.#lengths[entry]!));
-    const batch = new TransactionBatch(splitBody(body), this.#networkId, this.recent);
-    for (const index of batch.unseen) {
-      const entry = entries[index]!;
-      copyBytes(this.#hashes, entry * HASH_BYTES, (entry + 1) * HASH_BYTES, batch.hashes, index * HASH_BYTES);
-      this.#keys.copyKey(entry, batch.replayKeys, index * HASH_BYTES);
-    }
+    const recall = (_: Slices, columns: TransferColumns): number[] => {
+      this.#copyRows(entries, columns);
+      return this.hasOthers ? [...entries.keys()].filter((index) => columns.signatureFields[index] === 0) : [];
+    };
+    const batch = new TransactionBatch(this.#toBody(entries), this.#networkId, { recall });
     for (const index of batch.others) batch.adopt(index, this.#others.get(entries[index]!)!);
     return batch;
   }
 
+  #toBody(entries: readonly Entry[]): Slices {
+    const bytes = new Uint8Array(entries.reduce((sum, entry) => sum + fieldBytes(this.lengthOf(entry)), 0));
+    const [starts, ends] = [new Uint32Array(entries.length), new Uint32Array(entries.length)];
+    for (let index = 0, at = 0; index < entries.length; index++) {
+      starts[index] = writeTransactionHead(bytes, at, this.lengthOf(entries[index]!));
+      at = this.#copy(entries[index]!, bytes, starts[index]!);
+      ends[index] = at;
+    }
+    return { bytes, starts, ends };
+  }
+
   #copy(entry: Entry, target: Uint8Array, at: number): number {
-    const start = this.#starts[entry]!;
-    return copyBytes(this.#arena, start, start + this.#lengths[entry]!, target, at);
+    const { bytes, starts, ends } = this.#batches[entry]!.transactions;
+    return copyBytes(bytes, starts[this.#rows[entry]!]!, ends[this.#rows[entry]!]!, target, at);
+  }
+
+  /** Copies a run of neighbours in one batch at a time. */
+  #copyRows(entries: readonly Entry[], target: TransferColumns): void {
+    for (let first = 0, end = 1; end <= entries.length; end++) {
+      const held = this.#batches[entries[first]!]!;
+      const row = this.#rows[entries[first]!]!;
+      const endRow = row + end - first;
+      if (end < entries.length && this.#batches[entries[end]!] === held && this.#rows[entries[end]!] === endRow)
+        continue;
+      target.copyRows(held.columns, row, endRow, first);
+      first = end;
+    }
+  }
+
+  /** A batch counts again each time that another one has interrupted its admission. */
+  #hold({ transactions, columns }: BatchRows): HeldBatch {
+    const last = this.#newest === ABSENT ? null : this.#batches[this.#newest]!;
+    if (last?.columns === columns) return last;
+    if (this.#heldBytes > MAX_WASTE * (this.#bytes + this.size * ROW_BYTES) + SPARE_BYTES) this.#compact();
+    const held = { transactions, columns, pending: 0 };
+    this.#heldBytes += memoryOf(held);
+    return held;
   }
 
   #link(older: Entry, newer: Entry): void {
@@ -200,22 +253,30 @@ export class EntryStore {
 
   #grow(): void {
     const { capacity } = this.#keys;
-    this.#hashes = fitted(this.#hashes, capacity * HASH_BYTES);
-    this.#starts = fitted(this.#starts, capacity);
-    this.#lengths = fitted(this.#lengths, capacity);
+    this.#rows = fitted(this.#rows, capacity);
     this.#newer = fitted(this.#newer, capacity);
     this.#older = fitted(this.#older, capacity);
   }
 
-  /** Leaves half of the new arena free, so that a transaction is moved about once. */
-  #compact(neededBytes: number): void {
-    const arena = new Uint8Array(Math.max(MIN_ARENA_BYTES, 2 * (this.#bytes + neededBytes)));
-    this.#arenaEnd = 0;
-    for (let entry = this.#oldest; entry !== ABSENT; entry = this.after(entry)) {
-      const start = this.#arenaEnd;
-      this.#arenaEnd = this.#copy(entry, arena, start);
-      this.#starts[entry] = start;
-    }
-    this.#arena = arena;
+  /** Moves all entries into new batches, so that a few that stay do not keep large batches in memory. */
+  #compact(): void {
+    const entries = [...this.allExcept([])];
+    this.#heldBytes = 0;
+    for (let at = 0; at < entries.length; at += COMPACTED_ROWS) this.#move(entries.slice(at, at + COMPACTED_ROWS));
   }
+
+  #move(entries: readonly Entry[]): void {
+    const pending = entries.length;
+    const held = { transactions: this.#toBody(entries), columns: new TransferColumns(pending), pending };
+    this.#copyRows(entries, held.columns);
+    for (let row = 0; row < entries.length; row++) {
+      this.#batches[entries[row]!] = held;
+      this.#rows[entries[row]!] = row;
+    }
+    this.#heldBytes += memoryOf(held);
+  }
+}
+
+function memoryOf({ transactions: { bytes, starts } }: BatchRows): number {
+  return BATCH_OVERHEAD_BYTES + bytes.length + starts.length * ROW_BYTES;
 }

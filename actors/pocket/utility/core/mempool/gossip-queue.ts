@@ -229,7 +229,8 @@ export class GossipQueue {
       if (entry >= this.#copies.length) this.#copies = fitted(this.#copies, this.#deferred.capacity);
       this.#copies[entry] = this.#deferred.size > known ? 1 : this.#copies[entry]! + 1;
     }
-    return hashes;
+    // A view would keep all columns for as long as the batch is queued.
+    return hashes.slice();
   }
 
   #longest(): PeerQueue {

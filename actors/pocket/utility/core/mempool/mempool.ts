@@ -468,6 +468,7 @@ export class Mempool {
   /** A count that drifts would refuse transactions for ever. With nothing pending, it shows without a scan. */
   #assertEmpty(): void {
     invariant(this.#sharedBytes === 0 && this.#ibc.bytes === 0, 'an empty mempool counts no bytes');
+    invariant(this.#store.heldBytes === 0, 'an empty mempool holds no batch');
     invariant(this.#sharedWeight === 0 && this.#ibc.weight === 0, 'an empty mempool weighs nothing');
     invariant(this.#senders.size === 0 && this.#journaledCount === 0, 'an empty mempool counts no transactions');
     invariant(!this.hasSlotted && this.lanes.isEmpty, 'an empty mempool has empty lanes');
