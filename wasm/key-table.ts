@@ -165,6 +165,11 @@ export class KeyTable {
     for (let word = 0; word < words; word++) view.setInt32(offset + 4 * word, keys[entry * words + word]!, true);
   }
 
+  /** A view of the keys from an entry on. The table must never delete one. */
+  keysFrom(entry: number): Uint8Array {
+    return new Uint8Array(this.#keys.buffer, entry * this.keyBytes, (this.#size - entry) * this.keyBytes);
+  }
+
   /** Deletes all keys and keeps the memory. */
   clear(): void {
     this.#slots.fill(0);

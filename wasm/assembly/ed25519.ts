@@ -8,7 +8,7 @@ import { decompressNegated } from './ed25519/decompress';
 import { challenge, key, signature } from './ed25519/items';
 import { FACTORS } from './ed25519/signers';
 import { setBase } from './ed25519/straus';
-import { gapOf, gather } from './gather';
+import { endOf, gapOf, startOf } from './gather';
 import * as sha512 from './sha512';
 
 export * from './ecvrf/ecvrf';
@@ -31,9 +31,7 @@ export function hashMessages(first: u32, count: u32): void {
   for (let i: u32 = 0; i < count; i++) {
     const from = load<u32>(OFFSETS + ((<usize>i) << 2));
     const to = load<u32>(OFFSETS + ((<usize>i) << 2), 4);
-    sha512.begin();
-    sha512.update(signature(first + i), 32);
-    sha512.update(key(first + i), 32);
+    beginChallenge(first + i);
     sha512.update(MESSAGES + from, to - from);
     sha512.end(challenge(first + i));
   }
@@ -44,9 +42,17 @@ export function readSlices(first: u32, count: u32, gapBytes: usize, keyAt: usize
   for (let i: u32 = 0; i < count; i++) {
     copyShort(key(first + i), gapOf(i) + keyAt, 32);
     copyShort(signature(first + i), gapOf(i) + signatureAt, 64);
+    beginChallenge(first + i);
+    sha512.update(startOf(i), gapOf(i) - startOf(i));
+    sha512.update(gapOf(i) + gapBytes, endOf(i) - gapOf(i) - gapBytes);
+    sha512.end(challenge(first + i));
   }
-  gather(count, gapBytes, -1, MESSAGES, OFFSETS);
-  hashMessages(first, count);
+}
+
+function beginChallenge(item: u32): void {
+  sha512.begin();
+  sha512.update(signature(item), 32);
+  sha512.update(key(item), 32);
 }
 
 /** The base point has y = 4/5. The sign bit is set because decompression negates the point. */

@@ -7,6 +7,14 @@
 export const SLICES: usize = memory.data(49152, 16);
 const SLICE_BYTES: u32 = 12;
 
+export function startOf(slice: u32): usize {
+  return load<u32>(SLICES + slice * SLICE_BYTES);
+}
+
+export function endOf(slice: u32): usize {
+  return load<u32>(SLICES + slice * SLICE_BYTES, 8);
+}
+
 export function gapOf(slice: u32): usize {
   return load<u32>(SLICES + slice * SLICE_BYTES, 4);
 }
@@ -21,8 +29,8 @@ export function gather(count: u32, gapBytes: usize, prefix: i32, target: usize, 
   for (let slice: u32 = 0; slice < count; slice++) {
     store<u32>(offsets + (slice << 2), <u32>(at - target));
     if (prefix >= 0) store<u8>(at++, <u8>prefix);
-    at = moveDown(at, load<u32>(SLICES + slice * SLICE_BYTES), gapOf(slice));
-    at = moveDown(at, gapOf(slice) + gapBytes, load<u32>(SLICES + slice * SLICE_BYTES, 8));
+    at = moveDown(at, startOf(slice), gapOf(slice));
+    at = moveDown(at, gapOf(slice) + gapBytes, endOf(slice));
   }
   store<u32>(offsets + (count << 2), <u32>(at - target));
 }

@@ -1,4 +1,4 @@
-import { copyBytes, type Slices, viewOf } from '../../../../wasm/slices.ts';
+import { concatBytes, copyBytes, equalWords, type Slices, viewOf } from '../../../../wasm/slices.ts';
 import type { EntrySource, TrieEntry } from '../../../../wasm/trie/trie.ts';
 import { type Body, encodeBody, splitBody } from '../../chain/blocks/body.ts';
 import { type HashList, joinHashes } from '../../chain/encoding/hash-list.ts';
@@ -80,29 +80,17 @@ export function packWindowEntries(entries: readonly WindowEntry[]): WindowAdditi
 /** The keys of each group keep their order. */
 function groupByLastHeight({ replayKeys, validUntil }: WindowAdditions['receipts']): KeyGroup[] {
   const heights = viewOf(validUntil);
-  const indexes = new Map<bigint, number[]>();
-  let current: number[] = [];
-  for (let index = 0, at = 0; at < validUntil.length; index++, at += HEIGHT_BYTES) {
+  const count = validUntil.length / HEIGHT_BYTES;
+  const runs = new Map<bigint, HashList[]>();
+  for (let first = 0, end = 1; end <= count; end++) {
     // Neighbours mostly have the same height, and reading a bigint allocates.
-    const isSame =
-      at > 0 &&
-      heights.getInt32(at) === heights.getInt32(at - 8) &&
-      heights.getInt32(at + 4) === heights.getInt32(at - 4);
-    if (!isSame) {
-      const lastHeight = heights.getBigUint64(at);
-      current = indexes.get(lastHeight) ?? [];
-      indexes.set(lastHeight, current);
-    }
-    current.push(index);
+    if (end < count && equalWords(heights, first * HEIGHT_BYTES, heights, end * HEIGHT_BYTES, HEIGHT_BYTES)) continue;
+    const lastHeight = heights.getBigUint64(first * HEIGHT_BYTES);
+    if (!runs.has(lastHeight)) runs.set(lastHeight, []);
+    runs.get(lastHeight)!.push(replayKeys.subarray(first * HASH_BYTES, end * HASH_BYTES));
+    first = end;
   }
-  return Array.from(indexes, ([lastHeight, list]) => ({ lastHeight, keys: pickKeys(replayKeys, list), leaf: null }));
-}
-
-function pickKeys(keys: HashList, indexes: readonly number[]): HashList {
-  const picked = new Uint8Array(indexes.length * HASH_BYTES);
-  let at = 0;
-  for (const index of indexes) at = copyBytes(keys, index * HASH_BYTES, (index + 1) * HASH_BYTES, picked, at);
-  return picked;
+  return Array.from(runs, ([lastHeight, parts]) => ({ lastHeight, keys: concatBytes(parts), leaf: null }));
 }
 
 /** The changes to the trie `transactions`: the deletions, then replay key -> transaction. */

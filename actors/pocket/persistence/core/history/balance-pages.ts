@@ -38,9 +38,10 @@ function encodePage(rows: BalanceList): Page {
   }
   const items = rows.length / BALANCE_BYTES;
   const data = Buffer.allocUnsafe(items * (BALANCE_BYTES - zeros));
+  const [source, target] = [viewOf(rows), viewOf(data)];
   for (let from = 0, to = 0; from < rows.length; from += BALANCE_BYTES) {
-    to = copyBytes(rows, from, from + ADDRESS_BYTES, data, to);
-    to = copyBytes(rows, from + ADDRESS_BYTES + zeros, from + BALANCE_BYTES, data, to);
+    copyWords(source, from, target, to, ADDRESS_BYTES);
+    to = copyBytes(rows, from + ADDRESS_BYTES + zeros, from + BALANCE_BYTES, data, to + ADDRESS_BYTES);
   }
   return { items, data };
 }

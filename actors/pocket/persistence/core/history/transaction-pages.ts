@@ -1,5 +1,5 @@
 import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
-import { copyBytes, equalRanges, type Slices, viewOf } from '../../../../../wasm/slices.ts';
+import { copyBytes, copyWords, equalWords, type Slices, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import {
@@ -26,6 +26,7 @@ const DETAIL_HEAD_BYTES = 11;
 
 const TRANSFER = 'utility.MessageSend';
 const TRANSFER_URL = Buffer.from(`type.googleapis.com/${TRANSFER}`);
+const URL_VIEW = viewOf(TRANSFER_URL);
 /** Offsets in the bytes of a transfer. */
 const URL_AT = 4;
 const SIGNER_AT = URL_AT + TRANSFER_URL.length + 4;
@@ -77,16 +78,19 @@ function encodePage(
 ): Page {
   const { bytes, starts, ends } = transactions;
   const items = Math.min(PAGE_TRANSACTIONS, starts.length - first);
+  const [source, parties] = [viewOf(bytes), viewOf(receipts.parties)];
   const suffixes: (Uint8Array | null)[] = [];
   let size = items * RECORD_BYTES;
   for (let index = first; index < first + items; index++) {
-    const detail = details.get(index) ?? detailIfUnusual(transactions, receipts.parties, index);
+    const isUsual = hasUsualLayout(source, starts[index]!, ends[index]!, parties, index);
+    const detail = details.get(index) ?? (isUsual ? null : transferDetail(receipts.parties, index));
     const suffix = detail === null ? null : encodeDetail(detail);
     suffixes.push(suffix);
     const length = ends[index]! - starts[index]!;
     size += length + (length < IS_LONG ? 0 : LONG_LENGTH_BYTES) + (suffix?.length ?? -TRANSFER_URL.length);
   }
   const data = Buffer.allocUnsafe(size);
+  const [view, hashes, validUntil] = [viewOf(data), viewOf(receipts.hashes), viewOf(receipts.validUntil)];
   let lastsUntil: bigint | undefined;
   for (let item = 0, at = items * RECORD_BYTES; item < items; item++) {
     const index = first + item;
@@ -94,18 +98,18 @@ function encodePage(
     const start = starts[index]!;
     const end = ends[index]!;
     const suffix = suffixes[item] ?? null;
-    copyBytes(receipts.hashes, index * HASH_BYTES, (index + 1) * HASH_BYTES, data, record);
-    copyBytes(receipts.validUntil, index * HEIGHT_BYTES, (index + 1) * HEIGHT_BYTES, data, record + VALID_UNTIL_AT);
+    copyWords(hashes, index * HASH_BYTES, view, record, HASH_BYTES);
+    copyWords(validUntil, index * HEIGHT_BYTES, view, record + VALID_UNTIL_AT, HEIGHT_BYTES);
     if (end - start >= IS_LONG) at = data.writeUInt32BE(end - start, at);
-    data.writeUInt32BE(at, record + START_AT);
-    data.writeUInt16BE(Math.min(end - start, IS_LONG) | (suffix === null ? 0 : IS_DETAILED), record + LENGTH_AT);
+    view.setUint32(record + START_AT, at);
+    view.setUint16(record + LENGTH_AT, Math.min(end - start, IS_LONG) | (suffix === null ? 0 : IS_DETAILED));
     if (suffix === null) {
       at = copyBytes(bytes, start, start + URL_AT, data, at);
       at = copyBytes(bytes, start + URL_AT + TRANSFER_URL.length, end, data, at);
     } else {
       at = copyBytes(suffix, 0, suffix.length, data, copyBytes(bytes, start, end, data, at));
     }
-    if (data.readInt32BE(record + VALID_UNTIL_AT + 4) === 0 && data.readInt32BE(record + VALID_UNTIL_AT) === 0) {
+    if (view.getInt32(record + VALID_UNTIL_AT + 4) === 0 && view.getInt32(record + VALID_UNTIL_AT) === 0) {
       lastsUntil = FOREVER;
     } else if (suffix !== null && details.get(index)?.signer.length === 0) {
       const last = data.readBigInt64BE(record + VALID_UNTIL_AT);
@@ -115,16 +119,18 @@ function encodePage(
   return { items, data, lastsUntil };
 }
 
-/** Null if the transfer has its fields at the usual offsets. A very long amount shifts them. */
-function detailIfUnusual({ bytes, starts, ends }: Slices, parties: Uint8Array, index: number): ReceiptDetail | null {
-  const start = starts[index]!;
+/** True if a transfer has its fields at the usual offsets. A very long amount shifts them. */
+function hasUsualLayout(source: DataView, start: number, end: number, parties: DataView, index: number): boolean {
+  return (
+    start + RECIPIENT_AT + ADDRESS_BYTES <= end &&
+    equalWords(source, start + URL_AT, URL_VIEW, 0, TRANSFER_URL.length) &&
+    equalWords(source, start + SIGNER_AT, parties, index * PARTIES_BYTES, ADDRESS_BYTES) &&
+    equalWords(source, start + RECIPIENT_AT, parties, index * PARTIES_BYTES + ADDRESS_BYTES, ADDRESS_BYTES)
+  );
+}
+
+function transferDetail(parties: Uint8Array, index: number): ReceiptDetail {
   const at = index * PARTIES_BYTES;
-  const isUsual =
-    start + RECIPIENT_AT + ADDRESS_BYTES <= ends[index]! &&
-    equalRanges(bytes, start + URL_AT, TRANSFER_URL, 0, TRANSFER_URL.length) &&
-    equalRanges(bytes, start + SIGNER_AT, parties, at, ADDRESS_BYTES) &&
-    equalRanges(bytes, start + RECIPIENT_AT, parties, at + ADDRESS_BYTES, ADDRESS_BYTES);
-  if (isUsual) return null;
   const signer = parties.subarray(at, at + ADDRESS_BYTES);
   const recipient = parties.subarray(at + ADDRESS_BYTES, at + PARTIES_BYTES);
   return { index, code: 0, error: '', signer, recipient, messageType: TRANSFER };

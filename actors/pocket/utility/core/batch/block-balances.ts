@@ -62,11 +62,7 @@ export class BlockBalances implements Accounts {
 
   /** The concatenated addresses that were named since the last `load`. */
   unread(): Uint8Array {
-    const addresses = new Uint8Array((this.#accounts.size - this.#loaded) * ADDRESS_BYTES);
-    for (let entry = this.#loaded; entry < this.#accounts.size; entry++) {
-      this.#accounts.copyKey(entry, addresses, (entry - this.#loaded) * ADDRESS_BYTES);
-    }
-    return addresses;
+    return this.#accounts.keysFrom(this.#loaded);
   }
 
   /** Sets the parent's balances of the `unread` addresses. @param stored 1 for each that has an account */
