@@ -43,6 +43,12 @@ export interface PackedReceipts {
 export const HEIGHT_BYTES = 8;
 export const PARTIES_BYTES = 2 * ADDRESS_BYTES;
 
+/**
+ * For each address in `parties`, the row of the block's balances that probably has it, in two little-endian bytes. The
+ * ledger knows it, which saves the index a lookup. A wrong number costs only that lookup.
+ */
+export type PartyRows = Uint8Array;
+
 const TRANSFER = 'utility.MessageSend';
 
 /** What a successful receipt has in place of an error. */

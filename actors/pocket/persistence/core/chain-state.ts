@@ -259,7 +259,7 @@ export class ChainState {
     delegators: DelegatorWrites,
     hash: (parent: StateView, rest: TreeChanges) => StateTries,
   ): StagedBlock {
-    const { body, receipts, balances } = block;
+    const { body, receipts, balances, partyRows } = block;
     const changes = { ...block.changes, actors: block.changes.actors.map(ownActor) };
     const parent = this.view(block.header.parentHash);
     const height = parent.header.height + 1n;
@@ -290,7 +290,7 @@ export class ChainState {
         nextValSetHash: validators.hash,
       });
       const voters = parent.validators.active;
-      const executed = { header, hash: blockHash(header), body, receipts, balances, changes };
+      const executed = { header, hash: blockHash(header), body, receipts, balances, partyRows, changes };
       const accountBytes = ENTRY_BYTES * (tries.size('account') - parent.tries.size('account'));
       const before = this.#entriesOf(parent);
       const stateBytes =

@@ -6,7 +6,7 @@ import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Params } from '../../chain/governance/protocol-state.ts';
 import type { BalanceList } from '../../chain/state/balance-list.ts';
-import type { PackedReceipts } from '../../chain/transactions/receipts.ts';
+import type { PackedReceipts, PartyRows } from '../../chain/transactions/receipts.ts';
 import type { ChangeSet } from '../protocol.ts';
 import type { PositionKey } from './delegation/position-keys.ts';
 import type { RelayLayer } from './relays/layer.ts';
@@ -27,6 +27,7 @@ export interface ExecutedBlock {
   readonly body: Body;
   readonly receipts: PackedReceipts;
   readonly balances: BalanceList;
+  readonly partyRows?: PartyRows | undefined;
   readonly changes: Omit<ChangeSet, 'accounts'>;
 }
 

@@ -3,7 +3,7 @@ import { copyWords, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
-import { PARTIES_BYTES, thirdPartiesOf } from '../../../chain/transactions/receipts.ts';
+import { PARTIES_BYTES, type PartyRows, thirdPartiesOf } from '../../../chain/transactions/receipts.ts';
 import {
   ADDRESS_KEY,
   BALANCE_KIND,
@@ -50,6 +50,7 @@ export interface IndexedBlock {
   readonly height: bigint;
   readonly receipts: StoredReceipts;
   readonly balances: BalanceList;
+  readonly partyRows?: PartyRows | undefined;
 }
 
 /** Which entries to keep. The bounds that are entries are open where they are null. */

@@ -1,7 +1,7 @@
 import { invariant } from '../../../../../runtime/errors.ts';
 import { sha256Batch } from '../../../../../wasm/hash/sha256-batch.ts';
 import { KeyTable } from '../../../../../wasm/key-table.ts';
-import { copyBytes, copyWords, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
+import { copyBytes, copyWords, equalRanges, equalWords, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
@@ -71,27 +71,52 @@ export function encodeTailBlock(source: IndexedBlock, hash: Uint8Array): TailBlo
 }
 
 /** The address number and the transaction's slot of each party, and the addresses that have no balance. */
-function numberParties({ receipts, balances }: IndexedBlock) {
-  const changed = balances.length / BALANCE_BYTES;
+function numberParties({ receipts, balances, partyRows = new Uint8Array() }: IndexedBlock) {
   const payees = receipts.details.reduce((sum, detail) => sum + thirdPartiesOf(detail).length, 0);
   const most = (2 * receipts.hashes.length) / HASH_BYTES + payees;
-  const table = new KeyTable(ADDRESS_BYTES, changed);
-  const numberOf = new Uint32Array(changed + most);
-  for (let slot = 0; slot < changed; slot++) numberOf[table.add(balances, slot * BALANCE_BYTES)] = slot;
-  const others: Uint8Array[] = [];
   const [numbers, slots] = [new Uint32Array(most), new Uint32Array(most)];
+  const [parties, rows, hints] = [viewOf(receipts.parties), viewOf(balances), viewOf(partyRows)];
+  let search: AddressNumbers | undefined;
   let count = 0;
   forEachParty(receipts, (slot, bytes, at) => {
-    const known = table.size;
-    const entry = table.add(bytes, at);
-    if (entry === known) {
-      numberOf[entry] = changed + others.length;
-      others.push(bytes.subarray(at, at + ADDRESS_BYTES));
+    const hintAt = 2 * (at / ADDRESS_BYTES);
+    const hasHint = bytes === receipts.parties && hintAt + 2 <= partyRows.length;
+    const rowAt = hasHint ? hints.getUint16(hintAt, true) * BALANCE_BYTES : balances.length;
+    if (rowAt < balances.length && equalWords(parties, at, rows, rowAt, ADDRESS_BYTES)) {
+      numbers[count] = rowAt / BALANCE_BYTES;
+    } else {
+      search ??= new AddressNumbers(balances, most);
+      numbers[count] = search.numberOf(bytes, at);
     }
-    numbers[count] = numberOf[entry]!;
     slots[count++] = slot;
   });
-  return { others, numbers: numbers.subarray(0, count), slots };
+  return { others: search?.others ?? [], numbers: numbers.subarray(0, count), slots };
+}
+
+/** Numbers the addresses of a block: first those of its balances, and then any others as they occur. */
+class AddressNumbers {
+  readonly others: Uint8Array[] = [];
+  readonly #changed: number;
+  readonly #table: KeyTable;
+  /** By entry of the table. */
+  readonly #numbers: Uint32Array;
+
+  constructor(balances: BalanceList, maxOthers: number) {
+    this.#changed = balances.length / BALANCE_BYTES;
+    this.#table = new KeyTable(ADDRESS_BYTES, this.#changed);
+    this.#numbers = new Uint32Array(this.#changed + maxOthers);
+    for (let row = 0; row < this.#changed; row++) this.#numbers[this.#table.add(balances, row * BALANCE_BYTES)] = row;
+  }
+
+  numberOf(bytes: Uint8Array, at: number): number {
+    const known = this.#table.size;
+    const entry = this.#table.add(bytes, at);
+    if (entry === known) {
+      this.#numbers[entry] = this.#changed + this.others.length;
+      this.others.push(bytes.subarray(at, at + ADDRESS_BYTES));
+    }
+    return this.#numbers[entry]!;
+  }
 }
 
 function writeTags(block: TailBlock, tags: Uint8Array): void {

@@ -25,9 +25,9 @@ const encoded = new WeakMap<StagedBlock, TailBlock>();
 /** Leaves out the blocks that have nothing to index. Each block is encoded only once. */
 export function tailBlocksOf(blocks: readonly StagedBlock[]): TailBlock[] {
   return blocks.flatMap((block) => {
-    const { header, hash, receipts, balances } = block;
+    const { header, hash, receipts, balances, partyRows } = block;
     if (receipts.hashes.length + balances.length === 0) return [];
-    const tail = encoded.get(block) ?? encodeTailBlock({ height: header.height, receipts, balances }, hash);
+    const tail = encoded.get(block) ?? encodeTailBlock({ height: header.height, receipts, balances, partyRows }, hash);
     encoded.set(block, tail);
     return tail;
   });

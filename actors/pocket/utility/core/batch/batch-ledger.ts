@@ -11,6 +11,7 @@ import {
   HEIGHT_BYTES,
   PARTIES_BYTES,
   type PackedReceipts,
+  type PartyRows,
   type ReceiptDetail,
   type ReceiptRow,
 } from '../../../chain/transactions/receipts.ts';
@@ -39,6 +40,7 @@ export interface BatchView extends StateView {
 export interface BlockOutcome {
   readonly receipts: PackedReceipts;
   readonly balances: BalanceList;
+  readonly partyRows: PartyRows;
   readonly changes: LedgerChanges;
 }
 
@@ -131,10 +133,10 @@ export class BatchLedger {
     const changes = this.#general.end(this.#proposer);
     const receipts = { hashes, replayKeys, validUntil: packLastHeights(this.#batch), parties, details: this.#details };
     const history = { ...this.#general.history, newAddresses: this.#accounts.newAddresses() };
-    const balances = this.#accounts.changes();
+    const { balances, partyRows } = this.#accounts.changes();
     // Sending a large outcome to persistence is a step of its own.
     if (changes.values.length + history.balanceChanges.length > LARGE_OUTCOME) yield;
-    return { receipts, balances, changes: { ...changes, history } };
+    return { receipts, balances, partyRows, changes: { ...changes, history } };
   }
 
   /** Counts a transaction of the general ledger. The fast path takes about 15 ms for a whole block. */

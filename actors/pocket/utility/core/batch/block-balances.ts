@@ -10,7 +10,7 @@ import {
   type BalanceList,
   setAmount,
 } from '../../../chain/state/balance-list.ts';
-import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
+import { PARTIES_BYTES, type PartyRows } from '../../../chain/transactions/receipts.ts';
 import type { Accounts } from '../balances.ts';
 import { missedRead } from '../overlays/overlay.ts';
 import type { TransactionBatch } from './transaction-batch.ts';
@@ -108,8 +108,9 @@ export class BlockBalances implements Accounts {
     this.set(entry, this.at(entry) + amount);
   }
 
-  /** The balances that differ from the parent's. */
-  changes(): BalanceList {
+  /** The balances that differ from the parent's, and which of them belong to each plain transfer. */
+  changes(): { balances: BalanceList; partyRows: PartyRows } {
+    const rows = new Uint16Array(this.#accounts.size);
     const list = new Uint8Array(this.#accounts.size * BALANCE_BYTES);
     const [parent, target] = [viewOf(this.#parent), viewOf(list)];
     let at = 0;
@@ -118,9 +119,19 @@ export class BlockBalances implements Accounts {
       if (equalWords(this.#view, start, parent, start, AMOUNT_BYTES)) continue;
       this.#accounts.copyKey(entry, list, at);
       copyWords(this.#view, start, target, at + ADDRESS_BYTES, AMOUNT_BYTES);
+      rows[entry] = at / BALANCE_BYTES;
       at += BALANCE_BYTES;
     }
-    return list.subarray(0, at);
+    return { balances: list.subarray(0, at), partyRows: this.#partyRows(rows) };
+  }
+
+  #partyRows(rowByEntry: Uint16Array): PartyRows {
+    const rows = new Uint16Array(2 * this.senders.length);
+    for (let index = 0; index < this.senders.length; index++) {
+      rows[2 * index] = rowByEntry[this.senders[index]!]!;
+      rows[2 * index + 1] = rowByEntry[this.recipients[index]!]!;
+    }
+    return new Uint8Array(rows.buffer);
   }
 
   /** The concatenated addresses that were read, and had no account in the parent's state. */
