@@ -13,7 +13,7 @@ import { sessionRules } from '../chain/relays/session-rules.ts';
 import type { SessionStart } from '../chain/state/relays/session-start.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
-import type { PersistenceProtocol, RelayRequest } from '../persistence/protocol.ts';
+import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import { asBlockInvalid, asBlockValidation, BlockChecker } from './block-checker.ts';
 import { AdaptiveBlockSize, scaleLimit } from './core/adaptive-block-size.ts';
 import { BatchLedger, type BatchView, type BlockOutcome } from './core/batch/batch-ledger.ts';
@@ -38,7 +38,6 @@ import type { BlockTerms } from './core/ledger.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
 import { encodeDraft, MIN_PREVIEWED_BYTES, Previews } from './core/preview.ts';
 import { dueDepositors } from './core/referenda/end-referenda.ts';
-import type { RelayView } from './core/relays/relay-overlay.ts';
 import { relayPayees, relayRequest, relayView } from './core/relays/relay-view.ts';
 import { type LedgerRules, relaysAt } from './core/rules.ts';
 import { RulesCache } from './core/rules-cache.ts';
@@ -50,7 +49,7 @@ import type { UtilityMetrics } from './metrics.ts';
 import { readCheckpoints } from './reads/read-checkpoints.ts';
 import { readGroups } from './reads/read-groups.ts';
 import { readIbc } from './reads/read-ibc.ts';
-import { readValidators } from './reads/read-validators.ts';
+import { readParent } from './reads/read-parent.ts';
 import type { Verifier } from './verifier.ts';
 import { WorkTimer } from './work-timer.ts';
 
@@ -342,15 +341,17 @@ export class BlockExecutor {
     const pools = touchedPools(withRelays, ibcReader !== null);
     const keys = { accounts: accounts.unread(), pools, replayKeys: batch.replayKeys };
     const stakes = stakeRequest(batch.decodeOthers(), rules, { height, proposer });
-    const [read, validators, relays, ibc, checkpoints, groups] = await Promise.all([
-      persistence.ask('read', { at, ...keys }, { trace }),
-      readValidators(persistence, at, stakes, trace),
-      withRelays ? this.#readRelays(at, relayRequest(batch.decodeOthers(), rules, height), rules, trace) : null,
+    const named = withRelays ? relayRequest(batch.decodeOthers(), rules, height) : null;
+    const [read, ibc, checkpoints, groups] = await Promise.all([
+      readParent(persistence, { at, ...keys, stakes, relays: named }, trace),
       ibcReader === null ? undefined : readIbc(persistence, at, ibcReader, trace),
       rules.ibc === null ? undefined : readCheckpoints(persistence, at, batch.decodeOthers()),
       readGroups(persistence, at, batch.decodeOthers(), rules),
     ]);
     accounts.load(read);
+    const { validators } = read;
+    const relays = named && relayView(named, read.relays!, rules);
+    this.#sessions = read.relays?.sessions ?? [];
     const state = stateView(read.pools, validators, relays);
     this.#validators = state.validators;
     accounts.touch(rewardAddress(rules, state.validators, proposer));
@@ -363,12 +364,6 @@ export class BlockExecutor {
     const view = { ...state, ibc, checkpoints, groups, accounts, replayed: read.replayed };
     const parent = { ...read, validators: view.validators, epoch: view.epoch };
     return { parent, view, rules: this.#rules.rulesAt(params, height, read.stateBytes) };
-  }
-
-  async #readRelays(at: Uint8Array, request: RelayRequest, rules: LedgerRules, trace: string): Promise<RelayView> {
-    const answer = await this.#persistence.ask('relays', { at, ...request }, { trace });
-    this.#sessions = answer.sessions;
-    return relayView(request, answer, rules);
   }
 
   /** @param batch whose buffer is the block's body */

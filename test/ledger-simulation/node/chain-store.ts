@@ -46,6 +46,12 @@ export function storeOf(chain: Chain): Store {
       stakes: stakes && chain.readStakes(stakes),
     }),
     relays: (request) => chain.relays.answer(request, chain.beacon),
+    // Through `this`, so that it follows a handler that a broken rule has replaced.
+    async readParent(this: Store, request, envelope) {
+      const validators = await this.validators(request, envelope);
+      const relays = request.relays && chain.relays.answer(request.relays, chain.beacon);
+      return { ...(await this.read(request, envelope)), validators, relays };
+    },
     groups: (request) => chain.relays.groups(request),
     // The chain executes the block again, as another validator would.
     stage: ({ header }) => ({ header, blockHash: hashAt(chain.height), hashMs: 0 }),

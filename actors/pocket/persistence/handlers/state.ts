@@ -66,6 +66,11 @@ export function readState({ chain, metrics }: Store, request: Request<'read'>): 
   return { height, timestamp_ms, stateHash, stateBytes: view.stateBytes, ...found };
 }
 
+export function readParent(store: Store, request: Request<'readParent'>): Reply<'readParent'> {
+  const relays = request.relays && getRelayState(store, { ...request.relays, at: request.at });
+  return { ...readState(store, request), validators: getValidators(store, request), relays };
+}
+
 /** Memory equals the database only while the shared tip is shown. */
 export function readBalances({ chain, sharedTip }: Store, { accounts }: Request<'balances'>): Reply<'balances'> {
   return { tip: sharedTip.height === null ? null : chain.state.tipBalances(accounts) };

@@ -94,6 +94,10 @@ export class Store {
     };
   }
 
+  readValidators(): ReplyOf<Asks['validators']> {
+    return { actors: this.validators, voters: this.validators.map(({ address }) => address) };
+  }
+
   stage(request: Stage): ReplyOf<Asks['stage']> {
     const header = decodeHeader(request.header);
     const parent = this.#state(header.parentHash);
@@ -188,10 +192,8 @@ function persistenceOf(store: Store) {
         },
         params: () => ({ height: store.tip.height, params: store.params, stateBytes: 0 }),
         read: (request) => store.read(request),
-        validators: () => ({
-          actors: store.validators,
-          voters: store.validators.map(({ address }) => address),
-        }),
+        validators: () => store.readValidators(),
+        readParent: (request) => ({ ...store.read(request), validators: store.readValidators(), relays: null }),
         prehash: () => ({ hashMs: 0 }),
         stage: async (request) => {
           if (store.flushMs > 0) await sleep(context.clock, store.flushMs);
