@@ -1,8 +1,9 @@
+import { sleep } from '../../../../../runtime/clock.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { BALANCE_BYTES } from '../../../chain/state/balance-list.ts';
 import type { CommittedBalances } from '../../core/history/balance-pages.ts';
 import type { IndexPageBuilder } from '../../core/history/index-pages.ts';
-import { planMerge } from '../../core/history/merge-plan.ts';
+import { mergePauseMs, planMerge } from '../../core/history/merge-plan.ts';
 import type { TailBlock } from '../../core/history/tail-block.ts';
 import type { StagedBlock } from '../../core/staging.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
@@ -160,7 +161,8 @@ export class Indexer {
   }
 
   async #mergeStep(run: Runner, builder: IndexPageBuilder): Promise<boolean> {
-    const { metrics, tip } = this.#options;
+    const { clock, metrics, tip } = this.#options;
+    const beganMs = clock.monotonicMs();
     if (this.#changesUntilCheckpoint <= 0) {
       this.#changesUntilCheckpoint = 0;
       const changes = await this.#runTask(run, { kind: 'checkpoint', tip: tip() }, builder);
@@ -173,8 +175,10 @@ export class Indexer {
       this.#deletedPages = 0;
       await run((sql) => vacuumIfSmall(sql, 'index_page'));
     }
-    if (task !== null) this.#deletedPages += await this.#runTask(run, { kind: 'merge', step: task, segments }, builder);
-    return task !== null;
+    if (task === null) return false;
+    this.#deletedPages += await this.#runTask(run, { kind: 'merge', step: task, segments }, builder);
+    await sleep(clock, mergePauseMs(segments, clock.monotonicMs() - beganMs));
+    return true;
   }
 
   async #runTask(run: Runner, task: IndexTask, builder: IndexPageBuilder): Promise<number> {
