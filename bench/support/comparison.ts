@@ -10,7 +10,7 @@ import { describeMachine, ROOT, today } from './measure.ts';
 /** The options of the benchmarks that compare two builds. bench/README.md describes them. */
 export const COMPARISON_OPTIONS = { baseline: undefined, candidate: undefined, node: process.execPath };
 
-/** After the first block. Each actor compacts its heap 20 s after its start, which would distort a measurement. */
+/** After the first block. An idle node compacts its heaps 20 s after its start, which would distort a measurement. */
 export const SETTLE_SECONDS = 24;
 
 export const SIDES = ['baseline', 'candidate'] as const;

@@ -22,6 +22,21 @@ console.log(getHeapStatistics().used_heap_size < 32e6);`);
   assert.equal(isSmall, true);
 });
 
+test('a process under load is compacted only once it is quiet', () => {
+  const areSmall = run(`hold(40);
+gc();
+hold(0);
+const timers = [];
+globalThis.setTimeout = (task) => (timers.push(task), { unref() {} });
+compactAfterStart();
+console.log(JSON.stringify([5e6, 5e6, 5e6, 1e6].map((user) => {
+  process.cpuUsage = () => ({ user, system: 0 });
+  timers.shift()();
+  return getHeapStatistics().used_heap_size < 32e6;
+})));`);
+  assert.deepEqual(areSmall, [false, false, false, true]);
+});
+
 test('far below its limit, a heap is collected only after it has grown, and at most every two minutes', () => {
   const collections = run(`const memory = createRecorderMemory();
 const box = new FlightRecorder(memory, [], 1024);

@@ -16,6 +16,8 @@ const QUICK_BYTES = 64 * 2 ** 20;
 const MAX_STARTED_BYTES = 4 * QUICK_BYTES;
 /** By then, a thread that has started or restarted has caught up with its work. */
 const SETTLED_MS = 20_000;
+/** A process that uses more cores than this is under load. */
+const QUIET_CORES = 0.2;
 
 /**
  * Records the live heap of this thread: its size after a full garbage collection. The size in use says little, because
@@ -91,7 +93,8 @@ export class Collector {
 
 /**
  * Returns the memory that this thread needed only to start. An ordinary collection neither compacts the heap nor
- * shrinks the young generation. This one takes about three times as long, so it runs once.
+ * shrinks the young generation. This one takes about three times as long, so it runs once. It also discards
+ * optimized code, so it waits until the process is quiet.
  */
 export function compactAfterStart(): void {
   const compact = async (): Promise<void> => {
@@ -103,7 +106,16 @@ export function compactAfterStart(): void {
     if (!isBelow(QUICK_BYTES) || process.version.startsWith('v20.')) gc();
     if (isBelow(QUICK_BYTES)) gc({ type: 'major', flavor: 'last-resort' });
   };
-  setTimeout(compact, SETTLED_MS).unref();
+  setTimeout(() => whenQuiet(compact), SETTLED_MS / 2).unref();
+}
+
+function whenQuiet(task: () => Promise<void>): void {
+  const [before, windowMs] = [process.cpuUsage(), SETTLED_MS / 2];
+  setTimeout(() => {
+    const { user, system } = process.cpuUsage(before);
+    if ((user + system) / 1_000 < QUIET_CORES * windowMs) void task();
+    else whenQuiet(task);
+  }, windowMs).unref();
 }
 
 type Gc = (options?: object) => void;
