@@ -2,7 +2,7 @@ import { concatBytes, type GappedSlices, type Slices, sliceAt } from './slices.t
 
 const SLICE_WORDS = 3;
 
-/** Copies slices into the memory of a kernel, for wasm/assembly/gather.ts. */
+/** Copies slices into the memory of a kernel, for wasm/assembly/slices.ts. */
 export class SliceLoader {
   readonly #window: Uint8Array;
   readonly #table: Uint32Array;
@@ -16,8 +16,11 @@ export class SliceLoader {
     this.#table = new Uint32Array(window.buffer, tableAddress, maxSlices * SLICE_WORDS);
   }
 
-  /** Loads as many slices of `[first, end)` as fit, with the bytes between them. Returns 0 if the first is too long. */
-  load(slices: Slices | GappedSlices, first: number, end: number): number {
+  /**
+   * Loads as many slices of `[first, end)` as fit, with the bytes between them. Returns 0 if the first is too long.
+   * @param spacing the bytes that the kernel needs between two slices
+   */
+  load(slices: Slices | GappedSlices, first: number, end: number, spacing = 0): number {
     const { bytes, starts, ends } = slices;
     const gaps = 'gaps' in slices ? slices.gaps : null;
     const table = this.#table;
@@ -28,11 +31,11 @@ export class SliceLoader {
     let next = first;
     for (let at = 0; next < end && at < table.length; next++, at += SLICE_WORDS) {
       const start = starts[next]!;
-      if (start < to || ends[next]! > limit) break;
+      if ((next > first && start < to + spacing) || ends[next]! > limit) break;
       to = ends[next]!;
       table[at] = shift + start;
-      table[at + 1] = shift + (gaps === null ? to : start + gaps[next]!);
-      table[at + 2] = shift + to;
+      table[at + 1] = shift + to;
+      table[at + 2] = shift + (gaps === null ? to : start + gaps[next]!);
     }
     this.#window.set(bytes.subarray(from, to));
     return next - first;

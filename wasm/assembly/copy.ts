@@ -1,4 +1,4 @@
-/** Copies less than one hash block. For so few bytes, V8's call for `memory.copy` costs more than the copy. */
+/** Copies in ascending order. For less than a hash block, V8's call for `memory.copy` costs more than the copy. */
 export function copyShort(target: usize, source: usize, bytes: usize): void {
   const end = source + bytes;
   for (; source + 8 <= end; source += 8) {

@@ -8,15 +8,15 @@ import { decompressNegated } from './ed25519/decompress';
 import { challenge, key, signature } from './ed25519/items';
 import { FACTORS } from './ed25519/signers';
 import { setBase } from './ed25519/straus';
-import { endOf, gapOf, startOf } from './gather';
 import * as sha512 from './sha512';
+import { endOf, gapOf, startOf } from './slices';
 
 export * from './ecvrf/ecvrf';
 export { CHALLENGES, COEFFICIENTS, ITEMS_MAX, KEYS, SIGNATURES, WELL_FORMED } from './ed25519/items';
 /** The host writes four secret odd u64 values here, once. */
 export { FACTORS } from './ed25519/signers';
 export { prepare, verifyOne, verifyTogether } from './ed25519/verify';
-export { SLICES } from './gather';
+export { SLICES } from './slices';
 
 /** The host writes the messages here, concatenated. */
 export const MESSAGES_BYTES: usize = 1048576;

@@ -2,13 +2,16 @@
  * Hashing by pointer. The host writes messages to INPUT and their offsets to OFFSETS, calls a function, and reads the
  * digests from OUTPUT. All memory is static, and no object crosses the boundary.
  */
-import { blake2b224, blake2b256 } from './blake2b';
-import { begin, end, update } from './sha512';
 
-export { gather, SLICES } from './gather';
+import { blake2b224, blake2b256 } from './blake2b';
+import { sha3Spans } from './sha3';
+import { hashSpans } from './sha256/batch';
+import { begin, end, update } from './sha512';
+import { SLICE_BYTES, SLICES } from './slices';
+
 export { markBelow } from './relay';
-export { sha3Mixed } from './sha3';
 export { hashEqual, hashMixed } from './sha256/batch';
+export { SLICES, shapeSlices } from './slices';
 
 /** The input buffer holds a whole batch of typical relays. */
 export const INPUT_BYTES: usize = 1048576;
@@ -23,6 +26,19 @@ export const OUTPUT: usize = memory.data(262144, 16);
 export const TARGET: usize = memory.data(32, 16);
 /** One bit per message of a batch. */
 export const BITMAP: usize = memory.data(512, 16);
+
+export function sha256Slices(count: u32, target: usize): void {
+  hashSpans(0, SLICES, SLICE_BYTES, count, target);
+}
+
+export function sha3Slices(count: u32, target: usize): void {
+  sha3Spans(0, SLICES, SLICE_BYTES, count, target);
+}
+
+/** SHA3-256 of messages of different lengths, laid out as for hashMixed. */
+export function sha3Mixed(source: usize, offsets: usize, count: u32, target: usize): void {
+  sha3Spans(source, offsets, 4, count, target);
+}
 
 /** BLAKE2b-256 of messages of different lengths, laid out as for hashMixed. */
 export function blake2b256Mixed(source: usize, offsets: usize, count: u32, target: usize): void {

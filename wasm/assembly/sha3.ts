@@ -8,25 +8,25 @@ const LANES: u32 = ASC_FEATURE_SIMD ? 2 : 1;
 const STRIDE: usize = 8 * LANES;
 const STATE: usize = memory.data(400, 16);
 
-/** Hashes messages that are laid out as for hashMixed. Up to 8 bytes after a message are read and ignored. */
-export function sha3Mixed(source: usize, offsets: usize, count: u32, target: usize): void {
+/** Hashes messages that are laid out as for hashSpans. Up to 8 bytes after a message are read and ignored. */
+export function sha3Spans(source: usize, spans: usize, spanBytes: u32, count: u32, target: usize): void {
   for (let first: u32 = 0; first < count; first += LANES) {
-    hashTogether(source, offsets + (first << 2), min<u32>(LANES, count - first), target + (first << 5));
+    hashTogether(source, spans + first * spanBytes, spanBytes, min<u32>(LANES, count - first), target + (first << 5));
   }
 }
 
 /** The lane of the shorter message idles. Two lanes cost about as much as one without SIMD, so that loses nothing. */
-function hashTogether(source: usize, offsets: usize, count: u32, target: usize): void {
+function hashTogether(source: usize, spans: usize, spanBytes: u32, count: u32, target: usize): void {
   memory.fill(STATE, 0, 25 * STRIDE);
   for (let done = 0, unfinished = count; unfinished > 0; done += RATE) {
     for (let lane: u32 = 0; lane < count; lane++) {
-      const rest = lengthOf(offsets, lane) - done;
-      if (rest >= 0) absorb(STATE + (lane << 3), source + load<u32>(offsets + (lane << 2)) + done, rest);
+      const rest = lengthOf(spans + lane * spanBytes) - done;
+      if (rest >= 0) absorb(STATE + (lane << 3), source + load<u32>(spans + lane * spanBytes) + done, rest);
     }
     if (ASC_FEATURE_SIMD) permute<v128>(STATE);
     else permute<u64>(STATE);
     for (let lane: u32 = 0; lane < count; lane++) {
-      const rest = lengthOf(offsets, lane) - done;
+      const rest = lengthOf(spans + lane * spanBytes) - done;
       if (rest < 0 || rest >= RATE) continue;
       squeeze(STATE + (lane << 3), target + (lane << 5));
       unfinished--;
@@ -34,8 +34,8 @@ function hashTogether(source: usize, offsets: usize, count: u32, target: usize):
   }
 }
 
-function lengthOf(offsets: usize, message: u32): i32 {
-  return load<i32>(offsets + (message << 2), 4) - load<i32>(offsets + (message << 2));
+function lengthOf(span: usize): i32 {
+  return load<i32>(span, 4) - load<i32>(span);
 }
 
 /** Absorbs the next block of a message that has `rest` bytes left, with the padding if they do not fill it. */

@@ -14,9 +14,8 @@ export function hashSlices(algorithm: SliceAlgorithm, slices: Slices | GappedSli
   const kernel = hashKernel();
   const digests = new Uint8Array(DIGEST_BYTES * slices.starts.length);
   for (let first = 0; first < slices.starts.length; ) {
-    const count = kernel.loadSlices(slices, first, prefix);
+    const count = kernel.hashSlices(algorithm, slices, first, prefix);
     if (count > 0) {
-      kernel.hashMixed(count, algorithm);
       digests.set(kernel.output.subarray(0, DIGEST_BYTES * count), DIGEST_BYTES * first);
       first += count;
     } else {

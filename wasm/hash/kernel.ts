@@ -13,7 +13,9 @@ interface HashExports extends KernelExports {
   readonly TARGET: WebAssembly.Global<'i32'>;
   readonly BITMAP: WebAssembly.Global<'i32'>;
   readonly SLICES: WebAssembly.Global<'i32'>;
-  gather(count: number, gapBytes: number, prefix: number, target: number, offsets: number): void;
+  shapeSlices(count: number, gapBytes: number, prefix: number): void;
+  sha256Slices(count: number, target: number): void;
+  sha3Slices(count: number, target: number): void;
   hashEqual(source: number, count: number, length: number, stride: number, target: number): void;
   hashMixed(source: number, offsets: number, count: number, target: number): void;
   sha3Mixed(source: number, offsets: number, count: number, target: number): void;
@@ -71,18 +73,19 @@ export class HashKernel {
     this.output = new Uint8Array(buffer, exports.OUTPUT.value, this.batchMax * LONGEST_DIGEST_BYTES);
     this.target = new Uint8Array(buffer, exports.TARGET.value, DIGEST_BYTES);
     this.bitmap = new Uint8Array(buffer, exports.BITMAP.value, this.batchMax / 8);
-    // The bytes before its window are room for the prefixes.
-    this.#loader = new SliceLoader(this.input.subarray(this.batchMax), exports.SLICES.value, this.batchMax);
+    // The byte before its window is room for the first prefix.
+    this.#loader = new SliceLoader(this.input.subarray(1), exports.SLICES.value, this.batchMax);
   }
 
   /**
-   * Fills `input` and `offsets` with the slices from `first` on. Returns how many of them fit.
-   * @param prefix a byte that is put before each
+   * Hashes the slices from `first` on into `output`. Returns how many of them fit.
+   * @param prefix a byte that is put before each. Slices without a byte between them are then hashed one at a time
    */
-  loadSlices(slices: Slices | GappedSlices, first: number, prefix?: number): number {
-    const count = this.#loader.load(slices, first, slices.starts.length);
+  hashSlices(algorithm: 'sha256' | 'sha3-256', slices: Slices | GappedSlices, first: number, prefix?: number): number {
+    const count = this.#loader.load(slices, first, slices.starts.length, prefix === undefined ? 0 : 1);
     const gapBytes = 'gaps' in slices ? slices.gapBytes : 0;
-    this.#exports.gather(count, gapBytes, prefix ?? -1, this.input.byteOffset, this.offsets.byteOffset);
+    this.#exports.shapeSlices(count, gapBytes, prefix ?? -1);
+    this.#exports[algorithm === 'sha256' ? 'sha256Slices' : 'sha3Slices'](count, this.output.byteOffset);
     return count;
   }
 

@@ -80,16 +80,21 @@ const NEVER: u32 = 0xffffffff;
  * relative to `source`). A lane that finishes takes the next message, so different lengths leave no lane waiting.
  */
 export function hashMixed(source: usize, offsets: usize, count: u32, target: usize): void {
+  hashSpans(source, offsets, 4, count, target);
+}
+
+/** Like `hashMixed`, for messages that lie anywhere. The start and end of message i are at `spans + i * spanBytes`. */
+export function hashSpans(source: usize, spans: usize, spanBytes: u32, count: u32, target: usize): void {
   if (!ASC_FEATURE_SIMD || count === 1) {
     for (let i: u32 = 0; i < count; i++) {
-      const from = load<u32>(offsets + (i << 2));
-      hashOne(source + from, load<u32>(offsets + (i << 2), 4) - from, target + <usize>i * DIGEST_BYTES);
+      const from = load<u32>(spans + i * spanBytes);
+      hashOne(source + from, load<u32>(spans + i * spanBytes, 4) - from, target + <usize>i * DIGEST_BYTES);
     }
     return;
   }
   let next: u32 = 0;
   for (let lane: usize = 0; lane < 16; lane += 4) {
-    if (next < count) begins(lane, next++, source, offsets);
+    if (next < count) begins(lane, next++, source, spans, spanBytes);
     else rests(lane);
   }
   for (let left = count; left > 0; ) {
@@ -97,12 +102,12 @@ export function hashMixed(source: usize, offsets: usize, count: u32, target: usi
     for (let lane: usize = 0; lane < 16; lane += 4) {
       if (load<u32>(LANE_BLOCKS + lane) !== 0) continue;
       if (load<u32>(LANE_IN_TAIL + lane) === 0) {
-        entersTail(lane, offsets);
+        entersTail(lane, spans, spanBytes);
         continue;
       }
       endLane(lane >> 2, target + <usize>load<u32>(LANE_MESSAGE + lane) * DIGEST_BYTES);
       left--;
-      if (next < count) begins(lane, next++, source, offsets);
+      if (next < count) begins(lane, next++, source, spans, spanBytes);
       else rests(lane);
     }
   }
@@ -134,20 +139,20 @@ function compressUntilNext(): void {
   }
 }
 
-function begins(lane: usize, message: u32, source: usize, offsets: usize): void {
-  const from = load<u32>(offsets + (message << 2));
-  const length = load<u32>(offsets + (message << 2), 4) - from;
+function begins(lane: usize, message: u32, source: usize, spans: usize, spanBytes: u32): void {
+  const from = load<u32>(spans + message * spanBytes);
+  const length = load<u32>(spans + message * spanBytes, 4) - from;
   beginLane(lane >> 2);
   store<u32>(LANE_MESSAGE + lane, message);
   store<u32>(LANE_AT + lane, <u32>source + from);
   store<u32>(LANE_BLOCKS + lane, length / <u32>BLOCK_BYTES);
   store<u32>(LANE_IN_TAIL + lane, 0);
-  if (length < <u32>BLOCK_BYTES) entersTail(lane, offsets);
+  if (length < <u32>BLOCK_BYTES) entersTail(lane, spans, spanBytes);
 }
 
-function entersTail(lane: usize, offsets: usize): void {
-  const message = load<u32>(LANE_MESSAGE + lane) << 2;
-  const length = load<u32>(offsets + message, 4) - load<u32>(offsets + message);
+function entersTail(lane: usize, spans: usize, spanBytes: u32): void {
+  const span = spans + load<u32>(LANE_MESSAGE + lane) * spanBytes;
+  const length = load<u32>(span, 4) - load<u32>(span);
   const rest = length % <u32>BLOCK_BYTES;
   const tail = TAILS + (lane >> 2) * TAIL_BYTES;
   writeTail(tail, load<u32>(LANE_AT + lane), rest, length);

@@ -1,7 +1,8 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { hashMany } from '../../../../wasm/hash/hash-many.ts';
 import { hashSlices } from '../../../../wasm/hash/hash-slices.ts';
-import { concatBytes, type Slices } from '../../../../wasm/slices.ts';
+import { sha256Batch } from '../../../../wasm/hash/sha256-batch.ts';
+import { copyWords, type Slices, viewOf } from '../../../../wasm/slices.ts';
 import { HASH_BYTES } from './sizes.ts';
 
 const PAIR_BYTES = 2 * HASH_BYTES;
@@ -98,11 +99,17 @@ function encodeLeaves(leaves: readonly Uint8Array[]): Uint8Array[] {
 /** @param level digests, one after the other */
 function levelAbove(level: Uint8Array): Uint8Array {
   const pairs = Math.floor(level.length / PAIR_BYTES);
-  const slices = { bytes: level, starts: new Uint32Array(pairs), ends: new Uint32Array(pairs) };
-  for (let pair = 0; pair < pairs; pair++) {
-    slices.starts[pair] = pair * PAIR_BYTES;
-    slices.ends[pair] = (pair + 1) * PAIR_BYTES;
-  }
-  const above = hashSlices('sha256', slices, 1);
-  return level.length === pairs * PAIR_BYTES ? above : concatBytes([above, level.subarray(pairs * PAIR_BYTES)]);
+  const above = new Uint8Array(level.length - pairs * HASH_BYTES);
+  const [source, target] = [viewOf(level), viewOf(above)];
+  sha256Batch(
+    pairs,
+    1 + PAIR_BYTES,
+    (pair, input, at, words) => {
+      input[at] = 1;
+      copyWords(source, pair * PAIR_BYTES, words, at + 1, PAIR_BYTES);
+    },
+    (pair, _, at, words) => copyWords(words, at, target, pair * HASH_BYTES, HASH_BYTES),
+  );
+  above.set(level.subarray(pairs * PAIR_BYTES), pairs * HASH_BYTES);
+  return above;
 }

@@ -123,12 +123,10 @@ function writeTags(block: TailBlock, tags: Uint8Array): void {
   const [hash, balances, data] = [viewOf(block.hash), viewOf(block.balances), viewOf(block.data)];
   const { othersAt } = layoutOf(block);
   const changed = block.balances.length / BALANCE_BYTES;
-  let input: DataView | undefined;
   sha256Batch(
     block.addresses,
     HASH_BYTES + ADDRESS_BYTES,
-    (number, buffer, at) => {
-      input ??= viewOf(buffer);
+    (number, _, at, input) => {
       copyWords(hash, 0, input, at, HASH_BYTES);
       if (number < changed) copyWords(balances, number * BALANCE_BYTES, input, at + HASH_BYTES, ADDRESS_BYTES);
       else copyWords(data, othersAt + (number - changed) * ADDRESS_BYTES, input, at + HASH_BYTES, ADDRESS_BYTES);

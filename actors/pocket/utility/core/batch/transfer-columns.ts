@@ -72,13 +72,11 @@ export class TransferColumns {
 
   #checkKeys(source: DataView, starts: Uint32Array, indexes: readonly number[]): void {
     const { parties, signatureFields } = this;
-    let input: DataView | undefined;
     sha256Batch(
       indexes.length,
       PUBLIC_KEY_BYTES,
-      (number, buffer, at) => {
+      (number, _, at, input) => {
         const index = indexes[number]!;
-        input ??= viewOf(buffer);
         copyWords(source, starts[index]! + signatureFields[index]! + KEY_AT, input, at, PUBLIC_KEY_BYTES);
       },
       (number, digests, at) => {
