@@ -37,6 +37,8 @@ export function isSample(hash: number): boolean {
 }
 
 class Walk {
+  /** Without a live instance, a full collection would discard the optimized code of these methods. */
+  static readonly kept = new Walk(false);
   readonly #isWhole: boolean;
   #low = FNV_OFFSET | 0;
   #high = FNV_OFFSET ^ MIX_PRIME;

@@ -1,4 +1,5 @@
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
+import { keepShape } from '../../../../wasm/keep-shape.ts';
 import { sharedBytes } from './shared-bytes.ts';
 import { type WireField, type WireLayout, wireLayout } from './wire-layout.ts';
 
@@ -52,6 +53,7 @@ class Reader {
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
+    keepShape(this);
   }
 
   message(layout: WireLayout, end: number): Record<string, unknown> {

@@ -1,3 +1,4 @@
+import { keepShape } from '../../../../wasm/keep-shape.ts';
 import { equalWords, viewOf } from '../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { isEncodedMemo } from '../encoding/memo.ts';
@@ -70,6 +71,7 @@ export class PlainTransferReader {
     this.#view = viewOf(bytes);
     this.#binding = viewOf(Uint8Array.of(0x22, networkId.length, ...new TextEncoder().encode(networkId), 0x28));
     this.#bindingBytes = this.#binding.byteLength;
+    keepShape(this);
   }
 
   /** A transaction that is cut short fails at its last height at the latest. */

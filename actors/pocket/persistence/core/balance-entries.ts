@@ -1,3 +1,4 @@
+import { keepShape } from '../../../../wasm/keep-shape.ts';
 import { copyBytes, viewOf } from '../../../../wasm/slices.ts';
 import type { EntrySource } from '../../../../wasm/trie/trie.ts';
 import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
@@ -27,6 +28,7 @@ export class BalanceEntries implements EntrySource {
     this.length = list.length / BALANCE_BYTES;
     this.#list = list;
     this.#view = viewOf(list);
+    keepShape(this);
   }
 
   writeKey(index: number, target: Uint8Array, at: number): void {

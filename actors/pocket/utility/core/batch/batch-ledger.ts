@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { finishSteps, type Steps } from '../../../../../runtime/util/steps.ts';
+import { keepShape } from '../../../../../wasm/keep-shape.ts';
 import { ABSENT, KeyTable } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
@@ -72,6 +73,7 @@ export class BatchLedger {
     this.#transferRules = new TransferRules(rules, terms.height);
     this.#usedKeys = KeyTable.ofDigests(batch.count);
     for (const index of view.replayed) this.#useKey(index);
+    keepShape(this);
   }
 
   /** The state transition. @throws CodedError with the reason why the block is invalid */

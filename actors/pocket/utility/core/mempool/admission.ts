@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { keepShape } from '../../../../../wasm/keep-shape.ts';
 import { ABSENT } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
@@ -88,6 +89,7 @@ export class Admission {
     this.#mempool = mempool;
     this.#hashes = batch.hashes.slice();
     this.#step = { from: 0, to: batch.count };
+    keepShape(this);
   }
 
   get step(): BatchRange {

@@ -1,4 +1,5 @@
 import type { CodedError } from '../../../../../runtime/errors.ts';
+import { keepShape } from '../../../../../wasm/keep-shape.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import type { Forecast } from '../forecast/forecast.ts';
 import { costOf } from '../ledger.ts';
@@ -27,6 +28,7 @@ export class BatchPricing {
     this.#hasRecipient = hasRecipient;
     this.#forecasts = forecasts;
     this.#transferFee = transferFee(rules);
+    keepShape(this);
   }
 
   /** A new account counts for each pending transaction that pays it, because any may come first. */

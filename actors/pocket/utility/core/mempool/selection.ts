@@ -1,3 +1,4 @@
+import { keepShape } from '../../../../../wasm/keep-shape.ts';
 import { type BlockLimits, BlockSpace, isHeavy } from '../block-space.ts';
 import type { Entry, EntryStore } from './entry-store.ts';
 
@@ -35,6 +36,7 @@ export class Selection {
     this.#pending = pending;
     this.#space = new BlockSpace(limits);
     this.#states = new Uint8Array(pending.store.capacity);
+    keepShape(this);
   }
 
   takenOf(entries: ArrayLike<Entry>): Entry[] {
