@@ -14,10 +14,9 @@ function afterBlock(ageMs: number, hashes = OTHER_HASHES, intervalMs = 500): Tri
   return schedule;
 }
 
-test('a trickle leaves once per block, and reaches utility before the proposal', () => {
+test('a trickle leaves once per block, shortly before the proposal', () => {
   const schedule = afterBlock(100);
   assert.deepEqual([schedule.holdMs(100), schedule.holdMs(400)], [330, 30]);
-  assert.deepEqual([schedule.maxGatherMs(435), schedule.maxGatherMs(480)], [30, 0]);
   schedule.onHeldBatchSent(joinByteList([TRANSACTION]));
   assert.equal(schedule.holdMs(530), 400);
   schedule.onCommitted(sha3_256(TRANSACTION), 100, 600);

@@ -5,8 +5,6 @@ import type { HashList } from '../../../chain/encoding/hash-list.ts';
 
 /** A held batch leaves this long before the proposal is due: time for a nearby link and for clocks that differ. */
 const SEND_LEAD_MS = 70;
-/** Received batches go to utility this long before it, all together. */
-const HAND_OVER_LEAD_MS = 35;
 /** With long block intervals, a transaction should still leave its first node soon. */
 const MAX_HOLD_MS = 1_000;
 /** Blocks without holding after a held batch was late. At worst, one block in this many lacks a node's trickle. */
@@ -49,11 +47,5 @@ export class TrickleSchedule {
   onHeldBatchSent(batch: ByteList): void {
     const transactions = splitByteList(batch);
     this.#probe = sha3_256(sliceAt(transactions, transactions.starts.length - 1));
-  }
-
-  /** The longest that a received batch may wait for others without missing the proposal. */
-  maxGatherMs(nowMs: number): number {
-    const leftMs = this.#proposalMs - nowMs;
-    return leftMs < 0 ? Number.POSITIVE_INFINITY : Math.max(0, leftMs - HAND_OVER_LEAD_MS);
   }
 }

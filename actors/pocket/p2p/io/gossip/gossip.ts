@@ -7,7 +7,7 @@ import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { maxTransactionBytes } from '../../../chain/encoding/size-limit.ts';
 import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
-import { type Batch, batchLimits } from '../../core/gossip/batcher.ts';
+import { batchLimits } from '../../core/gossip/batcher.ts';
 import { TrickleSchedule } from '../../core/gossip/trickle-schedule.ts';
 import { checkList, type ListLimits } from '../../core/list.ts';
 import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
@@ -25,13 +25,6 @@ import { gossipTopic, ibcGossipTopic } from './topics.ts';
 const RATE = { perSecond: 4 * 1024 * 1024, burst: 16 * 1024 * 1024 };
 /** Batch rate limit for non-validators. A node sends at most 50 batches a second, whatever its load. */
 const OBSERVER_RATE = { perSecond: 100, burst: 200 };
-/**
- * Transactions from validators are collected for up to this long, because waking utility costs more than queueing a
- * hundred. A fifth of the usual block interval.
- */
-const GATHER_MS = 100;
-/** This many are delivered immediately. */
-const GATHERED = 256;
 
 export interface GossipOptions {
   readonly networkId: string;
@@ -77,9 +70,6 @@ export class Gossip {
   readonly #schedule: TrickleSchedule;
   readonly #publisher: BatchPublisher;
   readonly #ibcPublisher: BatchPublisher;
-  /** Transactions from validators that have not been delivered yet. */
-  readonly #gathered: (Batch & { peerId: string })[] = [];
-  #cancelGather: (() => void) | undefined;
 
   constructor(host: Host, options: GossipOptions, events: GossipEvents) {
     this.#host = host;
@@ -144,7 +134,6 @@ export class Gossip {
   stop(): void {
     this.#publisher.stop();
     this.#ibcPublisher.stop();
-    this.#cancelGather?.();
   }
 
   /** Gossips transactions in batches. An oversized transaction is a bug in the caller and is dropped. */
@@ -189,27 +178,9 @@ export class Gossip {
     }
     this.#metrics.moved('gossip', 'in', 0, transactions);
     const isForwarded = this.#events.isValidator(peerId);
-    if (isForwarded) this.#gather({ bytes, transactions }, peerId);
-    else this.#handOver({ bytes, transactions }, peerId, false);
-    if (isForwarded) this.#events.batch(peerId, bytes);
-    return isForwarded ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
-  }
-
-  #gather(batch: Batch, peerId: string): void {
-    this.#gathered.push({ ...batch, peerId });
-    const waitMs = Math.min(GATHER_MS, this.#schedule.maxGatherMs(this.#clock.monotonicMs()));
-    if (this.#gathered.reduce((sum, { transactions }) => sum + transactions, 0) >= GATHERED) this.#endGathering();
-    else this.#cancelGather ??= this.#clock.after(waitMs, () => this.#endGathering());
-  }
-
-  #endGathering(): void {
-    this.#cancelGather?.();
-    this.#cancelGather = undefined;
-    for (const batch of this.#gathered.splice(0)) this.#handOver(batch, batch.peerId, true);
-  }
-
-  #handOver({ bytes, transactions }: Batch, peerId: string, isForwarded: boolean): void {
     if (this.#events.ready()) this.#events.transactions(bytes, peerId, isForwarded);
     else this.#metrics.dropped.inc({ what: 'gossip_in' }, transactions);
+    if (isForwarded) this.#events.batch(peerId, bytes);
+    return isForwarded ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
   }
 }
