@@ -227,7 +227,6 @@ export class BlockExecutor {
     const terms = { height, timestamp_ms, proposer, parentSigners };
     const ledger = asBlockValidation(() => new BatchLedger(batch, view, rules, terms));
     const outcome = await this.#runLedger(ledger.applyInSteps(), work);
-    this.#gossip.onExecuted(height);
     return { basis, batch, parent, rules, outcome, work };
   }
 

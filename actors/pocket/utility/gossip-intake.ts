@@ -25,8 +25,6 @@ export class GossipIntake {
   #cancelCheck: (() => void) | null = null;
   /** The admission of deferred transfers that is in progress. */
   #admitting: Promise<unknown> | null = null;
-  /** The height of the last block or draft of another node that was executed. */
-  #executedHeight = 0n;
 
   /** @param onDue is called when `hasDue` or `canAdmitEarly` may have become true */
   constructor(
@@ -44,7 +42,7 @@ export class GossipIntake {
   }
 
   get hasDue(): boolean {
-    return this.#mempoolSync.gossip.hasDue(this.#dueUntilMs);
+    return this.#mempoolSync.gossip.hasDue(this.#context.clock.monotonicMs());
   }
 
   /** Deferring saves CPU time, but leaves the work to the block. Spare cores do it beforehand. */
@@ -62,16 +60,12 @@ export class GossipIntake {
     this.#check();
   }
 
-  onExecuted(height: bigint): void {
-    this.#executedHeight = height;
-  }
-
   async admitDue(limit: number): Promise<void> {
     const { gossip } = this.#mempoolSync;
     const { deferred } = gossip;
-    const taken = gossip.takeDue(limit, this.#dueUntilMs);
-    const wereAllDeferred = deferred - gossip.deferred === countItems(taken.transactions);
     const nowMs = this.#context.clock.monotonicMs();
+    const taken = gossip.takeDue(limit, nowMs);
+    const wereAllDeferred = deferred - gossip.deferred === countItems(taken.transactions);
     const isTrusted = taken.sources.every(({ peerId }) => !gossip.isSuspect(peerId, nowMs));
     await (wereAllDeferred && isTrusted ? this.#admitDeferred(taken) : this.#admit(taken));
   }
@@ -99,12 +93,6 @@ export class GossipIntake {
 
   stop(): void {
     this.#cancelCheck?.();
-  }
-
-  /** While a block awaits its commit, transfers are deferred for twice as long: it probably has the oldest of them. */
-  get #dueUntilMs(): number {
-    const graceMs = this.#executedHeight >= this.#mempoolSync.nextHeight ? DEFER_MS : 0;
-    return Math.max(0, this.#context.clock.monotonicMs() - graceMs);
   }
 
   /** A proposal with room waits for these transfers, because it would otherwise have taken them itself. */

@@ -398,15 +398,14 @@ test("a validator's forged copy changes neither a client's answer nor a proposal
   assert.deepEqual(w.penalized, [], 'a validator may only have forwarded it');
 });
 
-test('deferred transfers wait longer for the commit of an executed block, but not for ever', async () => {
+test('deferred transfers are admitted if their block is executed and not committed', async () => {
   const w = await world();
   const tx = send(alice, carol.address, 1n, 'a');
   const block = await otherBlock(tx);
   w.emitGossip([tx]);
   await w.execute(block);
   await w.host.advance(1_000);
-  assert.deepEqual(await w.pendingHashes(), [], 'after 3 s');
-  assert.deepEqual(await w.pendingHashes(), [hashOf(tx)], 'after 5 s');
+  assert.deepEqual(await w.pendingHashes(), [hashOf(tx)]);
 });
 
 test('with worker threads, a burst of gossip is admitted when it arrives, and a proposal waits for it', async () => {
