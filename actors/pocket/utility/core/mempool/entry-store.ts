@@ -138,7 +138,7 @@ export class EntryStore {
     const entry = this.#keys.add(batch.replayKeys, index * HASH_BYTES);
     invariant(this.size > size, 'a replay key is pending at most once');
     if (entry >= this.#rows.length) this.#grow();
-    held.pending++;
+    if (held.pending++ === 0) this.#heldBytes += memoryOf(held);
     this.#batches[entry] = held;
     this.#rows[entry] = index;
     this.#bytes += batch.lengthOf(index);
@@ -239,9 +239,7 @@ export class EntryStore {
     const last = this.#newest === ABSENT ? null : this.#batches[this.#newest]!;
     if (last?.columns === columns) return last;
     if (this.#heldBytes > MAX_WASTE * (this.#bytes + this.size * ROW_BYTES) + SPARE_BYTES) this.#compact();
-    const held = { transactions, columns, pending: 0 };
-    this.#heldBytes += memoryOf(held);
-    return held;
+    return { transactions, columns, pending: 0 };
   }
 
   #link(older: Entry, newer: Entry): void {
