@@ -73,7 +73,8 @@ export class BatchLedger {
     this.#transferRules = new TransferRules(rules, terms.height);
     this.#usedKeys = KeyTable.ofDigests(batch.count);
     for (const index of view.replayed) this.#useKey(index);
-    keepShape(this);
+    // Other messages can read too much state to keep.
+    if (batch.others.length === 0) keepShape(this);
   }
 
   /** The state transition. @throws CodedError with the reason why the block is invalid */
