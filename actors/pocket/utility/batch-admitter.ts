@@ -65,7 +65,7 @@ export class BatchAdmitter {
   async admit(transactions: ByteList, source: Source, blocks?: { idle(): Promise<void> }): Promise<Admission> {
     const sinceNs = this.#context.clock.monotonicNs();
     const mempoolSync = this.#mempoolSync;
-    const { recent } = mempoolSync.mempool.store;
+    const { recent } = mempoolSync;
     const batch = await this.#verifier.hash(splitByteList(transactions), recent);
     batch.keepIn(recent);
     const admission = new Admission(batch, source, mempoolSync.mempool);

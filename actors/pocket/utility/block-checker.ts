@@ -6,6 +6,7 @@ import { hashAt } from '../chain/encoding/hash-list.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { isInvalidData } from '../chain/encoding/invalid-data.ts';
 import type { BatchView } from './core/batch/batch-ledger.ts';
+import type { RecentTransfers } from './core/batch/recent-transfers.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { Mempool } from './core/mempool/mempool.ts';
 import { RelayOverlay } from './core/relays/relay-overlay.ts';
@@ -16,18 +17,20 @@ import type { Verifier } from './verifier.ts';
 /** Decodes the transactions of other nodes' blocks, and verifies the signatures that are new to this node. */
 export class BlockChecker {
   readonly #mempool: Mempool;
+  readonly #recent: RecentTransfers;
   readonly #verifier: Verifier;
   readonly #metrics: UtilityMetrics;
 
-  constructor(mempool: Mempool, verifier: Verifier, metrics: UtilityMetrics) {
+  constructor(mempool: Mempool, recent: RecentTransfers, verifier: Verifier, metrics: UtilityMetrics) {
     this.#mempool = mempool;
+    this.#recent = recent;
     this.#verifier = verifier;
     this.#metrics = metrics;
   }
 
   /** @throws CodedError BLOCK_INVALID */
   async check(transactions: Slices): Promise<TransactionBatch> {
-    const batch = await this.#verifier.hash(transactions, this.#mempool.store.recent);
+    const batch = await this.#verifier.hash(transactions, this.#recent);
     this.#mempool.store.shareDecodings(batch);
     await this.#verifier.decode(batch, (_, error) => {
       throw asBlockInvalid(error);

@@ -109,7 +109,7 @@ export class BlockExecutor {
     this.#persistence = persistence;
     this.#rules = new RulesCache(rules);
     this.#mempoolSync = mempoolSync;
-    this.#checker = new BlockChecker(mempoolSync.mempool, verifier, metrics);
+    this.#checker = new BlockChecker(mempoolSync.mempool, mempoolSync.recent, verifier, metrics);
     this.#gossip = gossip;
     this.#metrics = metrics;
   }

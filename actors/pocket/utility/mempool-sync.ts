@@ -15,6 +15,7 @@ import { PARTIES_BYTES } from '../chain/transactions/receipts.ts';
 import { STEP_WEIGHT } from '../chain/transactions/weight.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
+import { RecentTransfers } from './core/batch/recent-transfers.ts';
 import type { BatchRange, TransactionBatch } from './core/batch/transaction-batch.ts';
 import { canChangePowers } from './core/forecast/power-changes.ts';
 import { accountPrice } from './core/max-fee.ts';
@@ -45,6 +46,8 @@ const REMEMBERED_BLOCKS = 64;
 /** Keeps the mempool in step with the chain. */
 export class MempoolSync {
   readonly mempool: Mempool;
+  /** It also has transfers that are not pending, such as deferred gossip. */
+  readonly recent = new RecentTransfers();
   readonly journal: MempoolJournal;
   readonly gossip: GossipQueue;
   readonly delivery: DeliveryMonitor;
@@ -74,7 +77,7 @@ export class MempoolSync {
     this.#forecaster = new Forecaster(context.peer(persistenceProtocol));
     this.mempool = new Mempool(context.config.utility, rules.networkId);
     this.mempool.governance.setOwners(this.#rules.params);
-    this.gossip = new GossipQueue(rules.networkId, this.mempool.store.recent);
+    this.gossip = new GossipQueue(rules.networkId, this.recent);
     this.journal = new MempoolJournal(context, this.mempool);
     const { clock, log } = context;
     const { emptyBlockInterval_ms: emptyBlockIntervalMs } = context.config.genesis;
@@ -274,7 +277,7 @@ export class MempoolSync {
 
   #countBlock(load: BlockLoad): void {
     this.mempool.offers.onBlock(load, !this.isCatchingUp);
-    this.mempool.store.recent.onBlock();
+    this.recent.onBlock();
     this.delivery.onBlock();
   }
 

@@ -6,7 +6,6 @@ import { type ByteList, LENGTH_BYTES } from '../../../chain/encoding/byte-list.t
 import { type HashList, hashAt } from '../../../chain/encoding/hash-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { RecentTransfers } from '../batch/recent-transfers.ts';
 import { TransactionBatch } from '../batch/transaction-batch.ts';
 import { type BatchRows, ROW_BYTES, TransferColumns } from '../batch/transfer-columns.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
@@ -32,8 +31,6 @@ interface HeldBatch extends BatchRows {
  * its transaction arrived, so nothing is copied or parsed again before a proposal.
  */
 export class EntryStore {
-  /** It also has transfers that are not pending, such as deferred gossip. */
-  readonly recent = new RecentTransfers();
   readonly #networkId: string;
   readonly #keys = KeyTable.ofDigests();
   /** The decoded form of all that are not plain transfers. */
