@@ -42,7 +42,9 @@ test('slices with any spacing, gap and prefix have the digests of their messages
 });
 
 test('slices may be more and longer than the kernel takes at once', () => {
-  for (const length of [1, 255, 256]) check('sha256', new Array<Shape>(4_100).fill([1, length, 0]), 0, 1);
+  for (const spacing of [0, 1]) {
+    for (const length of [1, 255, 256]) check('sha256', new Array<Shape>(4_100).fill([spacing, length, 0]), 0, 1);
+  }
   const long = [5, 600_000, 600_000, 1 << 20, 5].map((length): Shape => [1, length, 7]);
   check('sha3-256', long, 102, 0);
 });
