@@ -1,5 +1,5 @@
 /** The highest protocol version that this software implements. */
-export const LATEST_VERSION = 5;
+export const LATEST_VERSION = 6;
 
 /** The protocol version from which each rule holds. Code asks `hasRule` and never compares versions itself. */
 export const RULES_SINCE = {
@@ -74,6 +74,16 @@ export const RULES_SINCE = {
   referenda: 5,
   /** One transaction can hold several messages. */
   batches: 5,
+  /** Round 0 has no PRECOMMIT phase. Applies from the version's second block. */
+  twoPhases: 6,
+  /** The treasury can pay staking rewards, and the delegators' part of a reward is rounded without bias. */
+  treasuryRewards: 6,
+  /** A delegator can always undelegate all that it has. */
+  fullExit: 6,
+  /** A proposer gets no part of the price of state growth. */
+  unsharedGrowth: 6,
+  /** A signature may be over the text of a transaction. */
+  signedText: 6,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;
