@@ -8,7 +8,7 @@ import { World } from './world/world.ts';
 
 /** Four validators that receive no votes of this step, so they resend their messages and time out. */
 function stalledAt(lostStep: number, rules: Partial<Rules> = {}): World {
-  const world = new World(modelKeys(4), 1);
+  const world = new World(modelKeys(4), 1, {}, { version: 5 });
   world.network.filter = (_from, _to, { type, step }) => type !== MESSAGE_VOTE || step !== lostStep;
   return world.addValidators(() => ({ rules: rulesWith(world.keys, rules) })).start();
 }
@@ -21,7 +21,7 @@ const CORRUPTIONS: Record<string, (s: State) => void> = {
   'a COMMIT vote is for the locked block': (s) => {
     s.lockedQc = null;
   },
-  'the lock is a PRECOMMIT QC': (s) => {
+  'from the step before COMMIT': (s) => {
     s.lockedQc = s.prepareQc;
   },
   'messages are signed in order': (s) => {

@@ -60,8 +60,9 @@ test('seven validators in a line topology make progress, although three that app
 });
 
 for (const step of STEPS) {
-  // Version 4 sends no NEWROUND in a healthy network.
-  const options = step === STEP_NEWROUND ? { protocol: { version: 3 } } : {};
+  // Version 4 sends no NEWROUND in a healthy network, and version 6 no PRECOMMIT.
+  const version = { [STEP_NEWROUND]: 3, [STEP_PRECOMMIT]: 5 }[step];
+  const options = version ? { protocol: { version } } : {};
 
   test(`the leader crashes while sending step ${step}: the others continue without it, and it catches up`, () => {
     const world = network(4, options);

@@ -55,9 +55,10 @@ const countOf = (sent: ConsensusMessage[], type: number, step: number, height: b
   sent.filter((one) => one.type === type && one.step === step && one.height === height).length;
 
 for (const [options, delays] of [
-  [{ validators: 4 }, 4],
+  [{ validators: 4 }, 3],
+  [{ validators: 4, protocolVersion: 5 }, 4],
   [{ validators: 4, protocolVersion: 3 }, 4],
-  [{ validators: 33 }, 6],
+  [{ validators: 33 }, 4],
 ] as const) {
   test(`a block takes ${delays} delays with ${JSON.stringify(options)}`, () => {
     assert.equal(Math.floor(advance(network({ rttMs: 400, ...options }), 4).intervalMs / 200), delays);

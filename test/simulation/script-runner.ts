@@ -72,13 +72,14 @@ export class ScriptRunner {
     return this.#world;
   }
 
-  #nodes([count, word, seed = '1']: readonly string[]) {
+  #nodes([count, word, value]: readonly string[]) {
     if (this.#world) throw new Error('there are nodes already');
     const validators = Number(count);
-    if (!(validators >= 1 && validators <= MAX_NODES) || (word !== undefined && word !== 'seed')) {
-      throw new Error(`nodes N [seed S], with N from 1 to ${MAX_NODES}`);
+    if (!(validators >= 1 && validators <= MAX_NODES) || ![undefined, 'seed', 'version'].includes(word)) {
+      throw new Error(`nodes N [seed S | version V], with N from 1 to ${MAX_NODES}`);
     }
-    const world = new World(modelKeys(validators), Number(seed));
+    const protocol = word === 'version' ? { version: Number(value) } : {};
+    const world = new World(modelKeys(validators), word === 'seed' ? Number(value ?? 1) : 1, {}, protocol);
     this.#world = world;
     world.twinLoss = 0;
     world.network.filter = (from, to, message) =>

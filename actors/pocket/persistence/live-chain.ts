@@ -44,6 +44,7 @@ export class LiveChain {
       validators: [...validators.active.list],
       beacon: header.beacon && beaconOf(header),
       hasIbc: isIbcEnabled(next, this.#network),
+      hasTwoPhases: hasRule(protocolVersion(next), 'twoPhases'),
       missedBlocks: hasRule(protocolVersion(params), 'weightedLeaders') ? validators.missedBlocks : undefined,
       epoch: hasEpochs
         ? leadersOf(validators.epoch ?? firstEpoch(header.height + 1n, validators.active.list), header.height)

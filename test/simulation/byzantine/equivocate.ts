@@ -8,6 +8,7 @@ import {
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { isLeader } from '../../../actors/pocket/consensus/core/state.ts';
+import { stepAfter } from '../../../actors/pocket/consensus/core/voting/phases.ts';
 import { type Behaviour, type Liar, oncePerView } from './liar.ts';
 
 /**
@@ -34,10 +35,11 @@ export function equivocate(liar: Liar): Behaviour {
       }
       const { state } = liar.node;
       const leads = state && isLeader(state) && state.height === height && state.view.round === round;
-      const certified = leads ? liar.coalition.collect(message, state.validators) : null;
+      if (!leads) return;
+      const certified = liar.coalition.collect(message, state.validators);
       if (!certified) return;
       const content = { height, round, blockHash: message.blockHash, justify: certified.bytes };
-      liar.send(liar.node.forge({ ...content, type: MESSAGE_PROPOSE, step: step + 1 }), liar.others);
+      liar.send(liar.node.forge({ ...content, type: MESSAGE_PROPOSE, step: stepAfter(state, message) }), liar.others);
     },
   };
 

@@ -92,7 +92,13 @@ export class Disk {
     const validators = [...this.state.validators.list];
     const hasCounts = hasRuleAt(this.#terms.protocol, BigInt(this.committed.length), 'weightedLeaders');
     const missedBlocks = hasCounts && validators.map(({ address }) => missed.get(hexOf(address)) ?? 0);
-    return { validators, ...(missedBlocks && { missedBlocks }), ...(epoch && { epoch }) };
+    const hasTwoPhases = hasRuleAt(this.#terms.protocol, BigInt(this.committed.length + 1), 'twoPhases');
+    return {
+      validators,
+      ...(hasTwoPhases && { hasTwoPhases }),
+      ...(missedBlocks && { missedBlocks }),
+      ...(epoch && { epoch }),
+    };
   }
 
   tip(): Tip {

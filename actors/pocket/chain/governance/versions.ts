@@ -74,7 +74,7 @@ export const RULES_SINCE = {
   referenda: 5,
   /** One transaction can hold several messages. */
   batches: 5,
-  /** Round 0 has no PRECOMMIT phase. Applies from the version's second block. */
+  /** Round 0 has no PRECOMMIT phase. */
   twoPhases: 6,
   /** The treasury can pay staking rewards, and the delegators' part of a reward is rounded without bias. */
   treasuryRewards: 6,

@@ -131,6 +131,8 @@ export interface View {
   readonly enteredMs: number;
   /** Since when a block is needed, because transactions wait or one was proposed. Otherwise null. */
   neededMs: number | null;
+  /** When the commit QC of this view became known. Otherwise null. */
+  decidedMs: number | null;
   phase: ViewPhase;
   /** True in round 0 if this validator saw the proposal that decided the parent, and so is not behind the network. */
   isInStep: boolean;
@@ -204,6 +206,8 @@ export interface State {
   view: View;
   prepareQc: VerifiedQc | null;
   lockedQc: VerifiedQc | null;
+  /** The prepareQC of round 0, if that round had two phases and another validator has reported it. */
+  reportedLock: VerifiedQc | null;
   /** The commit QC of the current height, once it is known. */
   decided: VerifiedQc | null;
   readonly blocks: Map<string, KnownBlock>;

@@ -129,6 +129,7 @@ export function initialState(start: Start, nowMs: number): State {
     view: newView({ settings, validators, leaders, tip, height, nowMs }, 0),
     prepareQc: null,
     lockedQc: null,
+    reportedLock: null,
     decided: null,
     blocks: new Map(),
     search: null,

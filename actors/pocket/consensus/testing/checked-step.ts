@@ -42,7 +42,8 @@ function checkCertificates({ height, tip, view, prepareQc, lockedQc, decided }: 
   const isOf = (one: VerifiedQc | null, step: number) => !one || (one.qc.step === step && one.qc.height === height);
   invariant(height === tip.height + 1n, 'the height follows the tip');
   invariant(isOf(prepareQc, STEP_PREPARE), 'the prepareQC is a PREPARE QC of this height');
-  invariant(isOf(lockedQc, STEP_PRECOMMIT), 'the lock is a PRECOMMIT QC of this height');
+  const lockStep = tip.hasTwoPhases && roundOf(lockedQc) === 0 ? STEP_PREPARE : STEP_PRECOMMIT;
+  invariant(isOf(lockedQc, lockStep), 'the lock is a QC of this height, from the step before COMMIT');
   invariant(isOf(decided, STEP_COMMIT), 'the decision is a COMMIT QC of this height');
   invariant(Math.max(roundOf(prepareQc), roundOf(lockedQc)) <= view.round, 'no held QC is from a future round');
   if (!lockedQc || !decided || lockedQc.qc.round < decided.qc.round) return;

@@ -94,6 +94,15 @@ test('a leader signs a whole view, proposals and votes interleaved', () => {
   assert.equal(m.state.prepareQc, null);
 });
 
+test('in round 0, a COMMIT vote may follow the prepareQC, which is then the lock too', () => {
+  const m = new Machine();
+  const justify = qc(1n, 0, STEP_PREPARE, A);
+  for (const type of [MESSAGE_PROPOSE, MESSAGE_VOTE]) m.sign(at(1n, 0, STEP_COMMIT, type, { justify }));
+  m.crash();
+  assert.deepEqual([m.state.prepareQc, m.state.lockedQc], [justify, justify]);
+  assert.throws(() => m.sign(at(1n, 1, STEP_PREPARE, MESSAGE_VOTE, { blockHash: B })), { code: 'SIGN_LOCKED' });
+});
+
 test('a repeated request returns the stored signature, and a different one is a conflict', () => {
   const m = new Machine();
   const proposal = at(1n, 0, STEP_PREPARE, MESSAGE_PROPOSE);
@@ -165,7 +174,10 @@ test('malformed requests are refused', () => {
     at(1n, 0, STEP_PRECOMMIT, MESSAGE_VOTE),
     at(1n, 0, STEP_PRECOMMIT, MESSAGE_VOTE, { justify: qc(1n, 0, STEP_PREPARE, B) }),
     at(1n, 1, STEP_PRECOMMIT, MESSAGE_VOTE, { justify: qc(1n, 0, STEP_PREPARE, A) }),
-    at(1n, 0, STEP_COMMIT, MESSAGE_VOTE, { justify: qc(1n, 0, STEP_PREPARE, A) }),
+    at(1n, 1, STEP_COMMIT, MESSAGE_VOTE, { justify: qc(1n, 1, STEP_PREPARE, A) }),
+    at(1n, 1, STEP_COMMIT, MESSAGE_VOTE, { justify: qc(1n, 0, STEP_PREPARE, A) }),
+    at(1n, 0, STEP_COMMIT, MESSAGE_VOTE, { justify: qc(1n, 0, STEP_PREPARE, B) }),
+    at(1n, 0, STEP_DECIDE, MESSAGE_PROPOSE, { justify: qc(1n, 0, STEP_PREPARE, A) }),
   ];
   for (const request of bad) assert.throws(() => m.sign(request), { code: 'SIGN_INVALID' });
   assert.throws(() => m.sign(at(1n, 0, STEP_PREPARE, MESSAGE_VOTE, { justify: new Uint8Array([255, 255]) })));
@@ -264,9 +276,9 @@ test('three honest signers and a Byzantine one never decide two blocks at one he
           prepareQcs.push({ round, block });
           const prepareQc = qc(1n, round, STEP_PREPARE, blocks[block]!);
           const precommits = precommit.filter((on, who) => on && vote(who, round, STEP_PRECOMMIT, block, prepareQc));
-          if (precommits.length < 2) continue;
-          const precommitQc = qc(1n, round, STEP_PRECOMMIT, blocks[block]!);
-          const commits = commit.filter((on, who) => on && vote(who, round, STEP_COMMIT, block, precommitQc));
+          if (precommits.length < 2 && round > 0) continue;
+          const lock = precommits.length < 2 ? prepareQc : qc(1n, round, STEP_PRECOMMIT, blocks[block]!);
+          const commits = commit.filter((on, who) => on && vote(who, round, STEP_COMMIT, block, lock));
           if (commits.length >= 2) committed.add(block);
         }
       });

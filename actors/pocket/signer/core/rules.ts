@@ -1,12 +1,5 @@
 import { CodedError, invariant } from '../../../../runtime/errors.ts';
-import {
-  decodeQc,
-  MESSAGE_VOTE,
-  STEP_COMMIT,
-  STEP_DECIDE,
-  STEP_PRECOMMIT,
-  STEP_PREPARE,
-} from '../../chain/consensus/consensus.ts';
+import { decodeQc, MESSAGE_VOTE, STEP_COMMIT, STEP_PRECOMMIT, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { SafetyRecord } from '../protocol.ts';
 import { type CheckedRequest, invalidRequestError } from './request.ts';
@@ -42,13 +35,6 @@ export const UNSIGNED_STATE: SafetyState = {
 export type Decision =
   | { readonly kind: 'repeat'; readonly signature: Uint8Array }
   | { readonly kind: 'sign'; next(signature: Uint8Array): SafetyState };
-
-/** For each step, the step whose QC justifies its proposals and votes. */
-const JUSTIFIED_BY = new Map([
-  [STEP_PRECOMMIT, STEP_PREPARE],
-  [STEP_COMMIT, STEP_PRECOMMIT],
-  [STEP_DECIDE, STEP_COMMIT],
-]);
 
 /**
  * Checks a request against the four rules below, which are modelled on Diem's SafetyRules. This function is pure: the
@@ -124,20 +110,24 @@ function lockRule(state: SafetyState, request: CheckedRequest): void {
 
 /**
  * Rule S3. PRECOMMIT, COMMIT and DECIDE need the QC of the previous step for the same block and view. A block is
- * therefore decided by three consecutive quorums in one round, and every COMMIT vote has a recorded lock (`advance`).
+ * therefore decided by consecutive quorums in one round, and every COMMIT vote has a recorded lock (`advance`).
  * @throws CodedError SIGN_INVALID
  */
 function commitRule(request: CheckedRequest): void {
-  const wanted = JUSTIFIED_BY.get(request.step);
-  if (wanted === undefined) return;
+  if (request.step < STEP_PRECOMMIT) return;
   const qc = request.justifyQc;
   if (qc === null) throw invalidRequestError('the QC of the previous step is missing');
   const fits =
-    qc.step === wanted &&
+    (qc.step === request.step - 1 || skipsPrecommit(request)) &&
     compareViews(qc, request) === 0 &&
     request.blockHash !== null &&
     equalBytes(qc.blockHash, request.blockHash);
   if (!fits) throw invalidRequestError('the QC does not certify the previous step of this block and view');
+}
+
+/** Rule V16. True for a COMMIT that follows the prepareQC of round 0. That is safe in every protocol version. */
+function skipsPrecommit({ round, step, justifyQc }: CheckedRequest): boolean {
+  return round === 0 && step === STEP_COMMIT && justifyQc?.step === STEP_PREPARE;
 }
 
 /** The position within a view. A leader proposes a step before it votes in it. */
@@ -161,8 +151,8 @@ function enter(state: SafetyState, request: CheckedRequest): SafetyState {
 }
 
 /**
- * Rules V3 and V4. The state after signing. A PRECOMMIT vote records the highest prepareQC, and a COMMIT vote records
- * the lockedQC.
+ * Rules V3 and V4. The state after signing. The vote after PREPARE records the highest prepareQC, and a COMMIT vote
+ * records the lockedQC.
  */
 function advance(state: SafetyState, request: CheckedRequest, digest: Uint8Array, signature: Uint8Array): SafetyState {
   const isNext = compareViews(request, state) === 0 && state.signed.every((one) => rank(one) < rank(request));
@@ -170,14 +160,15 @@ function advance(state: SafetyState, request: CheckedRequest, digest: Uint8Array
   const vote = request.type === MESSAGE_VOTE;
   if (vote && request.step === STEP_COMMIT) {
     const lock = request.justifyQc;
-    invariant(lock?.step === STEP_PRECOMMIT && compareViews(lock, request) === 0, 'a COMMIT vote locks its own view');
+    invariant(lock !== null && compareViews(lock, request) === 0, 'a COMMIT vote locks its own view');
   }
+  const prepares = request.step === STEP_PRECOMMIT || (skipsPrecommit(request) && state.prepareQc === null);
   return {
     height: request.height,
     round: request.round,
     step: request.step,
     // Rounds only grow within a height, so the QC of the view just voted in is the highest.
-    prepareQc: vote && request.step === STEP_PRECOMMIT ? request.justify : state.prepareQc,
+    prepareQc: vote && prepares ? request.justify : state.prepareQc,
     lockedQc: vote && request.step === STEP_COMMIT ? request.justify : state.lockedQc,
     signed: [...state.signed, { type: request.type, step: request.step, digest, signature }],
   };

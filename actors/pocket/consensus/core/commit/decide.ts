@@ -18,7 +18,10 @@ export function decide(s: State, certified: VerifiedQc) {
   invariant(step === STEP_COMMIT && height === s.height, 'only a commit QC of this height decides it');
   if (s.decided) return contradict(s, s.decided, blockHash);
   s.decided = certified;
-  if (round === s.view.round) adaptTimeout(s);
+  if (round === s.view.round) {
+    s.view.decidedMs = s.nowMs;
+    adaptTimeout(s);
+  }
   // A COMMIT vote is still sent after the decision, so its request stays open.
   if (!(s.draft && isCommitVote(s.draft))) cancelRequests(s, 'sign');
   cancelRequests(s, 'propose');
@@ -74,11 +77,12 @@ export function onCommitted(s: State, after: readonly DecidedBlock[], next: Next
   const voters = [...s.validators.list];
   const beacon = header.beacon && { beacon: beaconOf(header) };
   const tip = { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, ...beacon };
-  const { validators, hasIbc, missedBlocks, epoch } = next;
+  const { validators, hasIbc, hasTwoPhases, missedBlocks, epoch } = next;
   enterHeight(s, {
     ...tip,
     validators,
     ...(hasIbc && { hasIbc }),
+    ...(hasTwoPhases && { hasTwoPhases }),
     ...(missedBlocks && { missedBlocks }),
     ...(epoch && { epoch }),
   });

@@ -17,6 +17,7 @@ import { detectDoubleSign } from '../voting/evidence.ts';
 import { isCommitVote, isUsefulCommitVote, recordCommitVote, wouldPreemptVote } from '../voting/late-votes.ts';
 import { receiveNewRound } from '../voting/leader.ts';
 import { enterView, recordRound } from '../voting/pacemaker.ts';
+import { rememberLock } from '../voting/phases.ts';
 import { receiveDecide, receiveProposal } from '../voting/replica.ts';
 import { countEarlyVotes, receiveVote } from '../voting/tally.ts';
 import { forwardMessage, hasUnsignedParts, isWantedNewRound } from './forwarding.ts';
@@ -158,8 +159,9 @@ function followCertificate(s: State, message: ReceivedMessage) {
   if (!isViewOpen(s) || message.round <= s.view.round) return;
   if (message.timeout && isRoundJustified(s, message)) return enterView(s, message.round, 'jump');
   const certified = verifyJustifyQc(s, message);
-  if (!certified || certified.qc.height !== s.height || certified.qc.round <= s.view.round) return;
-  enterView(s, certified.qc.round, 'jump');
+  if (certified?.qc.height !== s.height) return;
+  rememberLock(s, certified);
+  if (certified.qc.round > s.view.round) enterView(s, certified.qc.round, 'jump');
 }
 
 /** Rule P5. Processes one buffered message of the current view. Returns false if there is none. */

@@ -4,7 +4,6 @@ import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,
   STEP_COMMIT,
-  STEP_DECIDE,
   STEP_PRECOMMIT,
   STEP_PREPARE,
 } from '../../../chain/consensus/consensus.ts';
@@ -29,6 +28,7 @@ import { buildHeaderCertificates, lateVotesWaitMs } from './late-votes.ts';
 import { blockShare, currentBudget } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
 import { roundTimeMs } from './pacemaker.ts';
+import { rememberLock, stepAfter } from './phases.ts';
 import { draftMessage, type UnsignedMessage } from './replica.ts';
 import { proposalDueMs } from './schedule.ts';
 
@@ -38,6 +38,7 @@ export function receiveNewRound(s: State, message: ConsensusMessage) {
   const prepareQc = justify && isEarlierPrepareQc(s, justify, message.round) ? justify : null;
   const opens = justify ? isTipCommitQc(s, justify) : !message.justify && s.tip.height === 0n;
   if (!prepareQc && !opens) return drop(s, 'newround_justify');
+  if (prepareQc) rememberLock(s, prepareQc);
   const { address, signature } = message;
   // Round 0 has no timeout certificate, so the hash is not needed there.
   const justifyHash = message.justify && message.round > 0 ? sha256(message.justify) : new Uint8Array();
@@ -72,7 +73,7 @@ function waitUntil(s: State, lead: PlannedLead, dueMs: number) {
  * quorum.
  */
 function plan(s: State): PlannedLead | null {
-  const { newRounds, isInStep } = s.view;
+  const { round, newRounds, isInStep } = s.view;
   const newBlock: PlannedLead = { kind: 'planned', prepareQc: null, quorumMs: s.nowMs, dueMs: null };
   // No block can be prepared before round 0. A leader that may be behind still waits: if its signer has lost its
   // record, a proposal for an old height would be a double sign.
@@ -80,6 +81,7 @@ function plan(s: State): PlannedLead | null {
   if (!s.rules.isQuorum(s.validators, newRounds)) return null;
   const reported = newRounds.map((one) => one.prepareQc).filter((one): one is VerifiedQc => one !== null);
   if (s.prepareQc) reported.push(s.prepareQc);
+  if (s.reportedLock && round > 0) reported.push(s.reportedLock);
   const prepareQc = s.rules.highest(reported);
   if (!prepareQc) return newBlock;
   const reporter = newRounds.find((one) => one.prepareQc === prepareQc);
@@ -137,9 +139,10 @@ export function onBlockBuilt(s: State, bytes: Uint8Array) {
 export function nextProposal(s: State): UnsignedMessage | null {
   const { view } = s;
   if (!isLeader(s)) return null;
-  for (const step of [STEP_DECIDE, STEP_COMMIT, STEP_PRECOMMIT]) {
-    const certified = view.certificates.get(step - 1);
+  for (const voted of [STEP_COMMIT, STEP_PRECOMMIT, STEP_PREPARE]) {
+    const certified = view.certificates.get(voted);
     if (!certified) continue;
+    const step = stepAfter(s, certified.qc);
     if (positionOf({ type: MESSAGE_PROPOSE, step }) <= view.lastSignedPosition) return null;
     const { bytes: justify, qc } = certified;
     return { message: draftMessage(s, MESSAGE_PROPOSE, step, { blockHash: qc.blockHash, justify }), justify };

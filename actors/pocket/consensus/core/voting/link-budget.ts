@@ -1,10 +1,11 @@
-import { STEP_COMMIT, STEP_DECIDE, STEP_PRECOMMIT, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
+import { STEP_COMMIT, STEP_DECIDE, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
 import { getKnownBlock, type State } from '../state.ts';
+import { stepAfter } from './phases.ts';
 import { proposalTimeMs } from './schedule.ts';
 
 /**
- * The size of a leader's blocks on a slow uplink. The PREPARE step of a block takes longer than the PRECOMMIT step by
+ * The size of a leader's blocks on a slow uplink. The PREPARE step of a block takes longer than the next step by
  * the time to send and execute the block. That time should stay within half of a round, so that rounds do not time out.
  * Time is measured, not traffic, so transactions that p2p sends by reference count only with their execution.
  */
@@ -68,14 +69,16 @@ function forgetBudgets(s: State) {
 }
 
 function measureBlock(s: State): BlockDelivery | null {
-  const { lead, proposals, step, enteredMs } = s.view;
-  const [proposed, prepared, locked] = [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT].map((one) => proposals.get(one));
+  const { lead, proposals, round, step, enteredMs, decidedMs } = s.view;
+  const second = stepAfter(s, { round, step: STEP_PREPARE });
+  const [proposed, prepared] = [proposals.get(STEP_PREPARE), proposals.get(second)];
   const bytes = proposed && getKnownBlock(s, proposed.blockHash)?.bytes.length;
   if (!proposed || !bytes) return null;
   // A decision can overtake the steps, and then the block has not failed.
   if (!prepared) return step === STEP_DECIDE ? null : { bytes, tookMs: null, latencyMs: 0 };
-  if (!locked) return null;
-  const latencyMs = locked.acceptedMs - prepared.acceptedMs;
+  const secondEndMs = second === STEP_COMMIT ? decidedMs : (proposals.get(STEP_COMMIT)?.acceptedMs ?? null);
+  if (secondEndMs === null) return null;
+  const latencyMs = secondEndMs - prepared.acceptedMs;
   // A replica does not know when the block left, and assumes the earliest time.
   const dueMs = Math.max(enteredMs, proposalTimeMs(s, s.settings.blockIntervalMs));
   const sentMs = lead.kind === 'ready' ? proposed.acceptedMs : Math.min(dueMs, proposed.acceptedMs);

@@ -40,6 +40,7 @@ export function newView(context: ScheduleState & Pick<State, 'height' | 'nowMs'>
     drawn: new Map(),
     enteredMs: nowMs,
     neededMs: null,
+    decidedMs: null,
     phase: 'idle',
     isInStep: false,
     step: STEP_NEWROUND,
@@ -93,6 +94,7 @@ export function enterHeight(s: State, tip: Tip) {
   s.isValidator = s.validators.byAddress(s.selfHex) !== undefined;
   s.prepareQc = null;
   s.lockedQc = null;
+  s.reportedLock = null;
   s.decided = null;
   s.search = null;
   s.lastRejection = null;

@@ -18,6 +18,7 @@ import { verifyJustifyQc } from './certificates.ts';
 import { ensureElectionProof } from './election.ts';
 import { isNewRoundOmitted } from './new-round.ts';
 import { enterView } from './pacemaker.ts';
+import { stepAfter } from './phases.ts';
 import { type ValidProposal, validatePrepare } from './proposal.ts';
 
 /** A message waiting to be signed, with the QC that the signer requires for it. */
@@ -75,9 +76,10 @@ function receiveCertified(s: State, message: ConsensusMessage) {
 export function acceptCertificate(s: State, certified: VerifiedQc, isAnnounced = false) {
   const { height, round, step, blockHash } = certified.qc;
   invariant(height === s.height && round === s.view.round, 'only a QC of the current view prepares or locks');
+  const next = stepAfter(s, certified.qc);
   if (step === STEP_PREPARE) s.prepareQc = certified;
-  else s.lockedQc = certified;
-  accept(s, step + 1, { blockHash, justify: certified }, isAnnounced);
+  if (next === STEP_COMMIT) s.lockedQc = certified;
+  accept(s, next, { blockHash, justify: certified }, isAnnounced);
 }
 
 /** Rule S3. The QC of a PRECOMMIT, COMMIT or DECIDE, if it certifies the previous step of the same view and block. */
@@ -86,7 +88,7 @@ function certificateFor(s: State, message: ConsensusMessage): VerifiedQc | null 
   const certified = blockHash && verifyJustifyQc(s, message);
   if (!certified) return null;
   const { qc } = certified;
-  const fits = qc.step === step - 1 && qc.height === height && qc.round === round;
+  const fits = stepAfter(s, qc) === step && qc.height === height && qc.round === round;
   return fits && equalBytes(qc.blockHash, blockHash) ? certified : null;
 }
 

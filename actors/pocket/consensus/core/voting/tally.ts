@@ -9,6 +9,7 @@ import { otherValidators } from '../commit/blocks.ts';
 import { decide } from '../commit/decide.ts';
 import { isLeader, type State } from '../state.ts';
 import { buildCertificate } from './certificates.ts';
+import { stepAfter } from './phases.ts';
 import { acceptCertificate } from './replica.ts';
 
 /**
@@ -59,5 +60,5 @@ function certifyStep(s: State, step: number) {
   const certified = buildCertificate(s, { height: s.height, round, step, blockHash, signatures });
   certificates.set(step, certified);
   if (step === STEP_COMMIT) decide(s, certified);
-  else if (!proposals.has(step + 1)) acceptCertificate(s, certified);
+  else if (!proposals.has(stepAfter(s, certified.qc))) acceptCertificate(s, certified);
 }
