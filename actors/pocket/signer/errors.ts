@@ -33,7 +33,7 @@ export const SIGNER_ERRORS = {
   SIGNER_KEY_CHANGED:
     'The remote signer reconnected with a different validator key. If that is intended, restart the node.',
   SIGNER_OUTDATED:
-    'The remote signer is too old: for protocol version 2, where it cannot propose blocks or follow validator changes, or to sign IBC checkpoints. Upgrade Potoroo on its machine and restart `potoroo signer serve`.',
+    'The remote signer is too old for protocol version 6. One of release 0.1.0 also lacks version 2 and IBC checkpoints. Upgrade Potoroo on its machine and restart `potoroo signer serve`.',
   SIGNER_LINK_MALFORMED: 'The node and the remote signer run incompatible versions.',
   SIGNER_LINK_NETWORK: 'The node and the remote signer belong to different networks.',
   SIGNER_LINK_REPLACED: 'Another allowed node took over the remote signer.',

@@ -25,6 +25,11 @@ export interface SafetyRecord {
   lockedQc: Uint8Array | null;
 }
 
+export interface SignerCapabilities {
+  /** False for a remote signer that cannot vote COMMIT in round 0 of protocol version 6. */
+  hasTwoPhases: boolean;
+}
+
 /** A member of the validator set of a height. */
 export interface Voter {
   /** 20 bytes. */
@@ -53,6 +58,8 @@ export const signerProtocol = defineProtocol('signer', {
   ask: {
     /** The validator's public key (32 bytes) and address (20 bytes). */
     identity: request<object, { publicKey: Uint8Array; address: Uint8Array }>('control', 5_000),
+    /** What the signer can do. For a remote signer, this is known from its last connection. */
+    capabilities: request<object, SignerCapabilities>('control', 5_000),
     /**
      * Signs a consensus message. If this throws, nothing was signed.
      * @throws SIGN_CONFLICT, SIGN_BEHIND, SIGN_LOCKED, SIGN_BELOW_FLOOR if the request breaks a safety rule

@@ -8,6 +8,7 @@ export const HEALTH_REASONS: Readonly<Record<string, Readonly<Record<string, str
     'consensus: NO_BLOCK_FOR': 'No block was committed [for a minute](#when-a-reason-appears)',
     ...Object.fromEntries(Object.entries(HALT_CAUSES).map(([reason, { meaning }]) => [reason, meaning])),
     'protocol: UPGRADE_NEEDED': 'The network has scheduled a version or feature that this release lacks',
+    'protocol: SIGNER_OUTDATED': 'The remote signer lacks a version that is scheduled or in force',
     'clock: AHEAD_BY':
       'The clock is ahead of those of most recent proposers. The others reject its proposals, so each of its turns costs a round and earns nothing',
     'clock: BEHIND_BY': 'The clock is behind. A validator rejects the proposals of the others, and misses blocks',

@@ -97,6 +97,7 @@ async function askHealth(
   const pending = {
     database: toProbeResult(queries.latest()),
     consensus: probe(clock, HEALTH_TIMEOUT_MS, (patient) => consensus.ask('state', {}, patient)),
+    signer: consensus.ask('signerCapabilities', {}, options).catch(() => undefined),
     p2p: probe(clock, HEALTH_TIMEOUT_MS, (patient) => p2p.ask('peers', {}, patient)),
     // It may be slow during a large block. Only a reported fault counts; the supervisor covers liveness.
     persistence: persistence.ask('health', {}, options).catch(() => ({ fault: '' })),
@@ -113,6 +114,7 @@ async function askHealth(
     database,
     validator: address === '' ? null : await validator(address),
     consensus: await pending.consensus,
+    signer: await pending.signer,
     p2p: network,
     persistence: await pending.persistence,
     ...(await pending.params),

@@ -1,3 +1,4 @@
+import type { SignerCapabilities } from '../protocol.ts';
 import '../../../../runtime/util/promise-with-resolvers.ts';
 import type { Libp2p, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
@@ -18,6 +19,7 @@ import {
   parseReply,
   REMOTE_PROTOCOL,
   REMOTE_PROTOCOL_V1,
+  REMOTE_PROTOCOL_V3,
   REMOTE_PROTOCOLS,
   type RemoteMethod,
   type RemoteMethods,
@@ -78,9 +80,8 @@ export class RemoteClient {
   #loggedError: string | undefined;
   /** The cause of the current outage, if known. */
   #cause: string | undefined;
-  /** True if the signer does not know header version 2. */
-  #isOutdated = false;
-  #signsCheckpoints = false;
+  /** The protocol of the last stream, which shows the age of the signer. */
+  #protocol = REMOTE_PROTOCOL;
   #replaced = false;
   #stopped = false;
   #cancelRetry: () => void = () => undefined;
@@ -107,6 +108,10 @@ export class RemoteClient {
     throw this.#unreachable(this.#cause ?? 'this node has never reached it');
   }
 
+  capabilities(): SignerCapabilities {
+    return { hasTwoPhases: this.#protocol === REMOTE_PROTOCOL };
+  }
+
   /** While the signer is unreachable, returns the last certificate until it expires. @throws as `ask` */
   async certify(body: RemoteMethods['certify']['body']): Promise<RemoteMethods['certify']['reply']> {
     const { remembered, clock } = this.#options;
@@ -125,9 +130,10 @@ export class RemoteClient {
   async ask<K extends RemoteMethod>(ask: K, body: RemoteMethods[K]['body']): Promise<RemoteMethods[K]['reply']> {
     const stream = this.#stream;
     if (stream === undefined) throw this.#unreachable(this.#cause ?? 'there is no connection');
-    if (this.#isOutdated && needsBeacon({ ask, body } as RemoteRequest))
+    if (this.#protocol === REMOTE_PROTOCOL_V1 && needsBeacon({ ask, body } as RemoteRequest))
       throw new CodedError('SIGNER_OUTDATED', OUTDATED);
-    if (ask === 'checkpoint' && !this.#signsCheckpoints) throw new CodedError('SIGNER_OUTDATED', NO_CHECKPOINTS);
+    if (ask === 'checkpoint' && ![REMOTE_PROTOCOL, REMOTE_PROTOCOL_V3].includes(this.#protocol))
+      throw new CodedError('SIGNER_OUTDATED', NO_CHECKPOINTS);
     const { clock, metrics } = this.#options;
     const sinceNs = clock.monotonicNs();
     const reply = await this.#exchange(stream, ask, body);
@@ -191,7 +197,7 @@ export class RemoteClient {
       metrics.connected.set(1);
       metrics.connects.inc({ outcome: 'connected' });
       log.info({ address, validator: toHex(identity.address) }, 'remote signer connected');
-      if (this.#isOutdated) log.warn({ address, code: 'SIGNER_OUTDATED' }, OUTDATED);
+      if (this.#protocol !== REMOTE_PROTOCOL) log.warn({ address, code: 'SIGNER_OUTDATED' }, OUTDATED);
     } catch (error) {
       stream?.close('the handshake failed');
       if (this.#stopped) return;
@@ -206,8 +212,7 @@ export class RemoteClient {
     const connection = await this.#host.dial(multiaddr(this.#options.address), { signal, force: true });
     try {
       const stream = await connection.newStream(REMOTE_PROTOCOLS, { signal });
-      this.#isOutdated = stream.protocol === REMOTE_PROTOCOL_V1;
-      this.#signsCheckpoints = stream.protocol === REMOTE_PROTOCOL;
+      this.#protocol = stream.protocol ?? REMOTE_PROTOCOL;
       const link: LinkStream = new LinkStream(stream, this.#options.clock, {
         frame: (frame) => this.#onFrame(frame),
         closed: (reason) => {

@@ -166,6 +166,7 @@ describe('a remote signer', () => {
     const header = testHeaders(1, () => validators)[0]!;
     const vote = await client.ask('checkpoint', shownHeader(header, validators));
     assert.ok(verify(publicKey, testCheckpoint(header, validators).signBytes, vote.signature));
+    assert.deepEqual(client.capabilities(), { hasTwoPhases: true });
     await assert.rejects(client.ask('checkpoint', shownHeader(header, validators.slice(2))), {
       code: 'QC_TOO_FEW_SIGNERS',
     });
@@ -190,6 +191,7 @@ describe('a remote signer', () => {
     const { log, warnings } = recordWarnings();
     const client = await node(String(host.getMultiaddrs()[0]), { log });
     assert.equal(warnings[0]?.code, 'SIGNER_OUTDATED');
+    assert.deepEqual(client.capabilities(), { hasTwoPhases: false });
     await assert.rejects(client.ask('beacon', { height: 5n, previous: blockHash }), { code: 'SIGNER_OUTDATED' });
     const header = encodeHeader({
       ...testHeader(),

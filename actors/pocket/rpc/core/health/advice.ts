@@ -48,6 +48,11 @@ export const ADVICE: readonly (readonly [RegExp, string, string])[] = [
     'the-validator-is-unstaking',
   ],
   [/^protocol: UPGRADE_NEEDED/, 'install a release that supports it, and restart the node', 'an-upgrade-is-needed'],
+  [
+    /^protocol: SIGNER_OUTDATED/,
+    "install this release on the signer's machine, and restart the signer",
+    'an-upgrade-is-needed',
+  ],
   [/^clock: /, 'synchronize the clock of this machine with NTP', 'the-clock-is-wrong'],
   [
     /^transactions: PENDING/,

@@ -2,7 +2,13 @@ import type { ActorHealth } from '../../../../../runtime/supervision/main-protoc
 import type { Health, StandbyStatus } from '../../../api/routes/node.ts';
 import { describeUnsupported } from '../../../chain/activation/halt.ts';
 import { hashParams } from '../../../chain/governance/params-hash.ts';
-import { findUnsupported, type Params, protocolVersion } from '../../../chain/governance/protocol-state.ts';
+import {
+  findUnsupported,
+  type Params,
+  pendingUpgrade,
+  protocolVersion,
+} from '../../../chain/governance/protocol-state.ts';
+import { hasRule, RULES_SINCE } from '../../../chain/governance/versions.ts';
 import type { SyncStatus } from '../../../consensus/protocol.ts';
 import type { DeliveryStatus, PendingCause } from '../../../utility/protocol.ts';
 import type { Serializable } from '../json.ts';
@@ -49,6 +55,8 @@ export interface ProbeResults {
   readonly validator: OwnValidator | null;
   /** The parameters at the tip; null if persistence did not respond. */
   readonly params: Params | null;
+  /** Absent if the signer did not respond. */
+  readonly signer?: { readonly hasTwoPhases: boolean } | undefined;
   readonly stateBytes?: number | undefined;
   readonly skipUpgrades?: readonly number[] | undefined;
   readonly standbys: readonly StandbyStatus[];
@@ -78,7 +86,7 @@ const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
 
 /** Computes node health from the probes and the supervisor's status. */
 export function computeHealth(results: ProbeResults): Serializable<Health> {
-  const { validator, params, stateBytes, skipUpgrades, standbys, delivery, ...probes } = results;
+  const { validator, params, signer, stateBytes, skipUpgrades, standbys, delivery, ...probes } = results;
   const causes = new Map<string, string>();
   // Keep the first reason for each part: it is the most actionable.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));
@@ -111,6 +119,8 @@ export function computeHealth(results: ProbeResults): Serializable<Health> {
   if (problem !== null) add('validator', problem);
   const unsupported = params && findUnsupported(params, skipUpgrades);
   if (unsupported !== null) add('protocol', `UPGRADE_NEEDED: ${describeUnsupported(unsupported)}`);
+  const outdated = params && signer?.hasTwoPhases === false ? describeOutdatedSigner(params, skipUpgrades) : null;
+  if (outdated !== null) add('protocol', `SIGNER_OUTDATED: ${outdated}`);
   const unusable = standbys.filter(({ state, lag_seconds }) => state === 'diverged' || lag_seconds >= STANDBY_GRACE_S);
   if (unusable.length > 0)
     add('standby', unusable.map(({ state, address }) => `${state.toUpperCase()} ${address}`).join(', '));
@@ -139,6 +149,15 @@ export function computeHealth(results: ProbeResults): Serializable<Health> {
 export function canServeQueries({ ready, reasons, height }: Serializable<Health>): boolean {
   const obstacles = reasons.filter((reason) => NEEDED.has(reason.split(':')[0]!));
   return ready || (height > 0n && obstacles.every((reason) => /^\w+: NO_(BLOCK|PEERS)_FOR /.test(reason)));
+}
+
+/** Null while no version that needs a newer signer is in force or scheduled. */
+function describeOutdatedSigner(params: Params, skipUpgrades: readonly number[] = []): string | null {
+  const lack = `the remote signer lacks protocol version ${RULES_SINCE.twoPhases}`;
+  if (hasRule(protocolVersion(params), 'twoPhases')) return lack;
+  const upgrade = pendingUpgrade(params);
+  if (upgrade === null || skipUpgrades.includes(Number(upgrade.height))) return null;
+  return hasRule(upgrade.version, 'twoPhases') ? `${lack}, which begins at block ${upgrade.height}` : null;
 }
 
 function describeClockError(errorMs: number): string {
