@@ -10,7 +10,7 @@ import { measureSerialTime, type SerialTime } from './comparison/serial.ts';
 import { type Contender, type Settings, type Turn, withContenders } from './comparison/turns.ts';
 import { groupRows, medianRows } from './median.ts';
 import { computeRatios } from './ratios.ts';
-import { BASELINE, chooseSystems, planRuns, SYSTEM_OPTIONS } from './systems.ts';
+import { BASELINE, chooseSystems, planRuns, protocolVersions, SYSTEM_OPTIONS } from './systems.ts';
 import { formatProfile, formatReads, formatTable, type Row } from './table.ts';
 import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from './workload.ts';
 
@@ -87,7 +87,7 @@ const isWanted = (name: string): boolean => wanted.includes(name);
 const isSustained = wanted.join() === 'sustained';
 const systems = chooseSystems(flags);
 const { isComplete, runCount } = planRuns(flags, systems, isSustained || namesOf([COLD, LOADED]).every(isWanted));
-const workload = new Workload(flags.accounts, flags['protocol-version']);
+const workload = new Workload(flags.accounts, Math.min(...protocolVersions(flags)));
 const runs: Row[] = [];
 const turns: Row[] = [];
 const serial: SerialTime[] = [];

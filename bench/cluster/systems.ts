@@ -15,36 +15,44 @@ export const SYSTEM_OPTIONS = {
   systems: 'potoroo,cometbft',
   node: process.execPath,
   builds: undefined,
-  'protocol-version': LATEST_VERSION,
+  'protocol-version': String(LATEST_VERSION),
 };
 
-/** Potoroo on each runtime, and then CometBFT if it is available, by name. */
+/** Potoroo on each runtime and protocol version, and then CometBFT if it is available, by name. */
 export function chooseSystems(flags: {
   systems: string;
   node: string;
   builds: string | undefined;
-  'protocol-version': number;
+  'protocol-version': string;
 }): Map<string, System> {
   const wanted = choices('systems', flags.systems, ['potoroo', 'cometbft']);
+  const protocols = protocolVersions(flags);
   const systems = new Map<string, System>();
   for (const node of wanted.includes('potoroo') ? flags.node.split(',') : []) {
     const builds = flags.builds === undefined ? [findBuild(ROOT, node)] : parseBuilds(flags.builds, node);
     const versions = new Set(builds.map(({ version }) => version));
-    const system = Object.assign(potoroo(builds), { protocolVersion: flags['protocol-version'] });
-    systems.set(`Potoroo on Node.js ${[...versions].join(' and ')}`, system);
+    for (const protocolVersion of protocols) {
+      const suffix = protocols.length > 1 ? `, protocol ${protocolVersion}` : '';
+      const system = Object.assign(potoroo(builds), { protocolVersion });
+      systems.set(`Potoroo on Node.js ${[...versions].join(' and ')}${suffix}`, system);
+    }
   }
   const program = wanted.includes('cometbft') ? goProgram('cometbft', BASELINE, 'pebbledb') : null;
   if (program !== null) systems.set(BASELINE, cometBft(program));
   return systems;
 }
 
+export function protocolVersions(flags: { 'protocol-version': string }): number[] {
+  return flags['protocol-version'].split(',').map((text) => wholeNumber('protocol-version', text));
+}
+
 /** Only a complete run writes a result, and it measures three times by default. Partial runs are for development. */
 export function planRuns(
-  flags: { runs: string | undefined; builds: string | undefined; 'protocol-version': number },
+  flags: { runs: string | undefined; builds: string | undefined; 'protocol-version': string },
   systems: ReadonlyMap<string, System>,
   hasAllWorkloads: boolean,
 ): { isComplete: boolean; runCount: number } {
-  const isCurrent = flags.builds === undefined && flags['protocol-version'] === LATEST_VERSION;
+  const isCurrent = flags.builds === undefined && flags['protocol-version'] === String(LATEST_VERSION);
   const isComplete = hasAllWorkloads && systems.has(BASELINE) && systems.size > 1 && isCurrent;
   return { isComplete, runCount: wholeNumber('runs', flags.runs ?? (isComplete ? '3' : '1')) };
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { medianRows } from '../cluster/median.ts';
 import { type Network, withNetwork } from '../cluster/network.ts';
 import { formatRatios, type Headline } from '../cluster/ratios.ts';
-import { BASELINE, chooseSystems, planRuns, SYSTEM_OPTIONS } from '../cluster/systems.ts';
+import { BASELINE, chooseSystems, planRuns, protocolVersions, SYSTEM_OPTIONS } from '../cluster/systems.ts';
 import { type Load, measureUnderLoad } from '../cluster/under-load.ts';
 import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from '../cluster/workload.ts';
 import { describeMachine, today, writeResult } from '../support/measure.ts';
@@ -132,7 +132,7 @@ function formatTable(rows: readonly Row[]): string {
 
 async function compare(systems: ReturnType<typeof chooseSystems>): Promise<void> {
   const { isComplete, runCount } = planRuns(flags, systems, wanted.length === EVERYTHING.length);
-  const workload = new Workload(accounts, flags['protocol-version']);
+  const workload = new Workload(accounts, Math.min(...protocolVersions(flags)));
   const runs: Row[] = [];
   for (const measurement of wanted.flatMap((name) => Array<string>(runCount).fill(name))) {
     const { load, ...links } = WORKLOADS[measurement]!;
