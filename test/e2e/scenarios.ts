@@ -82,6 +82,13 @@ export const SCENARIOS: readonly Scenario[] = [
   },
 
   {
+    name: 'model',
+    summary: 'Spin searches every state of the voting rules, and finds a fork when a rule is broken',
+    command: ['--test-reporter=spec', 'dist/test/model/main.js'],
+    cpuSeconds: 28,
+    needs: [programs('spin', 'gcc')],
+  },
+  {
     name: 'simulation',
     summary: 'The consensus core with 4 to 10 validators, under simulated faults',
     command: ['dist/test/simulation/run.js', '--nodes', '4..10'],
