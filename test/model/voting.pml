@@ -55,7 +55,7 @@ byte i;
 #define FIRST_UNLOCKING_ROUND (ROUND(memory[v].lock) + 1)
 #endif
 
-/* Rule S3. With two phases, round 0 has both paths to COMMIT, because a signer does not know the protocol version. */
+/* Rules S3 and V16. With two phases, round 0 has both paths to COMMIT, because a signer does not know the protocol version. */
 #define HAS_PREVIOUS_QC HAS_QC(ROUND(vote), STEP(vote) - 1, BLOCK(vote))
 #ifdef TWO_PHASES
 #define IS_JUSTIFIED (STEP(vote) == PREPARE || HAS_PREVIOUS_QC || (ROUND(vote) == 0 && HAS_QC(0, PREPARE, BLOCK(vote))))

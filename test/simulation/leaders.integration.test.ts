@@ -56,7 +56,9 @@ for (const [election, version] of ELECTIONS.flatMap((one) => [[one, 4] as const,
     t.diagnostic(`the blocks take ${alone} ms without them and ${beside} ms with them`);
     assert.ok(beside < 1.1 * alone);
   });
+}
 
+for (const [election, version] of ELECTIONS.flatMap((one) => [4, 5, 6].map((version) => [one, version] as const))) {
   test(`${election}, version ${version}: a validator 300 ms from all others is present for every block that it votes for`, () => {
     const { world, far } = distantNetwork({ election }, version);
     const voted = new Set<number>();
