@@ -224,7 +224,7 @@ export class BlockExecutor {
     );
     await work.time(() => this.#checker.checkWithState(batch, view, rules, height));
     const parentSigners = asBlockValidation(() => signersOf(header));
-    const terms = { height, timestamp_ms, proposer, parentSigners };
+    const terms = { height, timestamp_ms, elapsedMs: timestamp_ms - parent.timestamp_ms, proposer, parentSigners };
     const ledger = asBlockValidation(() => new BatchLedger(batch, view, rules, terms));
     const outcome = await this.#runLedger(ledger.applyInSteps(), work);
     return { basis, batch, parent, rules, outcome, work };
@@ -267,7 +267,7 @@ export class BlockExecutor {
    * the size of the mempool. The last pass has only the chosen ones.
    */
   async #select(
-    terms: ProposalTerms & BlockTerms,
+    terms: ProposalTerms & Pick<BlockTerms, 'parentSigners'>,
     basis: Basis,
     limits: BlockLimits,
     work: WorkTimer,
@@ -282,7 +282,8 @@ export class BlockExecutor {
       if (isFirst) this.#sendPreview(terms, batch.transactions.bytes, basis.rules);
       const { parent, view, rules } = await this.#read(terms.parent, batch, terms, basis, trace);
       checkProposal(terms, parent, rules);
-      const ledger = new BatchLedger(batch, view, rules, terms);
+      const elapsedMs = terms.timestamp_ms - parent.timestamp_ms;
+      const ledger = new BatchLedger(batch, view, rules, { ...terms, elapsedMs });
       const { chosen, rejected } = await work.time(() => runSteps(ledger.selectInSteps(limits), this.#context.clock));
       if (isFirst) this.#wereAllChosen = chosen.length === batch.count;
       if (chosen.length === batch.count) return { batch, parent, outcome: await this.#runLedger(ledger.end(), work) };

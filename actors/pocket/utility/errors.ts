@@ -79,7 +79,7 @@ export const UTILITY_ERRORS = {
   DELEGATION_EXCEEDED: 'The amount is above the value of the delegation.',
   DELEGATION_UNKNOWN: 'The account has no such delegation.',
   DELEGATIONS_TOO_MANY: 'The account has positions with 16 validators. Undelegate and withdraw one first.',
-  UNBONDINGS_TOO_MANY: 'The position has 7 unbonding entries. Withdraw one first.',
+  UNBONDINGS_TOO_MANY: 'The position has too many unbonding entries. Withdraw one first.',
   NOTHING_TO_WITHDRAW: 'No entry of the position has finished unbonding.',
   REFERENDA_FULL: '16 referenda are open. Retry after one has ended.',
   DEPOSIT_TOO_LOW: 'The deposit is above max_deposit. It doubles with each open referendum.',

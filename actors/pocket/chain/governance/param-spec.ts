@@ -19,7 +19,7 @@ export interface ParamSpec {
   /** True if `genesisType` binds only a network with relays. Any other ignores the value. */
   readonly needsRelays: boolean;
   /** Which networks have it: all, or those with relays, with at least a protocol version, or that have had IBC. */
-  readonly since: 'genesis' | 'relays' | 2 | 4 | 5 | 'ibc';
+  readonly since: 'genesis' | 'relays' | 2 | 4 | 5 | 6 | 'ibc';
   /** When a change takes effect. A session keeps the `session` parameters that it began with. */
   readonly applies: 'block' | 'session';
   /** No rule reads it. It stays because genesis hashes and state roots cover it. */

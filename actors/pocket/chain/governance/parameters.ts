@@ -156,6 +156,12 @@ export const PARAM_SPECS: ReadonlyMap<string, ParamSpec> = new Map(
         ...integer('blocks', 1_200n, 4n, 100_000n),
       },
     }),
+    ...group('Validators', 6, 'block', {
+      treasury_reward_ppm: {
+        meaning: 'The yearly rate at which the treasury pays its balance to validators and their delegators.',
+        ...integer('ppm', 0n, 0n, 500_000n),
+      },
+    }),
     ...group('Delegation and referenda', 5, 'block', {
       minimum_delegation: {
         meaning: 'The smallest delegation to a validator.',

@@ -8,8 +8,9 @@ export const BALANCE_REASONS = {
   stake: 'A new or raised stake. `counterparty` is the actor, and `detail` its type',
   stake_payout: 'A stake that was returned after unstaking. `counterparty` is the actor, and `detail` its type',
   slash: 'Stake that the actor at this address lost. `amount` is 0, `burned` is the loss, and `detail` the offence',
-  block_reward: "The proposer's share of the fees of its block",
-  relay_reward: "The proposer's share of relay payments",
+  block_reward:
+    "The proposer's share of the fees of its block. While `treasury_reward_ppm` is positive, also its share of the treasury's rewards and of relay payments",
+  relay_reward: "The proposer's share of relay payments, while the treasury pays no rewards",
   relay_pay:
     'Pay for a settled claim, or a revenue share of it. `counterparty` is the servicer, and `detail` the service',
   owner_pay: "The service owner's share of a settled claim. `counterparty` is the servicer, and `detail` the service",

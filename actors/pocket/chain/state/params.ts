@@ -33,6 +33,7 @@ export function laterParams(version: number): ReadonlyMap<string, string> {
   return byName([
     ...(hasRule(version, 'publicParams') ? defaults(4) : []),
     ...(hasRule(version, 'epochs') ? defaults(5) : []),
+    ...(hasRule(version, 'treasuryRewards') ? defaults(6) : []),
   ]);
 }
 

@@ -32,7 +32,7 @@ export const POOL_FISHERMAN_STAKE = poolAddress('FishermanStakePool');
 /** What the gateways have staked. */
 export const POOL_GATEWAY_STAKE = poolAddress('GatewayStakePool');
 
-/** The proposers' share of relay payments. Each block pays a part of it to its proposer. */
+/** The proposers' share of relay payments, and the treasury's rewards. Each block pays a part of it to its proposer. */
 export const POOL_PROPOSER_REWARD = poolAddress('ProposerReward');
 
 /** The uPOKT that IBC channels have sent to other chains. Only an exported genesis file has this pool. */

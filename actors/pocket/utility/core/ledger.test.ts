@@ -33,6 +33,7 @@ const block = (transactions: PreparedTransaction[], height = 5n): LedgerBlock =>
   height,
   proposer: leader.address,
   timestamp_ms: 1n,
+  elapsedMs: 1_000n,
   parentSigners: new Set([leader.hex]),
   transactions,
 });

@@ -1,10 +1,9 @@
 import { CodedError, invariant } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
-import { hasFeature } from '../../chain/governance/protocol-state.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { type AccountHistory, NO_TRANSACTION } from '../../chain/state/balance-changes.ts';
-import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
+import { POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import type { Claim } from '../../chain/state/relays/claim.ts';
 import type { Report } from '../../chain/state/relays/report.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
@@ -23,7 +22,6 @@ import type { BlockState } from './block-state.ts';
 import { CheckpointRecord } from './checkpoints/record.ts';
 import { DELEGATION_HANDLERS } from './delegation/messages.ts';
 import { StakeOverlay } from './delegation/stake-overlay.ts';
-import { payReward } from './delegation/validators.ts';
 import { epochChanges, epochOfBlock } from './epoch.ts';
 import { countNewAccounts } from './forecast/growth.ts';
 import { canChangePowers, MISSED_TO_HOLD } from './forecast/power-changes.ts';
@@ -50,21 +48,23 @@ import { delegate, undelegate } from './relays/delegation.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
 import { setRevenueShares } from './relays/revenue-shares.ts';
 import { putService, retargetServices } from './relays/services.ts';
-import { rewardProposer, settleDue } from './relays/settlement.ts';
+import { settleDue } from './relays/settlement.ts';
 import { applySubmission, validateSubmission } from './relays/submissions.ts';
 import { toResult } from './result-codes.ts';
+import { distributeFees, fundRewardPool, payFromRewardPool } from './rewards.ts';
 import { feeOf, type LedgerRules, relaysAt } from './rules.ts';
 import { countMissedBlocks, requireSlashable, slash } from './slashing.ts';
 import { editStake, pause, payIntoPool, payOutStakes, stake, unpause, unstake, unstakeLongPaused } from './staking.ts';
 import { type StateView, touchedPools } from './state-view.ts';
 
 const FEES = toHex(POOL_FEE_COLLECTOR);
-const DAO = toHex(POOL_DAO);
 
 /** The header fields that the ledger needs. */
 export interface BlockTerms {
   readonly height: bigint;
   readonly timestamp_ms: bigint;
+  /** The time since the parent's timestamp. */
+  readonly elapsedMs: bigint;
   readonly proposer: Uint8Array;
   /** Hex addresses in the parent's certificate and the late votes. Null at height 1, which has no certificate. */
   readonly parentSigners: ReadonlySet<string> | null;
@@ -91,6 +91,9 @@ export class BlockLedger {
   #ibcBytes = 0;
   /** What the last applied transaction was asked to pay for growth. */
   #growthPrice = 0n;
+  /** The part of the fee pool that was paid for growth. */
+  #paidForGrowth = 0n;
+  readonly #elapsedMs: bigint;
   readonly #absentAfter: bigint;
   #guard: QuorumGuard | null = null;
 
@@ -107,6 +110,7 @@ export class BlockLedger {
     const journal = new WriteJournal();
     this.budget = new GrowthBudget(rules.space, journal);
     this.#accounts = accounts;
+    this.#elapsedMs = terms.elapsedMs;
     this.#absentAfter = absentAfter;
     this.#pools = new Balances(view.pools, new Set(touchedPools(relays !== null, view.ibc !== undefined).map(toHex)));
     this.#state = {
@@ -150,7 +154,15 @@ export class BlockLedger {
   /** Charges the sender of the plain transfer at this index for its recipient's account. */
   chargeGrowth(index: number, payer: Uint8Array, price: bigint): void {
     this.#state.accounts.attributeTo(index);
+    this.#payForGrowth(payer, price);
+  }
+
+  #payForGrowth(payer: Uint8Array, price: bigint): void {
     payIntoPool(this.#state, FEES, payer, price, { reason: 'state_growth' });
+    this.#paidForGrowth += price;
+    this.#state.journal.record(() => {
+      this.#paidForGrowth -= price;
+    });
   }
 
   /**
@@ -297,7 +309,7 @@ export class BlockLedger {
       const price = this.budget.quote(bytes);
       this.#growthPrice = price;
       this.#requireMaxFee(prepared, price);
-      payIntoPool(this.#state, FEES, prepared.payer!, price, { reason: 'state_growth' });
+      this.#payForGrowth(prepared.payer!, price);
       this.budget.take(bytes);
       return text;
     });
@@ -309,22 +321,20 @@ export class BlockLedger {
   }
 
   /**
-   * Ends the block: splits the fees between the proposer (rounded down) and the DAO, settles due reports and claims,
+   * Ends the block: pays the proposer and the DAO, settles due reports and claims, releases the treasury's rewards,
    * ends referenda, pays out due stakes, unstakes actors that have been paused too long, and changes the voting rules
    * and the epoch.
    * @throws CodedError TX_SERVICE_URL_INVALID
    */
   end(proposer: Uint8Array): LedgerChanges {
-    const { rules, accounts, pools, validators, relays, groups } = this.#state;
+    const { accounts, pools, validators, relays, groups } = this.#state;
     accounts.attributeTo(NO_TRANSACTION);
-    const fees = pools.get(FEES);
-    const reward = (fees * rules.proposerPercentage) / 100n;
-    pools.add(FEES, -fees);
-    if (!hasFeature(rules.params, 'burn_fees')) pools.add(DAO, fees - reward);
-    payReward(this.#state, proposer, reward, 'block_reward');
+    distributeFees(this.#state, proposer, this.#paidForGrowth);
+    // Every network has relays from protocol version 2 on.
     if (relays !== null) {
-      rewardProposer(this.#state, relays, proposer);
+      payFromRewardPool(this.#state, relays, proposer);
       settleDue(this.#state, relays);
+      fundRewardPool(this.#state, this.#elapsedMs);
     }
     endReferenda(this.#state);
     payOutStakes(this.#state);

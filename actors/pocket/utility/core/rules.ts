@@ -32,6 +32,7 @@ import {
   POOLS,
 } from '../../chain/state/pools.ts';
 import { type StateSpace, stateSpaceOf, withInitialLimit } from '../../chain/state/state-size.ts';
+import { type RewardTerms, treasuryRewardPpm } from '../../chain/state/treasury.ts';
 import { IBC_BYTE_FEE_PARAM, transactionFee } from '../../chain/transactions/fees.ts';
 import { type Message, SEND_FEE_PARAM } from '../../chain/transactions/messages.ts';
 
@@ -83,7 +84,7 @@ const LATER_TYPES = [
 ] as const;
 
 /** The rules of one block. They are the same on all nodes of a network. */
-export interface LedgerRules {
+export interface LedgerRules extends RewardTerms {
   /** The protocol version. See `hasRule`. */
   readonly version: number;
   /** The parameters in force. A change by one of the block's transactions applies from the next block. */
@@ -134,6 +135,7 @@ export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom:
     networkId: genesis.networkId,
     addressPrefix: genesis.addressPrefix,
     maxBlockBytes: genesis.maxBlockBytes,
+    emptyBlockIntervalMs: genesis.emptyBlockInterval_ms,
     txWindowBlocks: BigInt(genesis.txWindowBlocks),
     allowV1Transactions: genesis.allowV1Transactions,
     validatorLimit: maxValidators(genesis),
@@ -193,6 +195,7 @@ function governedRules(params: Params, relays: RelayRules | null) {
     params,
     fees: fees(params),
     proposerPercentage: integerParam(params, 'proposer_percentage_of_fees'),
+    treasuryRewardPpm: treasuryRewardPpm(params),
     staking: new Map([
       ...stakedTypes.map((row) => [row.type, stakingRulesOf(params, row)] as const),
       ...LATER_TYPES.filter(({ rule }) => hasRule(protocolVersion(params), rule)).map(

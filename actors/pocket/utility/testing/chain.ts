@@ -43,6 +43,7 @@ export type OptionalFields = Pick<UnsignedTransaction, 'memo' | 'maxFee'>;
 
 /** The contents of a test block. */
 export interface TestBlock {
+  readonly elapsedMs?: bigint;
   readonly transactions?: readonly PreparedTransaction[];
   /** The validators missing from the parent's certificate. */
   readonly absent?: readonly TestKey[];
@@ -198,12 +199,13 @@ export class TestChain {
   }
 
   /** What the next block would change. */
-  execute({ transactions = [], absent = [] }: TestBlock) {
+  execute({ transactions = [], absent = [], elapsedMs = 1_000n }: TestBlock) {
     const gone = new Set(absent.map(({ hex }) => hex));
     const signers = this.view.voters.filter((address) => !gone.has(address));
     const block = {
       height: this.height + 1n,
-      timestamp_ms: this.timestamp_ms + 1_000n,
+      timestamp_ms: this.timestamp_ms + elapsedMs,
+      elapsedMs,
       proposer: this.view.validators.get(this.active.sort()[0]!)!.address,
       parentSigners: this.height === 0n ? null : new Set(signers),
       transactions,

@@ -9,7 +9,7 @@ import { readOption, writeOption } from './vote-option-codec.ts';
 
 /** A vote writes the bond of each position. */
 export const MAX_POSITIONS = 16;
-/** Of one position. Entries are never charged for, so their number bounds its size. */
+/** Of one position, besides that of a full exit. Entries are never charged for, so their number bounds its size. */
 export const MAX_ENTRIES = 7;
 /** The encoded records to read or hash between two turns of an event loop. The largest make about a megabyte. */
 export const DELEGATORS_PER_STEP = 256;

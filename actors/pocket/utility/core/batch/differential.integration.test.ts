@@ -157,7 +157,13 @@ test('the fast path and the general ledger agree on every block of a forking cha
     // Start a new chain periodically, before the poor accounts run out of funds.
     if (blocks.length > 60) blocks.length = 1;
     const parent = blocks.at(-1 - (forkDepth % blocks.length))!;
-    const terms = { height: parent.height + 1n, proposer: PROPOSER.address, timestamp_ms: 1n, parentSigners: null };
+    const terms = {
+      height: parent.height + 1n,
+      proposer: PROPOSER.address,
+      timestamp_ms: 1n,
+      elapsedMs: 1_000n,
+      parentSigners: null,
+    };
     const transactions = plans.map((plan) => earlier[earlier.push(bytesOf(plan, terms.height, earlier)) - 1]!);
     const batch = hashedBatch(transactions);
     const fast = attempt(() => applyBatch(parent.fast.state, batch, terms, rules));

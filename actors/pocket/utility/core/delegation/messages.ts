@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { divideUp, max, min } from '../../../chain/encoding/bigint.ts';
 import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
 import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { MAX_ENTRIES, MAX_POSITIONS, type Position } from '../../../chain/state/delegation/delegator.ts';
 import { settleEntries, sharesFor, shareValue } from '../../../chain/state/delegation/shares.ts';
@@ -77,7 +78,10 @@ function withdrawStake(state: BlockState, { delegator, validator }: MessageStake
   accounts.recordLoss(toHex(delegator), { reason: 'delegation_slash', counterparty, burned });
 }
 
-/** @throws ACTOR_UNKNOWN, ACTOR_STATUS, VALIDATOR_SLASHED, DELEGATION_TOO_SMALL, DELEGATION_CLOSED, DELEGATIONS_TOO_MANY */
+/**
+ * @throws ACTOR_UNKNOWN, ACTOR_STATUS, VALIDATOR_SLASHED, DELEGATION_TOO_SMALL, DELEGATION_CLOSED, DELEGATIONS_TOO_MANY,
+ * UNBONDINGS_TOO_MANY
+ */
 function buyShares(state: BlockState, delegator: Uint8Array, validator: Uint8Array, amount: bigint): void {
   const { stakes } = state;
   const actor = requireValidator(state, validator);
@@ -98,6 +102,11 @@ function buyShares(state: BlockState, delegator: Uint8Array, validator: Uint8Arr
   if (shares === null)
     throw validatorError('DELEGATION_CLOSED', validator, 'cannot issue shares that are worth this amount');
   const position = positionOf(state, delegator, validator);
+  // Invariant: a position with shares has room for the entry of a full exit.
+  if (position.entries.length > MAX_ENTRIES) {
+    const text = `A position with ${position.entries.length} unbonding entries accepts no delegation. Withdraw one first, from height ${firstWithdrawal(position)}.`;
+    throw new CodedError('UNBONDINGS_TOO_MANY', text);
+  }
   if (isEmpty(position) && stakes.delegator(delegator).positions.length >= MAX_POSITIONS) {
     const text = `An account can have positions with ${MAX_POSITIONS} validators. Undelegate and withdraw one, or use another account.`;
     throw new CodedError('DELEGATIONS_TOO_MANY', text);
@@ -137,9 +146,10 @@ function quoteSale(
 
 /** The wait begins when the epoch ends, because the stake has power until then. @throws UNBONDINGS_TOO_MANY */
 function withEntry({ stakes, epoch, rules }: BlockState, position: Position, amount: bigint, atRisk: bigint): Position {
-  if (position.entries.length >= MAX_ENTRIES) {
+  const mayExit = hasRule(rules.version, 'fullExit');
+  if (position.entries.length >= MAX_ENTRIES && !(mayExit && position.shares === 0n)) {
     const text = `A position can have ${MAX_ENTRIES} unbonding entries. Withdraw one first, from height ${firstWithdrawal(position)}.`;
-    throw new CodedError('UNBONDINGS_TOO_MANY', text);
+    throw new CodedError('UNBONDINGS_TOO_MANY', mayExit ? `${text} Or take all that is left.` : text);
   }
   const slashes = stakes.bond(position.validator).slashes.length;
   const release = epoch!.lastHeight + stakingRules(rules, ACTOR_VALIDATOR).unstakingBlocks;

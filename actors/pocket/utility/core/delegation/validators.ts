@@ -1,8 +1,9 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
 import type { Actor } from '../../../chain/state/actor.ts';
 import { commissionAt, MAX_COMMISSION_RISE, type Profile } from '../../../chain/state/delegation/profile.ts';
-import { delegatorsReward } from '../../../chain/state/delegation/shares.ts';
+import { delegatorsReward, unbiasedDelegatorsReward } from '../../../chain/state/delegation/shares.ts';
 import { integerParam } from '../../../chain/state/param-value.ts';
 import { POOL_VALIDATOR_STAKE } from '../../../chain/state/pools.ts';
 import type { MessageValidatorProfile } from '../../../chain/transactions/messages/holder-messages.ts';
@@ -61,7 +62,10 @@ export function payReward(
   const bond = stakes.bond(proposer);
   const profile = stakes.profiles.get(toHex(proposer));
   const selfStake = validators.get(toHex(proposer))?.stakedAmount ?? 0n;
-  const staked = delegatorsReward(reward, selfStake, bond.tokens, profile ? commissionAt(profile, height) : 0);
+  const commission = profile ? commissionAt(profile, height) : 0;
+  const staked = hasRule(rules.version, 'treasuryRewards')
+    ? unbiasedDelegatorsReward(reward, selfStake, bond.tokens, commission, height)
+    : delegatorsReward(reward, selfStake, bond.tokens, commission);
   state.accounts.add(toHex(rewardAddress(rules, validators, proposer)), reward - staked, { reason });
   if (staked === 0n) return;
   stakes.putBond({ ...bond, tokens: bond.tokens + staked });

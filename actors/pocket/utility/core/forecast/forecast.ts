@@ -35,7 +35,7 @@ const NO_EFFECT: Forecast = { growthPrice: 0n, quorumError: null };
 
 /** A block that is never ended. */
 export function beginBlock({ height, timestampMs, rules, view, accounts }: NextBlock): BlockLedger {
-  const terms = { height, timestamp_ms: timestampMs, proposer: new Uint8Array(), parentSigners: null };
+  const terms = { height, timestamp_ms: timestampMs, elapsedMs: 0n, proposer: new Uint8Array(), parentSigners: null };
   return new BlockLedger(view, accounts, rules, terms, MISSED_TO_REFUSE);
 }
 

@@ -19,7 +19,6 @@ import type { Claim } from '../../../chain/state/relays/claim.ts';
 import type { Report } from '../../../chain/state/relays/report.ts';
 import { needsReportProof, reportPay } from '../../../chain/transactions/report-proof.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
-import { payReward } from '../delegation/validators.ts';
 import { takeDue } from '../overlays/record-overlay.ts';
 import { stakingRules } from '../rules.ts';
 import { beginUnstaking } from '../staking.ts';
@@ -34,13 +33,6 @@ const UNSTAKE_DIVISOR = 10n;
 /** Deducts a claim's amount from the application's stake. It stays in the stake pool until the claim is settled. */
 export function reserve(state: BlockState, { application, amount }: Claim): void {
   lowerStake(state, partyOf(state, ACTOR_APP, application), amount);
-}
-
-/** At the end of a block, pays the proposer its share of the reward pool. */
-export function rewardProposer(state: BlockState, relays: RelayOverlay, proposer: Uint8Array): void {
-  const reward = state.pools.get(REWARDS) / relays.sessions.at(-1)!.blocks;
-  state.pools.add(REWARDS, -reward);
-  payReward(state, proposer, reward, 'relay_reward');
 }
 
 /** At the end of a block, settles due reports and claims. Reports go first, so they affect these claims. */
