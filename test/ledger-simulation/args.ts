@@ -38,6 +38,7 @@ export function parseLedgerArgs(args: readonly string[]): LedgerArgs | null {
     values.upgrade === undefined ? undefined : oneOf('--upgrade', values.upgrade, ['yes', 'no']) === 'yes';
   if (upgrades && protocolVersion === FIRST_VERSION)
     throw new UsageError('--upgrade yes needs a later --protocol-version');
+  const from = values['upgrade-from'];
   return {
     seeds: range(values.seed === undefined ? '--seeds' : '--seed', seeds, [0, Number.MAX_SAFE_INTEGER]),
     strategy: strategy === undefined ? undefined : oneOf('--strategy', strategy, STRATEGY_NAMES),
@@ -45,6 +46,8 @@ export function parseLedgerArgs(args: readonly string[]): LedgerArgs | null {
     blocks: values.blocks === undefined ? undefined : range('--blocks', values.blocks, [1, MAX_BLOCKS])[0],
     protocolVersion,
     upgrades,
+    upgradeFrom:
+      from === undefined ? undefined : range('--upgrade-from', from, [FIRST_VERSION, protocolVersion - 1])[0],
     rules,
     jobs: values.jobs === undefined ? availableParallelism() : range('--jobs', values.jobs, [1, MAX_JOBS])[0],
     json: values.json,
@@ -63,6 +66,7 @@ function read(args: readonly string[]) {
         blocks: { type: 'string' },
         'protocol-version': { type: 'string', default: String(LATEST_VERSION) },
         upgrade: { type: 'string' },
+        'upgrade-from': { type: 'string' },
         rules: { type: 'string' },
         jobs: { type: 'string' },
         json: { type: 'boolean', default: false },
@@ -79,11 +83,21 @@ function tacticsNamed(text: string): TacticName[] {
 }
 
 /** The command that reproduces a run. */
-export function commandOf({ seed, strategy, tactics, blocks, protocolVersion, upgrades, rules }: Scenario): string {
+export function commandOf({
+  seed,
+  strategy,
+  tactics,
+  blocks,
+  protocolVersion,
+  upgrades,
+  upgradeFrom,
+  rules,
+}: Scenario): string {
   return [
     `npm run sim:ledger -- --seed ${seed} --strategy ${strategy} --tactics ${tactics.join() || 'none'} --blocks ${blocks}`,
     `--protocol-version ${protocolVersion}`,
     protocolVersion > FIRST_VERSION && `--upgrade ${upgrades ? 'yes' : 'no'}`,
+    upgrades && `--upgrade-from ${upgradeFrom}`,
     rules && `--rules ${rules}`,
   ]
     .filter(Boolean)
@@ -104,7 +118,8 @@ A seed gives the same run on every machine.
   --tactics LIST           comma-separated tactics, or none (default: those of the strategy)
   --blocks N               last height, up to ${MAX_BLOCKS} (default: by the strategy; higher for every seventh seed)
   --protocol-version N     from ${FIRST_VERSION} (default: ${LATEST_VERSION})
-  --upgrade yes|no         begin at version ${FIRST_VERSION}, and upgrade at height ${UPGRADE_HEIGHT} (default: every fifth seed)
+  --upgrade yes|no         begin at an earlier version, and upgrade at height ${UPGRADE_HEIGHT} (default: every fifth seed)
+  --upgrade-from N         that version (default: ${FIRST_VERSION}, and 5 for every tenth seed)
   --rules NAME             run with a known bug; exits with 0 if one of the seeds catches it
   --jobs N                 number of threads (default: one per core)
   --json                   print one line with seeds, upgrades, blocks, led, epochs, transactions, failures and seconds

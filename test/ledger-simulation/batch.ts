@@ -25,9 +25,9 @@ export function addTally(to: Tally, one: Tally): void {
 /** Also the task of the worker threads. */
 export async function runSeed({ args, seed }: { args: Choices; seed: number }): Promise<Tally> {
   const tally = { ...emptyTally(), seeds: 1 };
-  const failed = await simulate(scenarioOf(seed, args), ({ observation }, { hostile, upgradeHeight }) => {
+  const failed = await simulate(scenarioOf(seed, args), ({ observation }, { hostile, activation }) => {
     tally.blocks++;
-    tally.upgrades += Number(observation.height === upgradeHeight);
+    tally.upgrades += Number(observation.height === activation?.height);
     tally.led += Number(hostile.has(observation.proposer));
     tally.epochs += Number(observation.after.epoch?.number !== observation.before.epoch?.number);
     tally.transactions += observation.transactions.length;

@@ -15,7 +15,7 @@ import { KEYS, USER } from './world/cast.ts';
 import { type Chain, nextBeacon } from './world/chain.ts';
 import { absentFrom, type Election, realLeader, scheduleOf, withSet } from './world/election.ts';
 
-/** A bug for each rule of protocol version 5. The oracle must catch them all. */
+/** A bug for each rule of protocol versions 5 and 6. The oracle must catch them all. */
 export const BROKEN_RULES = {
   'late-weights': rule('weights are fixed after their seed is known', 'short-epochs', 'epoch', {
     changes: epochWith(({ epoch }) => ({ leaders: epoch.nextLeaders })),
@@ -112,6 +112,16 @@ export const BROKEN_RULES = {
   }),
   'unpriced-account': rule("a proposer ignores the price of a recipient's account", 'messages', 'affordability', {
     proposerRules: (rules) => ({ ...rules, space: rules.space && { ...rules.space, bytePrice: 0n } }),
+  }),
+  'shared-growth': rule('a proposer gets a part of the price of growth', 'messages', 'rewards', {
+    without: 'unsharedGrowth',
+  }),
+  'biased-rounding': rule("the delegators' part is always rounded down", 'rounding', 'rewards', {
+    without: 'treasuryRewards',
+  }),
+  'locked-in': rule('seven entries lock the rest of a delegation in', 'rounding', 'exit', { without: 'fullExit' }),
+  'paid-halt': rule('the treasury pays for all the time of a halt', 'outlast-cover', 'treasury', {
+    rules: (rules) => ({ ...rules, emptyBlockIntervalMs: 3_600_000 }),
   }),
   ...BROKEN_HOLDER_RULES,
   ...BROKEN_NODE_RULES,

@@ -12,8 +12,9 @@ export interface Scenario {
   readonly tactics: readonly TacticName[];
   readonly blocks: number;
   readonly protocolVersion: number;
-  /** The chain begins at version 4, and reaches `protocolVersion` at UPGRADE_HEIGHT. */
+  /** The chain begins at version `upgradeFrom`, and reaches `protocolVersion` at UPGRADE_HEIGHT. */
   readonly upgrades: boolean;
+  readonly upgradeFrom: number;
   readonly rules: BrokenRuleName | null;
 }
 
@@ -44,6 +45,7 @@ export function scenarioOf(seed: number, choices: Choices = {}): Scenario {
     blocks: choices.blocks ?? blocks[seed % LONG_EVERY === 0 ? 1 : 0] + (upgrades ? Number(UPGRADE_HEIGHT) : 0),
     protocolVersion,
     upgrades,
+    upgradeFrom: choices.upgradeFrom ?? (protocolVersion > 5 && seed % (2 * UPGRADE_EVERY) === 0 ? 5 : 4),
     rules,
   };
 }

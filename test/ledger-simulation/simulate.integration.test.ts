@@ -40,6 +40,20 @@ test('a chain upgrades under random messages', async () => {
   assert.deepEqual(heights, [UPGRADE_HEIGHT]);
 });
 
+test('version 6 begins without rewards, and then pays them and allows an eighth entry', async () => {
+  for (const upgradeFrom of [4, 5]) {
+    const tactics = ['subsidize', 'delegate', 'exhaust-entries', 'stamp-ahead'] as const;
+    const [rates, entries] = [new Set<string | undefined>(), new Set<number>()];
+    await assertSafe(scenarioOf(1, { strategy: 'rounding', tactics, upgrades: true, upgradeFrom }), (_, world) => {
+      rates.add(world.state.params.get('treasury_reward_ppm'));
+      for (const holding of world.holdings) entries.add(holding.entries.length);
+    });
+    assert.deepEqual([...rates].slice(0, 2), [undefined, '0']);
+    assert.ok(rates.size > 2);
+    assert.equal(Math.max(...entries), 8);
+  }
+});
+
 test('a dead validator costs no timeout after 30 blocks, and is slashed at its 500th miss', async () => {
   const [timeouts, slashes]: [bigint[], bigint[]] = [[], []];
   await assertSafe(
@@ -65,6 +79,7 @@ test('invalid arguments are refused', () => {
     '--blocks 0',
     '--protocol-version 3',
     '--protocol-version 4 --upgrade yes',
+    '--upgrade-from 6',
     '--nodes 4',
   ];
   for (const line of invalid) assert.throws(() => parseLedgerArgs(line.split(' ')), UsageError, line);

@@ -53,9 +53,9 @@ async function run(scenario: Scenario, world: World, mempool: SharedMempool, wat
   return null;
 }
 
-function worldOf({ seed, strategy, protocolVersion, upgrades }: Scenario, tampering: Tampering): World {
+function worldOf({ seed, strategy, protocolVersion, upgrades, upgradeFrom }: Scenario, tampering: Tampering): World {
   const network = STRATEGIES[strategy].network(RandomSource.of(seed, 'network'));
-  const genesis = genesisOf(network, upgrades ? 4 : protocolVersion, RandomSource.of(seed, 'genesis'));
+  const genesis = genesisOf(network, upgrades ? upgradeFrom : protocolVersion, RandomSource.of(seed, 'genesis'));
   const chain = new Chain(genesis, sha256(Buffer.from(`seed ${seed}`)), tampering);
-  return new World(chain, network, upgrades ? UPGRADE_HEIGHT : null);
+  return new World(chain, network, upgrades ? { version: protocolVersion, height: UPGRADE_HEIGHT } : null);
 }

@@ -2,11 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isGovernanceMessage } from '../../actors/pocket/chain/transactions/message-kinds.ts';
 import { runSeed } from './batch.ts';
+import { balanceChange } from './oracle/facts.ts';
+import { poolRewardOf } from './oracle/funds.ts';
 import type { Weights } from './oracle/observation.ts';
 import { type Choices, scenarioOf } from './scenario.ts';
 import { simulate } from './simulate.ts';
 import { STRATEGIES } from './strategies.ts';
 import { MESSAGE_TYPES } from './tactics/moves.ts';
+import type { TacticName } from './tactics/tactics.ts';
 import { assertSafe } from './testing.ts';
 
 /** An adversary that finds nothing may only be weak. These tests show what it can do. */
@@ -18,7 +21,7 @@ for (const [strategy, check] of [
   ['abandoned-branch', 'cover'],
   ['listed-keys', 'consent'],
 ] as const) {
-  test(`${strategy} breaks version 4, and not version 5`, async () => {
+  test(`${strategy} breaks version 4, and not the latest`, async () => {
     const { tactics } = STRATEGIES[strategy];
     assert.equal(
       (await simulate(scenarioOf(1, { strategy, tactics, protocolVersion: 4, blocks: 1_000 })))?.violation.check,
@@ -58,6 +61,27 @@ test('a holder of 13.1 % leads under 15 % of 12,000 blocks, and gets nobody slas
   t.diagnostic(`led ${led} blocks, paused ${pauses} times, and made a victim miss ${longestMiss} in a row`);
   assert.ok(led < 0.15 * 12_000);
   assert.ok(pauses > 1_000 && longestMiss > 3);
+});
+
+test('a holder of 33 % gains no reward by timestamps, pausing or stuffing blocks', async (t) => {
+  // Its net income, as a share of what the pool paid. One epoch, so that all runs have the same draws.
+  const shareWith = async (...tactics: TacticName[]): Promise<number> => {
+    let [income, paid] = [0n, 0n];
+    const scenario = scenarioOf(1, { strategy: 'siege', tactics: ['subsidize', ...tactics], blocks: 1_200 });
+    await assertSafe(scenario, ({ observation }, { hostile }) => {
+      for (const address of hostile) income += balanceChange(observation, address);
+      paid += poolRewardOf(observation);
+    });
+    const share = Number(income) / Number(paid);
+    t.diagnostic(`${tactics.join() || 'passive'}: ${share.toFixed(4)}`);
+    return share;
+  };
+  const passive = await shareWith();
+  assert.ok(Math.abs(passive - 0.33) < 0.04);
+  // A timestamp moves a release by a few blocks, whose proposers differ by chance.
+  for (const tactic of ['stamp-ahead', 'stamp-behind'] as const)
+    assert.ok((await shareWith(tactic)) < passive + 0.002, tactic);
+  for (const tactic of ['steer', 'stuff'] as const) assert.ok((await shareWith(tactic)) < passive, tactic);
 });
 
 test('choosing seeds pays with very short epochs', async () => {

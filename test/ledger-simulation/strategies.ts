@@ -52,7 +52,7 @@ const TABLE = {
     summary: '33 % pauses, omits votes and chooses seeds across many epochs',
     network: contestedNetwork,
     tactics: ['grind', 'omit-votes', 'steer'],
-    extras: ['abstain', 'govern'],
+    extras: ['abstain', 'govern', 'subsidize', 'stamp-behind'],
     blocks: [150, 600],
   },
   'free-evidence': {
@@ -79,7 +79,7 @@ const TABLE = {
     summary: 'one of four validators stops',
     network: () => ({ ...quartet('mortal'), params: { validator_maximum_missed_blocks: '3' } }),
     tactics: ['outage'],
-    extras: ['govern', 'delegate'],
+    extras: ['govern', 'delegate', 'subsidize'],
     blocks: [70, 530],
   },
   'dead-founder': {
@@ -92,7 +92,7 @@ const TABLE = {
     summary: 'random messages of every type, on a network in everyday use',
     network: openNetwork,
     tactics: [...EVERYDAY, 'spray', 'reorder'],
-    extras: ['outage', 'withhold', 'abstain', 'omit-votes', 'censor', 'steer'],
+    extras: ['outage', 'withhold', 'abstain', 'omit-votes', 'censor', 'steer', 'subsidize', 'stuff', 'stamp-ahead'],
     blocks: [200, 600],
   },
   'search-turns': {
@@ -105,7 +105,7 @@ const TABLE = {
     summary: 'a search for stake, income and harm, on a network in everyday use',
     network: openNetwork,
     tactics: [...EVERYDAY, 'search-harm'],
-    extras: ['search-stake', 'search-income'],
+    extras: ['search-stake', 'search-income', 'subsidize', 'stamp-ahead'],
     blocks: [70, 200],
   },
   'outlast-cover': {
@@ -118,14 +118,14 @@ const TABLE = {
     summary: 'a delegator tries to gain from the rounding of shares and rewards, and from batches that fail',
     network: delegatedNetwork,
     tactics: ['delegate', 'skim'],
-    extras: ['relays', 'govern', 'churn', 'referenda', 'spray', 'reorder'],
+    extras: ['relays', 'govern', 'churn', 'referenda', 'spray', 'reorder', 'subsidize', 'exhaust-entries', 'stuff'],
     blocks: [100, 300],
   },
   flight: {
     summary: 'delegated stake gives power to a double sign, and leaves before the evidence',
     network: delegatedNetwork,
     tactics: ['delegate', 'flee'],
-    extras: ['govern', 'referenda', 'reorder', 'steer'],
+    extras: ['govern', 'referenda', 'reorder', 'steer', 'subsidize', 'exhaust-entries'],
     blocks: [90, 200],
   },
   coup: {

@@ -40,6 +40,10 @@ export function isVersion5({ after }: Observation): boolean {
   return param(after, 'protocol_version') >= 5n;
 }
 
+export function isVersion6({ after }: Observation): boolean {
+  return param(after, 'protocol_version') >= 6n;
+}
+
 /** The known faults of version 4 must not end a run that is there to test the upgrade. */
 export function awaitsUpgrade({ height }: Observation, { upgradeHeight }: Truth): boolean {
   return upgradeHeight !== null && height < upgradeHeight;

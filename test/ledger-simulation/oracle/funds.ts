@@ -1,9 +1,12 @@
 import { heldFor } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
-import { balanceChange, hex, isPayment, isVersion5, param, sum } from './facts.ts';
+import { releaseOf } from '../../../actors/pocket/utility/testing/model/holders/delegation.ts';
+import { balanceChange, hex, isPayment, isVersion5, isVersion6, param, sum } from './facts.ts';
 import type { Observation, StateFacts, Truth } from './observation.ts';
 import { expect } from './violation.ts';
 
 const STAKE_POOL = poolNamed('ValidatorStakePool');
+const APP_POOL = poolNamed('AppStakePool');
+const TREASURY = poolNamed('DAO');
 const REWARD_POOL = poolNamed('ProposerReward');
 
 function poolNamed(name: string): string {
@@ -40,20 +43,33 @@ export function observedReward(block: Observation, { hostile }: Truth): bigint |
   return balanceChange(block, payee);
 }
 
-export function relayRewardOf({ before }: Observation): bigint {
+export function poolRewardOf({ before }: Observation): bigint {
   return (before.pools.get(REWARD_POOL) ?? 0n) / param(before, 'blocks_per_session');
+}
+
+/** Settled claims also fund the reward pool. In a block that may have one, the release is a lower bound. */
+export function checkTreasury(block: Observation): void {
+  const { before, after } = block;
+  const inflow = after.pools.get(REWARD_POOL)! - before.pools.get(REWARD_POOL)! + poolRewardOf(block);
+  const isExact = after.pools.get(APP_POOL) === before.pools.get(APP_POOL);
+  const treasury = after.pools.get(TREASURY)! + (isExact ? inflow : 0n);
+  const due = releaseOf(treasury, before.params, after.timestampMs - before.timestampMs);
+  expect(isExact ? inflow === due : inflow >= due, 'treasury', () => `the reward pool got ${inflow} uPOKT, not ${due}`);
 }
 
 /** @param paid to the proposer's output address and its bond together */
 export function checkReward(block: Observation, paid: bigint): void {
   const { before, proposer, transactions } = block;
-  // Only the fee of a transfer between existing accounts is modelled. With other messages, the sum is a lower bound.
+  // Only the fee of a transfer is modelled. With other messages, the sum is a lower bound.
+  // Before version 6, the price of a new account adds to it too.
   const transfers = transactions.filter(
     ({ message, signer }) =>
-      message.type === 'utility.MessageSend' && before.accounts.has(hex(message.to)) && !before.groups.has(signer!),
+      message.type === 'utility.MessageSend' &&
+      (isVersion6(block) || before.accounts.has(hex(message.to))) &&
+      !before.groups.has(signer!),
   );
   const fees = BigInt(transfers.length) * param(before, 'message_send_fee');
-  const expected = (fees * param(before, 'proposer_percentage_of_fees')) / 100n + relayRewardOf(block);
+  const expected = (fees * param(before, 'proposer_percentage_of_fees')) / 100n + poolRewardOf(block);
   const isRight = transfers.length === transactions.length ? paid === expected : paid >= expected;
   expect(isRight, 'rewards', () => `the proposer ${proposer} earned ${paid} uPOKT, not ${expected}`);
 }

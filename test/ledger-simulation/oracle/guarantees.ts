@@ -1,6 +1,6 @@
 import { referendaIn } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
 import { isHolderMessage } from '../../../actors/pocket/utility/testing/model/holders/plan.ts';
-import { DOWNTIME_FLOOR, hex, isActive, param, partsOf, stepsOf, sum } from './facts.ts';
+import { DOWNTIME_FLOOR, hex, isActive, isVersion6, param, partsOf, stepsOf, sum } from './facts.ts';
 import type { Observation, StateFacts, Truth } from './observation.ts';
 import { expect } from './violation.ts';
 
@@ -93,6 +93,16 @@ export function checkWorth({ before, after }: Observation, slashed: ReadonlySet<
       const hasLost = kept?.shares === shares && now.tokens * was.shares < was.tokens * now.shares;
       expect(!hasLost, 'worth', () => `the shares of ${delegator} in ${validator} lost worth without a slash`);
     }
+  }
+}
+
+/** A full exit fails only if nothing is delegated, or if the validator was paid out and a withdrawal takes all. */
+export function checkExit(block: Observation): void {
+  if (!isVersion6(block)) return;
+  for (const { message, signer, error } of block.transactions) {
+    if (message.type !== 'utility.MessageStakeUndelegate' || message.amount !== 'all') continue;
+    const isFree = [null, 'DELEGATION_UNKNOWN', 'ACTOR_UNKNOWN'].includes(error);
+    expect(isFree, 'exit', () => `${signer} could not leave: ${error}`);
   }
 }
 

@@ -7,8 +7,8 @@ import {
 import { describeBook, describeRecords } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
 import { shareReward } from '../../../actors/pocket/utility/testing/model/holders/delegation.ts';
 import { type HolderMessage, planMessage } from '../../../actors/pocket/utility/testing/model/holders/plan.ts';
-import { balanceChange, param } from './facts.ts';
-import { checkReward, observedReward, relayRewardOf } from './funds.ts';
+import { balanceChange, isVersion6, param } from './facts.ts';
+import { checkReward, observedReward, poolRewardOf } from './funds.ts';
 import type { Observation, Truth } from './observation.ts';
 import { expect } from './violation.ts';
 
@@ -26,6 +26,7 @@ const OTHER_ERRORS: Partial<Record<HolderMessage['type'], RegExp>> = {
 export class HolderModel implements Holders {
   readonly book: Book;
   readonly height: bigint;
+  readonly isVersion6: boolean;
   readonly epochEnd: bigint;
   readonly validators: Holders['validators'];
   readonly failed = new Set<bigint>();
@@ -37,6 +38,7 @@ export class HolderModel implements Holders {
   constructor(book: Book, block: Observation, validators: Holders['validators']) {
     this.book = book;
     this.height = block.height;
+    this.isVersion6 = isVersion6(block);
     this.epochEnd = block.before.epoch?.lastHeight ?? block.height;
     this.validators = validators;
     this.#block = block;
@@ -80,8 +82,8 @@ export class HolderModel implements Holders {
       return;
     }
     checkReward(block, paid + growth);
-    const forRelays = relayRewardOf(block);
-    const expected = shareReward(this, proposer, paid + growth - forRelays) + shareReward(this, proposer, forRelays);
+    const fromPool = poolRewardOf(block);
+    const expected = shareReward(this, proposer, paid + growth - fromPool) + shareReward(this, proposer, fromPool);
     expect(growth === expected, 'rewards', () => `${describe()}, not ${expected}`);
   }
 

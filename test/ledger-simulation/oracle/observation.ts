@@ -27,6 +27,7 @@ export interface EpochFacts {
 
 /** The state after a block. A part that the block did not change is the same object as before. */
 export interface StateFacts {
+  readonly timestampMs: bigint;
   readonly params: ReadonlyMap<string, string>;
   readonly accounts: ReadonlyMap<string, bigint>;
   readonly pools: ReadonlyMap<string, bigint>;
@@ -135,7 +136,9 @@ export interface Truth {
   readonly networkId: string;
   /** The most validators in a set. */
   readonly setLimit: number;
-  /** The first block of version 5, in a run that upgrades. */
+  /** Null unless the run upgrades. */
+  readonly activation: { readonly version: number; readonly height: bigint } | null;
+  /** Its height, if it upgrades from version 4. */
   readonly upgradeHeight: bigint | null;
   /** The keys and groups of the adversary. */
   readonly hostile: ReadonlySet<string>;

@@ -1,8 +1,8 @@
 import { checkConsent, checkOwners } from './authority.ts';
 import { ClientCheck } from './clients.ts';
-import { isVersion5 } from './facts.ts';
-import { checkAffordability, checkFunds } from './funds.ts';
-import { CoupCheck, checkWork } from './guarantees.ts';
+import { param } from './facts.ts';
+import { checkAffordability, checkFunds, checkTreasury } from './funds.ts';
+import { CoupCheck, checkExit, checkWork } from './guarantees.ts';
 import { checkLoad, checkTwin } from './load.ts';
 import type { Observation, Truth } from './observation.ts';
 import { checkFutureQuorum } from './quorum.ts';
@@ -41,7 +41,9 @@ export class Oracle {
     this.#share.check(block, truth);
     this.#coup.check(block, truth);
     checkWork(block);
+    checkExit(block);
     checkFunds(block, truth);
+    checkTreasury(block);
     for (const { hash } of block.transactions) {
       expect(!this.#committed.has(hash), 'funds', () => `transaction ${hash} was committed twice`);
       this.#committed.add(hash);
@@ -50,7 +52,10 @@ export class Oracle {
     checkOwners(block, truth);
     this.#stakes.check(block, truth);
     checkAffordability(block, truth);
-    expect(block.height !== truth.upgradeHeight || isVersion5(block), 'epoch', () => 'the upgrade did not happen');
+    if (block.height === truth.activation?.height) {
+      const version = Number(param(block.after, 'protocol_version'));
+      expect(version === truth.activation.version, 'epoch', () => 'the upgrade did not happen');
+    }
     checkSet(block, truth);
     checkEpoch(block, truth);
     checkSchedule(block);

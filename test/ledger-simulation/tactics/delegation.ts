@@ -42,6 +42,17 @@ export function skim(world: World, random: RandomSource): Tactic {
   });
 }
 
+/** Uses up the unbonding entries of a position, leaves it in full, and tries to enter it again. */
+export function exhaustEntries(world: World, random: RandomSource): Tactic {
+  return fromVersion5(world, () => {
+    if (!random.happens(0.1)) return [];
+    const [from, to] = random.sample(world.keys.steady, 2) as [TestKey, TestKey];
+    const entry = delegateOf(HOLDER, from, 10n * POKT);
+    const exit = random.pick([undelegateOf(HOLDER, from), redelegateOf(HOLDER, from, to)]);
+    return [withdrawOf(HOLDER, from), entry, ...Array(8).fill(undelegateOf(HOLDER, from, 1n)), exit, entry];
+  });
+}
+
 /**
  * Lends one validator after another its power, signs twice, and moves the tokens away before the evidence arrives.
  * Then it tries to buy the slash's cover, to withdraw early, and to clear the record by staking the key again.

@@ -1,6 +1,6 @@
 import type { RandomSource } from '../../simulation/world/random-source.ts';
 import type { World } from '../world/world.ts';
-import { delegate, flee, skim } from './delegation.ts';
+import { delegate, exhaustEntries, flee, skim } from './delegation.ts';
 import { abandonedBranch, doubleSign, outlastCover } from './evidence.ts';
 import { floodBatches, floodExpired, floodVotes, probe, restart } from './floods.ts';
 import { errands, payroll, petition, profiles } from './goals.ts';
@@ -9,6 +9,7 @@ import { churn, govern, newcomers, outage, relays, transfers } from './honest.ts
 import { stealKeys } from './listed-keys.ts';
 import { buyVotes, ignoreOutage } from './outsider.ts';
 import { coup, referenda } from './referenda.ts';
+import { stampAhead, stampBehind, stuff, subsidize } from './rewards.ts';
 import { search, spray } from './search.ts';
 import type { Tactic } from './tactic.ts';
 import { abstain, censor, omitVotes, reorder, steer, withhold } from './turns.ts';
@@ -20,6 +21,7 @@ export const TACTICS = {
   transfers: [transfers, 'honest: users send transfers, and some empty their account'],
   relays: [relays, 'honest: a servicer claims and proves every session'],
   govern: [govern, 'honest: the owner changes parameters and owners'],
+  subsidize: [subsidize, "honest: the owner changes the rate of the treasury's rewards"],
   churn: [churn, 'honest: small validators join, pause and leave'],
   delegate: [delegate, 'honest: validators set commissions, and holders delegate, move and leave'],
   referenda: [referenda, 'honest: holders submit referenda, vote and execute'],
@@ -46,9 +48,13 @@ export const TACTICS = {
   'abandoned-branch': [abandonedBranch, 'reports the checkpoints of a branch that all validators signed'],
   'outlast-cover': [outlastCover, "offends and raises its stake around the end of a slash's cover"],
   skim: [skim, 'enters and leaves bonds with odd amounts, also in batches that fail'],
+  'exhaust-entries': [exhaustEntries, 'uses up its unbonding entries, leaves in full, and delegates again'],
   flee: [flee, 'moves its delegations away between a double sign and the evidence'],
   coup: [coup, 'votes for its own referenda, and moves its tokens to be counted twice'],
   spray: [spray, 'sends random messages of every type'],
+  stuff: [stuff, 'adds transfers to its own blocks, and creates accounts'],
+  'stamp-ahead': [stampAhead, 'gives its blocks the latest timestamp'],
+  'stamp-behind': [stampBehind, 'gives its blocks the earliest timestamp'],
   reorder: [reorder, 'shuffles and repeats transactions'],
   steer: [steer, 'pauses and unpauses its validators to get the next turn'],
   'search-stake': [search('stake'), 'searches for blocks that raise its share of the votes'],

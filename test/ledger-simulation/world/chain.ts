@@ -1,5 +1,5 @@
 import { paramsAfter } from '../../../actors/pocket/chain/activation/activation.ts';
-import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
+import { max, min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
@@ -64,6 +64,8 @@ export interface Draft {
   /** The validators that the header proves present. */
   readonly signers: ReadonlySet<string>;
   readonly transactions: readonly PreparedTransaction[];
+  /** How far the timestamp is from the true time. It is always after the parent's. */
+  readonly skewMs?: bigint;
 }
 
 /** An executed block, and the state after it. */
@@ -101,6 +103,8 @@ export class Chain {
   height = 1n;
   /** Of the next block. */
   rules: LedgerRules;
+  /** Of the last block. */
+  timestampMs: bigint;
   beacon: Uint8Array;
   params: Params;
   accounts: ReadonlyMap<string, bigint>;
@@ -119,6 +123,7 @@ export class Chain {
 
   constructor(genesisText: string, beacon: Uint8Array, tampering: Tampering) {
     const genesis = parseGenesis(genesisText);
+    this.timestampMs = genesis.genesisTime_ms;
     this.beacon = beacon;
     this.params = genesis.params;
     this.accounts = amountsByAddress(genesis.accounts);
@@ -149,7 +154,7 @@ export class Chain {
     return ENTRY_BYTES * this.accounts.size + bytesOf(this.validators) + this.#relayBytes + this.#ibc.stateBytes;
   }
 
-  /** The timestamp of a block, in ms. */
+  /** The true time of a block, in ms. */
   timeAt(height: bigint): bigint {
     return this.genesis.genesisTime_ms + BLOCK_MS * height;
   }
@@ -200,7 +205,8 @@ export class Chain {
     return { ...draft, ...rows, view, changes, params, validators: this.validators.after(changes, params) };
   }
 
-  commit({ proposer, transactions, changes, params, validators }: Executed): void {
+  commit({ proposer, transactions, changes, params, validators, skewMs }: Executed): void {
+    this.timestampMs = this.#nextTimestamp(skewMs);
     this.relays.apply(changes);
     if (changes.values.some(({ tree }) => tree in this.records))
       this.records = holderRecordsOf(this.relays.state.records);
@@ -229,11 +235,17 @@ export class Chain {
     return this.#tampering.rules?.(rules) ?? rules;
   }
 
-  #blockOf({ proposer, signers, transactions }: Draft): LedgerBlock {
+  #nextTimestamp(skewMs = 0n): bigint {
+    return max(this.timeAt(this.height) + skewMs, this.timestampMs + 1n);
+  }
+
+  #blockOf({ proposer, signers, transactions, skewMs }: Draft): LedgerBlock {
+    const timestampMs = this.#nextTimestamp(skewMs);
     const { height } = this;
     return {
       height,
-      timestamp_ms: this.timeAt(height),
+      timestamp_ms: timestampMs,
+      elapsedMs: timestampMs - this.timestampMs,
       proposer: fromHex(proposer),
       parentSigners: height === 1n ? null : signers,
       transactions: transactions.map((one) => this.#tampered(one)),

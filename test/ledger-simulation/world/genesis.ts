@@ -1,6 +1,7 @@
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../../../actors/pocket/chain/encoding/sizes.ts';
 import { HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
 import { genesisText, stakedEntry } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import type { RandomSource } from '../../simulation/world/random-source.ts';
@@ -27,6 +28,8 @@ import type { Network } from './networks.ts';
 
 /** More than any run can spend. */
 const FUNDS = String(10_000_000_000n * POKT);
+/** In ppm of that much. At higher rates, compounding could take the adversary above its share of the stake. */
+export const REWARD_RATES = ['0', '1', '1000'] as const;
 export const SESSION_BLOCKS = 60n;
 export const TX_WINDOW_BLOCKS = 100n;
 
@@ -64,6 +67,7 @@ export function genesisOf(network: Network, version: number, random: RandomSourc
     validator_unstaking_blocks: random.pick(['30', '2016']),
     validator_epoch_blocks: random.pick(['4', '20', '60', '200']),
     validator_maximum_missed_blocks: random.pick(['3', '3', '520']),
+    ...(hasRule(version, 'treasuryRewards') && { treasury_reward_ppm: random.pick(REWARD_RATES) }),
     ...(isListed && { validator_allow_list: seats.map(({ key }) => key.hex).join() }),
     ...(isScarce && { max_state_bytes: String(50_000 + 6_000 * staked.length) }),
     ...network.params,

@@ -50,6 +50,7 @@ const epochFacts = memoize(({ number, lastHeight, seed, leaders, nextLeaders, de
 });
 
 export function stateFacts({
+  timestampMs,
   params,
   accounts,
   pools,
@@ -61,6 +62,7 @@ export function stateFacts({
 }: Chain): StateFacts {
   const servicers = [...relays.state.actors.values()].filter(({ type }) => type === ACTOR_SERVICER);
   return {
+    timestampMs,
     params,
     accounts,
     pools,

@@ -47,6 +47,7 @@ const holdingsIn = memoize(({ delegator, bond }: HolderRecords): Holding[] =>
 export class World implements Truth {
   readonly networkId = NETWORK;
   readonly setLimit: number;
+  readonly activation: Truth['activation'];
   readonly upgradeHeight: bigint | null;
   readonly hostile: ReadonlySet<string>;
   readonly dead = new Set<string>();
@@ -66,12 +67,13 @@ export class World implements Truth {
   readonly #unreliable: ReadonlySet<string>;
   #nonce = 0;
 
-  constructor(chain: Chain, { seats, setLimit = Infinity, hasNode = false }: Network, upgradeHeight: bigint | null) {
+  constructor(chain: Chain, { seats, setLimit = Infinity, hasNode = false }: Network, activation: Truth['activation']) {
     const keysOf = (role: Role): TestKey[] => VALIDATOR_KEYS.filter((_, index) => seats[index]?.role === role);
     this.chain = chain;
     this.hasNode = hasNode;
     this.setLimit = setLimit;
-    this.upgradeHeight = upgradeHeight;
+    this.activation = activation;
+    this.upgradeHeight = activation !== null && chain.rules.version < 5 ? activation.height : null;
     this.keys = {
       steady: keysOf('steady'),
       spare: keysOf('spare'),
@@ -86,7 +88,7 @@ export class World implements Truth {
     this.#unreliable = new Set([...this.keys.hostile, ...this.keys.mortal].map(({ hex }) => hex));
   }
 
-  /** True before the upgrade of a run that has one. */
+  /** True before an upgrade from version 4. */
   get awaitsUpgrade(): boolean {
     return this.upgradeHeight !== null && this.chain.height < this.upgradeHeight;
   }
@@ -132,8 +134,10 @@ export class World implements Truth {
 
   /** The transaction that schedules the upgrade, if the next block is the first of a run that has one. */
   upgrade(): PreparedTransaction[] {
-    const { upgradeHeight, chain } = this;
-    return upgradeHeight === null || chain.height > 1n ? [] : [this.sign(upgradeOf(5, upgradeHeight, OWNER))];
+    const { activation, chain } = this;
+    return activation === null || chain.height > 1n
+      ? []
+      : [this.sign(upgradeOf(activation.version, activation.height, OWNER))];
   }
 
   hasTurn(election: Election, height: bigint): boolean {

@@ -162,8 +162,8 @@ export class TestChain {
   }
 
   /** Adds a block, proposed by the first active validator. */
-  next({ transactions = [], absent = [] }: TestBlock = {}): ReceiptRow[] {
-    const { block, result } = this.execute({ transactions, absent });
+  next(plan: TestBlock = {}): ReceiptRow[] {
+    const { block, result } = this.execute(plan);
     const { changes, receipts } = result;
     this.#relays?.apply(changes);
     this.#ibc?.apply(changes);
@@ -176,7 +176,7 @@ export class TestChain {
     this.view = {
       accounts: new Map([...this.view.accounts, ...amountsByAddress(changes.accounts)]),
       pools: new Map([...this.view.pools, ...amountsByAddress(changes.pools)]),
-      replayed: new Set([...this.view.replayed, ...transactions.map(({ replayKey }) => toHex(replayKey))]),
+      replayed: new Set([...this.view.replayed, ...block.transactions.map(({ replayKey }) => toHex(replayKey))]),
       voters: this.active.sort(),
       relays: null,
       validators,

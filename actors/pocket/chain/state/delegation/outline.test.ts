@@ -13,7 +13,7 @@ test('the addresses and the size of an encoded delegator are those of the decode
     const positions = Array.from({ length: MAX_POSITIONS - (shift % MAX_POSITIONS) }, (_, n) => ({
       validator: new Uint8Array(20).fill(2 * n),
       shares: amount,
-      entries: Array(n % (MAX_ENTRIES + 1)).fill(entry),
+      entries: Array(n % (MAX_ENTRIES + 2)).fill(entry),
     }));
     const address = new Uint8Array(20).fill(shift);
     const delegator: Delegator = { address, positions, votes: Array(shift % 3).fill({ id: 18n, option: 'no' }) };

@@ -15,7 +15,7 @@ export const MAX_HEIGHT = BigInt(Number.MAX_SAFE_INTEGER);
 /** So are the IDs of proposals and referenda. */
 export const MAX_ID = BigInt(Number.MAX_SAFE_INTEGER);
 
-/** The weight of a message that loads a delegator, whose record can have 16 positions of 7 entries each. */
+/** The weight of a message that loads a delegator, whose record can have 16 positions of 8 entries each. */
 export const DELEGATOR_WEIGHT = 32;
 
 /** The rule of a protocol version. `what` names the message or field in the error. */

@@ -111,6 +111,23 @@ test('a delegator has at most 16 positions of 7 entries', () => {
   assert.equal(chain.run(...Array(8).fill(undelegateOf(ALICE, A, 1n))), `${'ok '.repeat(7)}UNBONDINGS_TOO_MANY`);
 });
 
+test('from version 6, a full exit adds an eighth entry, which closes the position until a withdrawal', () => {
+  const [part, entry] = [undelegateOf(ALICE, A, 1n), delegateOf(ALICE, A, 100n * POKT)];
+  const exhausted = (protocol_version: number): HolderChain => {
+    const chain = new HolderChain({}, { protocol_version });
+    chain.run(profileOf(A), profileOf(B), entry, delegateOf(ALICE, B, 100n * POKT), ...Array(7).fill(part));
+    return chain;
+  };
+  for (const exit of [undelegateOf(ALICE, A), undelegateOf(ALICE, A, 100n * POKT - 7n), redelegateOf(ALICE, A, B)]) {
+    assert.equal(exhausted(5).run(exit), 'UNBONDINGS_TOO_MANY');
+    const chain = exhausted(6);
+    assert.equal(chain.run(part, exit), 'UNBONDINGS_TOO_MANY ok');
+    assert.equal(chain.run(entry, redelegateOf(ALICE, B, A)), 'UNBONDINGS_TOO_MANY UNBONDINGS_TOO_MANY');
+    assert.equal(withdrawn(chain.to(9n)), 7n);
+    assert.equal(chain.run(entry), 'ok');
+  }
+});
+
 test('an entry is released after its epoch and the unstaking period, and evidence reaches it until then', () => {
   for (const [slashHeight, paid] of [
     [13n, 95n],

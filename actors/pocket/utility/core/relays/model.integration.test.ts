@@ -10,7 +10,7 @@ import { lowestPrice } from '../../../chain/pricing/price.ts';
 import { decodeTarget } from '../../../chain/pricing/relay-mining.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { policyJson } from '../../../chain/state/groups/group-json.ts';
-import { ALL_POOLS } from '../../../chain/state/pools.ts';
+import { ALL_POOLS, POOL_DAO } from '../../../chain/state/pools.ts';
 import { cardScore, completeCards } from '../../../chain/state/relays/report-cards.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
@@ -39,7 +39,7 @@ const GROUP_MESSAGES = 3;
 const COUNCIL = new TestGroup(KEYS[0]!, policyOf(KEYS.slice(0, 3), 2, 2n));
 
 /** Sessions of four blocks, short pauses and small stakes, so that everything happens within a few dozen blocks. */
-function genesisOf(version: 1 | 2 | 4 | 5, more: object = {}): string {
+function genesisOf(version: 1 | 2 | 4 | 5 | 6, more: object = {}): string {
   const types = TYPE_NAMES.slice(1, version === 1 ? 5 : 6);
   const staking = {
     minimum_stake: '1000000',
@@ -79,6 +79,7 @@ function genesisOf(version: 1 | 2 | 4 | 5, more: object = {}): string {
       : {
           protocol_version: version,
           groups,
+          ...(version >= 6 && { pools: [{ address: toHex(POOL_DAO), amount: '2000000000000' }] }),
           params: {
             ...params,
             ...governed,
@@ -397,9 +398,9 @@ const HOLDER_PARAMS = {
 };
 
 /** Random messages of token holders. Then every delegator leaves, and every validator but the last, which cannot. */
-function compareHolders(seed: bigint, params: object, group?: TestGroup): Map<string, number> {
+function compareHolders(version: 5 | 6, seed: bigint, params: object, group?: TestGroup): Map<string, number> {
   const seen = new Map<string, number>();
-  const pair = new Pair(genesisOf(5, { ...HOLDER_PARAMS, ...params }), seen);
+  const pair = new Pair(genesisOf(version, { ...HOLDER_PARAMS, ...params }), seen);
   const { state } = pair.plain;
   const messages = new RandomHolders(seededRandom(seed), state, KEYS, group);
   for (let block = 0; block < 100; block++) pair.next(8, () => ({ message: messages.next(), isSound: true }));
@@ -419,7 +420,7 @@ const DELEGATION_TYPES = ['ValidatorProfile', 'StakeDelegate', 'StakeUndelegate'
 const HOLDER_TYPES = [...DELEGATION_TYPES, 'ReferendumSubmit', 'ReferendumVote', 'ReferendumExecute', 'Batch'];
 
 test('it equals the model under random delegations, referenda and batches, and nothing stays in the pool', () => {
-  const seen = compareHolders(1n, {}, new TestGroup(KEYS[0]!, policyOf(KEYS, 1)));
+  const seen = compareHolders(5, 1n, {}, new TestGroup(KEYS[0]!, policyOf(KEYS, 1)));
   requireSeen(seen, [...HOLDER_TYPES, 'GroupPropose'], ['done', 'failed']);
   const errors = ['VALIDATOR_SLASHED', 'VALIDATOR_RETIRED', 'UNBONDINGS_TOO_MANY', 'VOTING_CLOSED', 'PARAM_CONFLICT'];
   assert.deepEqual(
@@ -430,13 +431,18 @@ test('it equals the model under random delegations, referenda and batches, and n
 
 test('it equals the model while delegations fill the state, and slashes take everything', () => {
   const params = { max_state_bytes: '30000', state_byte_price: '1', double_sign_burn_percentage: '100' };
-  const seen = compareHolders(2n, params);
+  const seen = compareHolders(5, 2n, params);
   requireSeen(
     seen,
     ['StakeDelegate', 'StakeUndelegate', 'StakeWithdraw', 'ReferendumVote', 'Batch'],
     ['done', 'failed'],
   );
   assert.ok(seen.has('STATE_FULL') && seen.has('MAX_FEE_EXCEEDED'));
+});
+
+test('in version 6 it equals the model while the treasury pays, and growth has a price', () => {
+  const params = { treasury_reward_ppm: '100000', max_state_bytes: '50000', state_byte_price: '1' };
+  requireSeen(compareHolders(6, 1n, params), DELEGATION_TYPES, ['done', 'failed']);
 });
 
 test('in version 4, every message of token holders makes a block invalid', () => {

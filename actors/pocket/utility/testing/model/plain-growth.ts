@@ -8,12 +8,15 @@ export class PlainGrowth {
   #free = Number.POSITIVE_INFINITY;
   /** The bytes that the current transaction adds. */
   added = 0;
+  /** The uPOKT that this block has charged. */
+  charged = 0n;
 
   constructor(state: PlainState) {
     this.#state = state;
   }
 
   begin(stateBytes: number): void {
+    this.charged = 0n;
     if (!this.#state.inForce.has('max_state_bytes')) return;
     const limit = Number(this.#state.param('max_state_bytes'));
     this.#free = Math.max(0, limit - stateBytes);
@@ -40,6 +43,7 @@ export class PlainGrowth {
     if (this.added > this.#free || price > (allowance ?? price)) return false;
     if (!this.#state.move(payer, 'FeeCollector', price)) return false;
     this.#free -= this.added;
+    this.charged += price;
     return true;
   }
 

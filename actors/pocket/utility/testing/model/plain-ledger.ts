@@ -7,6 +7,7 @@ import {
   ACTOR_SERVICER,
   ACTOR_VALIDATOR,
 } from '../../../chain/state/actor.ts';
+import { POOL_DAO } from '../../../chain/state/pools.ts';
 import type { ClaimId } from '../../../chain/state/relays/claim.ts';
 import { encodeMessage } from '../../../chain/transactions/message-codecs.ts';
 import {
@@ -26,7 +27,14 @@ import type {
 import type { OptionalFields } from '../chain.ts';
 import type { TestKey } from '../fixtures.ts';
 import { bytesOf, positionsWith, sum } from './holders/book.ts';
-import { burnTokens, dropUnused, raiseCommissions, recordEvidence, shareReward } from './holders/delegation.ts';
+import {
+  burnTokens,
+  dropUnused,
+  raiseCommissions,
+  recordEvidence,
+  releaseOf,
+  shareReward,
+} from './holders/delegation.ts';
 import { type HolderMessage, isHolderMessage, planMessage } from './holders/plan.ts';
 import { closeReferenda } from './holders/referenda.ts';
 import { PlainGovernance } from './plain-governance.ts';
@@ -52,8 +60,8 @@ export class PlainLedger {
   /** The claims, reports and proofs of this block, by type and session. */
   readonly #taken = new Map<string, bigint>();
 
-  /** @param genesis with accounts, validators and groups only */
-  constructor({ params, accounts, validators, groups }: FullGenesis, keys: readonly TestKey[]) {
+  /** @param genesis with accounts, a treasury, validators and groups only */
+  constructor({ params, accounts, pools, validators, groups }: FullGenesis, keys: readonly TestKey[]) {
     this.state = new PlainState(params);
     this.#growth = new PlainGrowth(this.state);
     this.#voting = new PlainVoting(this.state);
@@ -62,6 +70,7 @@ export class PlainLedger {
     for (const { address, policy } of groups) this.groups.add(address, policy);
     this.#keys = new Map(keys.map((key) => [toHex(key.publicKey), key]));
     for (const { address, amount } of accounts) this.state.balances.set(toHex(address), amount);
+    this.state.balances.set('DAO', pools.find(({ address }) => toHex(address) === toHex(POOL_DAO))!.amount);
     for (const validator of validators)
       this.#add({ ...validator, actorType: ACTOR_VALIDATOR, amount: validator.stakedAmount });
     this.state.balances.set(
@@ -132,11 +141,13 @@ export class PlainLedger {
       state.move(pool, 'ValidatorStakePool', delegated);
       state.move(pool, proposer, amount - delegated);
     };
-    reward('FeeCollector', (state.balance('FeeCollector') * state.param('proposer_percentage_of_fees')) / 100n);
+    const fees = state.balance('FeeCollector') - (state.isVersion6 ? this.#growth.charged : 0n);
+    reward('FeeCollector', (fees * state.param('proposer_percentage_of_fees')) / 100n);
     state.move('FeeCollector', this.#governance.burnsFees ? null : 'DAO', state.balance('FeeCollector'));
     const blocks = numberIn(state.sessions.at(-1)!.params, 'blocks_per_session');
     reward('ProposerReward', state.balance('ProposerReward') / blocks);
     settle(state);
+    state.move('DAO', 'ProposerReward', releaseOf(state.balance('DAO'), state.inForce, 1_000n));
     closeReferenda(state);
     for (const [name, actor] of state.actors) {
       const { type, key, paused, leaves } = actor;

@@ -101,6 +101,10 @@ export class PlainState implements Holders {
     return this.inForce.has('validator_epoch_blocks');
   }
 
+  get isVersion6(): boolean {
+    return this.inForce.has('treasury_reward_ppm');
+  }
+
   get validators(): Holders['validators'] {
     const all = [...this.actors.values()].filter(({ type }) => TYPE_NAMES[type] === 'validator');
     return new Map(all.map(({ key, stake, output, leaves }) => [key.hex, { stake, output, payoutHeight: leaves }]));

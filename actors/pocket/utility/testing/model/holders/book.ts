@@ -65,6 +65,7 @@ export interface Book {
 export interface Holders {
   readonly book: Book;
   readonly height: bigint;
+  readonly isVersion6: boolean;
   /** The last height of this block's epoch. */
   readonly epochEnd: bigint;
   readonly validators: ReadonlyMap<string, { stake: bigint; output: string; payoutHeight: bigint | null }>;

@@ -67,6 +67,7 @@ export function planDelegation(holders: Holders, message: Omit<MessageStakeDeleg
       issued <= 0n ||
       shares + issued >= 2n ** 128n ||
       (issued * (tokens + amount)) / (shares + issued) < amount - 1n,
+    UNBONDINGS_TOO_MANY: position?.entries.length === 8,
     DELEGATIONS_TOO_MANY: !position && book.positions.filter((one) => one.delegator === delegator).length >= 16,
   };
   const apply = (): void => {
@@ -96,7 +97,7 @@ export function planExit(holders: Holders, message: MessageStakeUndelegate | Mes
     DELEGATION_UNKNOWN: held === 0n,
     DELEGATION_EXCEEDED: taken > worth,
     DELEGATION_TOO_SMALL: taken < worth && (worth - taken < holders.param('minimum_delegation') || sold === held),
-    UNBONDINGS_TOO_MANY: amount > 0n && position?.entries.length === 7,
+    UNBONDINGS_TOO_MANY: amount > 0n && position?.entries.length === 7 && !(holders.isVersion6 && taken === worth),
     ...Object.fromEntries(arrival?.errors.map((code) => [code, true]) ?? []),
   };
   return planOf(broken, () => {
@@ -134,13 +135,32 @@ export function planWithdrawal(holders: Holders, message: MessageStakeWithdraw):
 }
 
 /** Adds the delegators' part of one reward to the bond, and returns it. */
-export function shareReward({ book, validators }: Holders, validator: string, reward: bigint): bigint {
+export function shareReward(
+  { book, validators, height, isVersion6 }: Holders,
+  validator: string,
+  reward: bigint,
+): bigint {
   const tokens = tokensOf(book, validator);
   if (tokens === 0n) return 0n;
-  const part = (reward * tokens) / (validators.get(validator)!.stake + tokens);
-  const net = (part * BigInt(10_000 - book.profiles.get(validator)!.commission)) / 10_000n;
+  const staked = validators.get(validator)!.stake + tokens;
+  const kept = BigInt(10_000 - book.profiles.get(validator)!.commission);
+  const net = isVersion6
+    ? roundAt(height, reward * tokens * kept, staked * 10_000n)
+    : (((reward * tokens) / staked) * kept) / 10_000n;
   openBond(book, validator).tokens += net;
   return net;
+}
+
+/** Rounds up if the quotient's fraction and that of the height add up to 1. */
+function roundAt(height: bigint, dividend: bigint, divisor: bigint): bigint {
+  const missing = 2n ** 32n - ((height * 2_654_435_761n) % 2n ** 32n);
+  return dividend / divisor + ((dividend % divisor) * 2n ** 32n >= missing * divisor ? 1n : 0n);
+}
+
+/** What the treasury releases in a block, on a network whose empty blocks are a second apart. */
+export function releaseOf(treasury: bigint, params: ReadonlyMap<string, string>, elapsedMs: bigint): bigint {
+  const yearly = treasury * BigInt(params.get('treasury_reward_ppm') ?? 0);
+  return (yearly * (elapsedMs > 61_000n ? 61_000n : elapsedMs)) / BigInt(365.25 * 86_400_000) / 1_000_000n;
 }
 
 /** For both kinds of slash. */
