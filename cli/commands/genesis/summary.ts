@@ -12,6 +12,7 @@ import { type NewNetwork, supplyOf } from '../../../config/new-network.ts';
 import { isAnyOwnedByReferenda } from '../../client/takeover.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { formatCommission } from '../staking/commission.ts';
+import { describeFullBlocks, describeYield } from './economy.ts';
 
 /** What a network file will mean, for the founders to check before they launch. */
 
@@ -22,6 +23,8 @@ export function formatSummary(network: NewNetwork): string[] {
     describeAdmission(network),
     describeHalt(network),
     describeLeaving(network),
+    describeYield(network),
+    describeFullBlocks(network),
     ...describeOwners(network),
     ...describeReferenda(network),
   ];

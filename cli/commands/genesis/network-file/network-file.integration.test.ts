@@ -113,6 +113,25 @@ test('the genesis file has exactly what the files say, and the summary what that
   assert.match((await runBeside(file, 'genesis build network.yaml --owner referendum')).stderr, /no option --owner/);
 });
 
+test('the summary has the yield, and the cost of full blocks', async () => {
+  const summary = async (...edits: Edit[]) => (await runBeside(save(...edits), 'genesis build network.yaml')).stdout;
+  const rewards = [
+    replace('9007199254740993upokt', '200000pokt'),
+    replace('params:', 'params:\n  treasury_reward_ppm: 10%'),
+  ];
+  assert.match(await summary(), /Staking earns only from fees and relays/);
+  assert.match(await summary(...rewards), /19,030 POKT .* earns 4\.4%\.\n.* 34,560,000 POKT, or 5,750% of the supply/);
+  const unequal = replace('0\ncommission: 7.5%\nstake: 1', '0\ncommission: 7.5%\nstake: 2');
+  assert.match(await summary(...rewards, unequal, setting('vote_weight: validator')), /earns 2\.2% to 4\.4%/);
+});
+
+test('with protocol version 5, the files give the genesis file of release 0.8.0', async () => {
+  const build = (version: number) =>
+    runBeside(save(setting(`protocol_version: ${version}`)), 'genesis build network.yaml --field genesis_sha256');
+  assert.equal((await build(5)).stdout.trim(), '1dca13fd4e15c3dd71526e839c3acde70cb98de300a63da56aa809d4099e0334');
+  assert.match((await build(4)).stderr, /expected a version from 5 to/);
+});
+
 test('periods and their defaults follow the block interval', () => {
   const { params, groups } = readNetwork(save(setting('block_interval_ms: 6000'))).genesis;
   assert.deepEqual(

@@ -11,7 +11,7 @@ import type { FullGenesis } from '../../../../actors/pocket/chain/genesis/genesi
 import { genesisSchema } from '../../../../actors/pocket/chain/genesis/genesis-schema.ts';
 import { parseGenesis } from '../../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { findUngovernable } from '../../../../actors/pocket/chain/governance/param-checks.ts';
-import { FEATURES, LATEST_VERSION } from '../../../../actors/pocket/chain/governance/versions.ts';
+import { FEATURES, hasRule, LATEST_VERSION, RULES_SINCE } from '../../../../actors/pocket/chain/governance/versions.ts';
 import { integerParam } from '../../../../actors/pocket/chain/state/param-value.ts';
 import { POOL_DAO } from '../../../../actors/pocket/chain/state/pools.ts';
 import { networkParams } from '../../../../config/network-params.ts';
@@ -43,6 +43,7 @@ export const NETWORK_KEYS = [
   'empty_block_interval_ms',
   'max_block_bytes',
   'tx_window_blocks',
+  'protocol_version',
 ] as const;
 type Fields = Record<(typeof NETWORK_KEYS)[number], Field>;
 
@@ -72,10 +73,18 @@ function parsePrefix(text: string): string {
   throw invalidValue(ADDRESS_PREFIX_FIX);
 }
 
+/** Founders have profiles, which earlier versions lack. */
+function parseVersion(text: string): number {
+  const version = Number(text);
+  if (/^\d+$/.test(text) && hasRule(version, 'delegation') && version <= LATEST_VERSION) return version;
+  throw invalidValue(`expected a version from ${RULES_SINCE.delegation} to ${LATEST_VERSION}`);
+}
+
 /** The JSON of the genesis file, without accounts. */
 function genesisEntries(fields: Fields, founders: readonly Founder[], prefix: string): object {
   const settings = readSettings(fields);
   const blockIntervalMs = settings.block_interval_ms;
+  const version = fields.protocol_version.readIfSet(parseVersion) ?? LATEST_VERSION;
   const context = { prefix, blockIntervalMs, founders };
   const owner = readOwner(fields.owner, context);
   const chosen = readParams(fields.params, context, owner);
@@ -87,8 +96,8 @@ function genesisEntries(fields: Fields, founders: readonly Founder[], prefix: st
   return {
     ...settings,
     address_prefix: prefix,
-    protocol_version: LATEST_VERSION,
-    params: { ...ownerParams(owner.address), ...networkParams(LATEST_VERSION, { blockIntervalMs, chosen }) },
+    protocol_version: version,
+    params: { ...ownerParams(owner.address), ...networkParams(version, { blockIntervalMs, chosen }) },
     groups: owner.groups,
     pools: [{ address: toHex(POOL_DAO), amount: String(fields.treasury.readIfSet(parseAmountWithUnit) ?? 0n) }],
     validators: founders.toSorted((a, b) => (a.address < b.address ? -1 : 1)).map(validatorEntry),
