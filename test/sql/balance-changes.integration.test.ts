@@ -115,7 +115,7 @@ test('the route lists the rows of the SQL view, with memos, also after a snapsho
     [partial, 'joined'],
   ] as const) {
     const sql = connect(api.databaseUrlOf(schema), schema);
-    await assertApiEqualsView(node.url, sql, [ALICE.hex, SHOP.hex, VALIDATOR.hex]).finally(() => sql.end());
+    await assertApiEqualsView(node.url, sql, [ALICE.hex, SHOP.hex, GROUP.hex, VALIDATOR.hex]).finally(() => sql.end());
   }
   const deposits = await collect(client.balanceChanges({ address: SHOP.hex, toHeight: 4 }));
   assert.deepEqual(
@@ -161,6 +161,21 @@ test('every filter selects exactly its rows', async () => {
     { from_height: 3, to_height: 2 },
   ])
     refused(await api.node.post(PATH, bad), 400, 'INVALID_REQUEST');
+});
+
+test("one request finds an account's next transfer behind any number of rewards", async (t) => {
+  const sql = connect(api.databaseUrlOf('potoroo'), 'potoroo');
+  t.after(() => sql`delete from balance_change where ordinal > 999`.finally(() => sql.end()));
+  await sql`
+    insert into balance_change (height, timestamp_ms, index, ordinal, address, reason, amount, counterparty, detail, burned)
+    select 5, 0, -1, 999 + n, ${SHOP.hex}, 'block_reward', 1, '', '', 0 from generate_series(1, 5000) n`;
+  for (const [range, amount] of [
+    [{ sort: 'desc', to_height: 6 }, '30'],
+    [{ sort: 'asc', from_height: 4 }, '2'],
+  ] as const) {
+    const { changes } = await api.node.query('balance_changes', { address: SHOP.hex, reason: 'transfer', ...range });
+    assert.equal(changes[0]?.amount, amount);
+  }
 });
 
 test('a node refuses the blocks that it lacks, and another node continues its cursor', async () => {

@@ -31,6 +31,11 @@ export async function assertApiEqualsView(url: string, sql: postgres.Sql, addres
     const changes = await readChanges(url, request);
     assert.deepEqual(lines(changes), lines(expected), address);
     assert.deepEqual(await readChanges(url, { ...request, sort: 'desc' }), changes.toReversed(), address);
+    for (const reason of ['fee', 'transfer'] as const) {
+      const wanted = changes.filter((change) => change.reason === reason);
+      assert.deepEqual(await readChanges(url, { ...request, reason }), wanted, address);
+      assert.deepEqual(await readChanges(url, { ...request, reason, sort: 'desc' }), wanted.toReversed(), address);
+    }
   }
 }
 

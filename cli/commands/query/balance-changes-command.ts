@@ -69,6 +69,7 @@ export function balanceChangesCommand(): Command {
     .jsonOption('print JSON, one line per change')
     .examples(
       'potoroo query balance-changes alice --direction in',
+      'potoroo query balance-changes operator --reason transfer',
       'potoroo query balance-changes alice --from-time 2026-01-01 --to-time 2026-02-01 --csv > january.csv',
       'potoroo query balance-changes --height 12 --all --json',
     )
@@ -101,8 +102,10 @@ async function list(client: NodeClient, address: string | undefined, flags: Flag
     if (flags.json) for (const change of shown) printJson(change);
     else print([...titles.splice(0), ...shown.flatMap(format)]);
     room -= shown.length;
-    if (room === 0 && (next_cursor !== undefined || shown.length < changes.length))
-      return note(`There may be more. Continue with --cursor ${shown.at(-1)!.cursor}, or use --all.`);
+    if (room > 0 || (next_cursor === undefined && shown.length === changes.length)) continue;
+    if (flags.reason === undefined && shown.every(({ reason }) => reason === 'block_reward'))
+      note('To list payments without rewards, add --reason transfer.');
+    return note(`There may be more. Continue with --cursor ${shown.at(-1)!.cursor}, or use --all.`);
   }
 }
 

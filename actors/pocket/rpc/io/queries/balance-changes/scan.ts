@@ -9,7 +9,7 @@ import {
   renderChange,
   transferChanges,
 } from '../../../core/balance-changes/entries.ts';
-import { contains, endOf, isEmpty, type Range, through } from '../../../core/balance-changes/range.ts';
+import { after, contains, endOf, isEmpty, type Range, through } from '../../../core/balance-changes/range.ts';
 import type { Serializable } from '../../../core/json.ts';
 import type { ChangeSources } from './sources.ts';
 
@@ -56,11 +56,14 @@ async function scanBlocks(
   const { address, reason } = filter;
   const wants = (...reasons: string[]): boolean => reason === undefined || reasons.includes(reason);
 
-  const recorded = await sources.recorded(read, most, address);
-  if (recorded.length === most) read = through(read, recorded.at(-1)!.position);
-
   const signed = wants('fee', 'transfer') ? await sources.transactionPositions(read, most, address) : [];
   if (signed.length === most) read = through(read, signed.at(-1)! + BigInt(read.isAscending ? LAST_ORDINAL : 0));
+
+  // An account's fees and transfers belong to its transactions, so the rewards before the next one need not be read.
+  const isPayments = address !== undefined && (reason === 'fee' || reason === 'transfer');
+  const searched = isPayments ? fromTransaction(read, signed[0]) : read;
+  const recorded = isEmpty(searched) ? [] : await sources.recorded(searched, most, address);
+  if (recorded.length === most) read = through(read, recorded.at(-1)!.position);
 
   const early = { ...read, high: min(read.high, positionAt(reasonsFrom) - 1n) };
   const limit = Math.min(most, MAX_UNRECORDED);
@@ -73,6 +76,12 @@ async function scanBlocks(
   const unexplained = balances.filter((position) => contains(read, position));
   const changes = [...kept, ...transactions.flatMap(transferChanges), ...(await sources.unrecorded(read, unexplained))];
   return { changes, transactions, read };
+}
+
+/** The part of a range that begins with the transaction at a position. It is empty if there is none. */
+function fromTransaction(range: Range, position: bigint | undefined): Range {
+  if (position === undefined) return after(range, endOf(range));
+  return after(range, range.isAscending ? position - 1n : position + BigInt(LAST_ORDINAL) + 1n);
 }
 
 function startOfTransaction(position: bigint): bigint {
