@@ -1,4 +1,4 @@
-import { Argument } from 'commander';
+import { Argument, Option } from 'commander';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { VOTE_OPTIONS, type VoteOption } from '../../../actors/pocket/chain/state/delegation/vote-option.ts';
@@ -17,7 +17,7 @@ import { quoted } from '../../terminal/columns.ts';
 import { confirmSigning, note } from '../../terminal/terminal.ts';
 import { describeMessage } from '../tx/describe.ts';
 import { invalidFile, readParts } from '../tx/read-file.ts';
-import { readRivals, warnOfRivals } from './execution.ts';
+import { readOlderRivals, readRivals, warnOfRivals } from './execution.ts';
 import { idArgument, listCommand, showCommand } from './show-commands.ts';
 import { forceOption, maxDepositOption, toSubmission } from './submission.ts';
 import { resolveVoter } from './voter.ts';
@@ -89,6 +89,7 @@ function voteCommand(): Command {
       '--validator [address]',
       'vote for a validator, as its output address (default: the only validator of <key>, else that of the home)',
     )
+    .option('--with-delegations', "vote for the validator and with the key's own delegations, in one batch")
     .notes(`A validator also votes for its delegators who do not. It must vote in the first 3/4 of the period.
 The separate output key of one validator needs no --validator, unless it also has delegations.`)
     .examples(
@@ -102,9 +103,10 @@ async function vote(
   wanted: string,
   id: number,
   option: VoteOption,
-  flags: SubmitFlags & { validator?: string | true },
+  flags: SubmitFlags & { validator?: string | true; withDelegations?: boolean },
 ): Promise<void> {
-  const named = flags.validator === true || (await resolveOptionalAddress(flags.validator, flags));
+  const given = flags.validator ?? (flags.withDelegations || undefined);
+  const named = given === true || (await resolveOptionalAddress(given, flags));
   await submitMessage(wanted, flags, async (key, client) => {
     const { title, endHeight, validatorEndHeight, messages: changes } = await readReferendum(client, id);
     note([`referendum ${id} is ${quoted(title)}`, ...(await forecastParams(client, changes))]);
@@ -113,9 +115,14 @@ async function vote(
     const command = `potoroo referendum vote ${shellWord(wanted)} ${id} ${option}`;
     const validator = await resolveVoter({ client, key, flags, command }, named);
     if (validator !== undefined) requireOpen(height, validatorEndHeight);
-    if (validator !== undefined) await warnOfOwnDelegations(client, key.address, validator, BigInt(id));
+    if (validator !== undefined && !flags.withDelegations)
+      await warnOfOwnDelegations(client, key.address, validator, BigInt(id));
     const fields = { signer: key.address, option, validator };
-    return { message: messages.voteOnReferendum({ id: BigInt(id), ...fields }), shown: { referendum: id, ...fields } };
+    const voteAs = (voter?: string) => messages.voteOnReferendum({ id: BigInt(id), ...fields, validator: voter });
+    const message = flags.withDelegations
+      ? messages.batch({ signer: key.address, messages: [voteAs(validator), voteAs()] })
+      : voteAs(validator);
+    return { message, shown: { referendum: id, ...fields } };
   });
 }
 
@@ -127,7 +134,7 @@ async function warnOfOwnDelegations(client: NodeClient, delegator: string, voter
   for await (const { validator, value, votes } of client.delegations({ delegator })) {
     if (validator === voter || value === 0n || votes.some((one) => one.id === id)) continue;
     note(
-      `warning: your ${formatTokens(value)} with ${validator} follow that validator. To cast them, vote again without --validator`,
+      `warning: your ${formatTokens(value)} with ${validator} follow that validator. To cast them, vote again without --validator, or add --with-delegations`,
     );
   }
 }
@@ -135,24 +142,36 @@ async function warnOfOwnDelegations(client: NodeClient, delegator: string, voter
 function executeCommand(): Command {
   return signedCommand('execute', 'Execute a referendum that has passed. Any account can')
     .addArgument(idArgument())
+    .addOption(
+      new Option('--older-first', 'first execute the older passed referenda that could undo this one; implies --wait')
+        .implies({ wait: true })
+        .conflicts(['generateOnly', 'group', 'dryRun']),
+    )
     .notes('With --wait, it first waits for the end of the vote and of the delay.')
     .examples('potoroo referendum execute alice 1 --wait')
-    .action((wanted: string, id: number, flags: SubmitFlags) =>
-      submitMessage(wanted, flags, async ({ address: signer }, client) => {
-        const referendum = await readExecutable(client, id);
-        if (runsAtOnce(flags)) {
-          const code = 'REFERENDUM_NOT_EXECUTABLE';
-          await requireHeight(client, referendum.endHeight + 1n, flags, { code, problem: 'the result is not known' });
-          const { executableHeight } = await readExecutable(client, id);
-          await requireHeight(client, executableHeight, flags, {
-            code,
-            problem: 'it has passed, but cannot be executed',
-          });
-        }
-        await warnOfRivals(client, referendum.messages, await readRivals(client, referendum.id));
-        return { message: messages.executeReferendum({ signer, referendum }), shown: { referendum: id, signer } };
-      }),
-    );
+    .action(execute);
+}
+
+function execute(
+  wanted: string,
+  id: number,
+  { olderFirst, ...flags }: SubmitFlags & { olderFirst?: boolean },
+): Promise<void> {
+  return submitMessage(wanted, flags, async ({ address: signer }, client) => {
+    const referendum = await readExecutable(client, id);
+    if (runsAtOnce(flags)) {
+      const code = 'REFERENDUM_NOT_EXECUTABLE';
+      await requireHeight(client, referendum.endHeight + 1n, flags, { code, problem: 'the result is not known' });
+      const { executableHeight } = await readExecutable(client, id);
+      await requireHeight(client, executableHeight, flags, {
+        code,
+        problem: 'it has passed, but cannot be executed',
+      });
+    }
+    if (olderFirst) for (const older of await readOlderRivals(client, referendum)) await execute(wanted, older, flags);
+    await warnOfRivals(client, referendum.messages, await readRivals(client, referendum.id));
+    return { message: messages.executeReferendum({ signer, referendum }), shown: { referendum: id, signer } };
+  });
 }
 
 /** @throws REFERENDUM_UNKNOWN */

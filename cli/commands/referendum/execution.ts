@@ -39,6 +39,16 @@ export async function readRivals(client: NodeClient, id: bigint): Promise<Refere
   return [...open.filter((one) => one.id !== id), ...executed.filter((one) => one.id > id)];
 }
 
+/** The IDs of the older referenda that have passed, and whose execution would undo this one. Oldest first. */
+export async function readOlderRivals(client: NodeClient, { id, messages }: Referendum): Promise<number[]> {
+  const subjects = new Set(messages.flatMap(subjectsOf));
+  return (await client.referenda({ status: 'open' }))
+    .filter((one) => one.id < id && one.status === 'passed')
+    .filter((one) => one.messages.flatMap(subjectsOf).some((subject) => subjects.has(subject)))
+    .map((one) => Number(one.id))
+    .sort((a, b) => a - b);
+}
+
 function subjectsOf(message: Message): string[] {
   if (message.type === 'utility.MessageChangeParameter') return [message.name];
   if (message.type === 'utility.MessageFeature') return [`the feature ${message.name}`];

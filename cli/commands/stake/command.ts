@@ -69,7 +69,8 @@ function undelegateCommand(): Command {
     .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
     .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
     .notes(`They are released validator_unstaking_blocks after the end of the epoch.
-You can have 7 unbonding amounts with a validator. The command warns at the sixth, and an eighth fails.
+You can have 7 unbonding amounts with a validator. The command warns at the sixth.
+An eighth must take all that is left, and needs protocol version 6.
 Rounding can make a delegation worth 1 uPOKT less than you paid. If you ask for what you paid, all of it is taken.`)
     .examples('potoroo stake undelegate alice VALIDATOR all --wait')
     .action(async (wanted: string, given: string, asked: bigint | 'all', flags: LeavingFlags) => {

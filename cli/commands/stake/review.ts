@@ -1,6 +1,7 @@
 import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
+import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import { MAX_ENTRIES } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { readPosition } from '../../client/position.ts';
@@ -42,9 +43,13 @@ export async function reviewAmount(
   const left = MAX_ENTRIES - entries.length - 1;
   if (amount < value && (left === 0 || left === 1)) {
     const release = entries.map(({ releaseHeight }) => releaseHeight).reduce(min);
+    const { protocolVersion } = await client.governance();
+    const limit = hasRule(protocolVersion, 'fullExit')
+      ? 'can leave or move only as a whole'
+      : 'can neither leave nor move';
     await noteWithDates(
       client,
-      `warning: this leaves ${left} of ${MAX_ENTRIES} unbonding entries. With none, the rest can neither leave nor move until you withdraw one, after height ${release}`,
+      `warning: this leaves ${left} of ${MAX_ENTRIES} unbonding entries. With none, the rest ${limit} until you withdraw one, after height ${release}`,
     );
   }
   return amount;
