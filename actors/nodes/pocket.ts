@@ -207,7 +207,7 @@ function supervisionGroups(
     child<UtilityStart>('pocket/utility', { utility, journalFile: mempoolJournal, genesis, ...schedule }),
     child<ConsensusStart>('pocket/consensus', { consensus, genesis, ...schedule, version }),
   ];
-  const { networkId, addressPrefix, txWindowBlocks } = genesis;
+  const { networkId, addressPrefix, token, txWindowBlocks } = genesis;
   const api = [
     child<RpcStart>('pocket/rpc', {
       rpc,
@@ -217,6 +217,7 @@ function supervisionGroups(
       genesis: source,
       networkId,
       addressPrefix,
+      token,
       blockIntervalMs: genesis.blockInterval_ms,
       txWindowBlocks,
       skipUpgrades: schedule.skipUpgrades,

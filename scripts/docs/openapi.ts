@@ -31,6 +31,7 @@ export async function openapiReference(built: string): Promise<string> {
     genesis: keptText(''),
     networkId: '',
     addressPrefix: '',
+    token: '',
     txWindowBlocks: 0,
     blockIntervalMs: 0,
     crashes: '',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { IBC_TREES } from '../../actors/pocket/chain/ibc/entries.ts';
-import { denomOf, encodeAck, pathPrefix } from '../../actors/pocket/chain/ibc/packet.ts';
+import { encodeAck, pathPrefix, voucherDenom } from '../../actors/pocket/chain/ibc/packet.ts';
 import { rateLimitKey } from '../../actors/pocket/chain/ibc/paths.ts';
 import { POOL_IBC_ESCROW } from '../../actors/pocket/chain/state/pools.ts';
 import { signedPart } from '../../actors/pocket/chain/transactions/transaction.ts';
@@ -40,7 +40,7 @@ function buildChain(): IbcChain {
   const [a, b] = withChannel(withConnection(withClients(chain)));
   const [sent, refused, incoming] = [a.send(), a.send({ receiver: 'nobody' }), b.send()];
   b.must(b.update(), b.receive(sent), b.receive(refused));
-  const returning = b.send({ from: BOB.address, denom: denomOf(`${pathPrefix(b)}upokt`), amount: 30n });
+  const returning = b.send({ from: BOB.address, denom: voucherDenom(`${pathPrefix(b)}upokt`), amount: 30n });
   const largest = { revisionNumber: 2n ** 64n - 1n, revisionHeight: 2n ** 64n - 1n };
   const codes = chain.do(
     ibcOf([a.update(), a.receive(incoming), a.receive(returning)]),
@@ -54,7 +54,7 @@ function buildChain(): IbcChain {
     ]),
   );
   assert.deepEqual(codes, ['ok', 'ok', 'IBC_HEIGHT_UNKNOWN']);
-  const voucher = { to: ALICE.address, denom: denomOf(`${pathPrefix(a)}upokt`) };
+  const voucher = { to: ALICE.address, denom: voucherDenom(`${pathPrefix(a)}upokt`) };
   assert.deepEqual(chain.do({ ...send, ...voucher, type: 'utility.MessageVoucherSend' }), ['ok']);
   return chain;
 }
@@ -112,7 +112,7 @@ test('a chain passes the activation height, and proposals, runs and replays on t
 test('a rate limit holds after a snapshot, a rollback and pruning, and the token audit passes', async () => {
   const [a, b] = withChannel();
   const { chain } = b;
-  const denom = denomOf(`${pathPrefix(b)}upokt`);
+  const denom = voucherDenom(`${pathPrefix(b)}upokt`);
   chain.do(b.rateLimitOf({ denom, maxInflow: 150n }), b.rateLimitOf({ maxOutflow: 100n }));
   a.deliver(a.send());
   const open = b.send();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, beforeEach, test } from 'node:test';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { denomOf, encodeAck, pathPrefix } from '../../actors/pocket/chain/ibc/packet.ts';
+import { encodeAck, pathPrefix, voucherDenom } from '../../actors/pocket/chain/ibc/packet.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../actors/pocket/chain/state/actor.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
@@ -105,7 +105,7 @@ async function useIbc(): Promise<void> {
   b.must(b.update(), b.receive(sent), b.receive(refused));
   const returning = b.send({
     from: BOB.address,
-    denom: denomOf(`${pathPrefix(b)}upokt`),
+    denom: voucherDenom(`${pathPrefix(b)}upokt`),
     amount: 30n,
     memo: PACKET_MEMO,
   });
@@ -113,7 +113,7 @@ async function useIbc(): Promise<void> {
     ibcOf([a.update(), a.receive(incoming), a.receive(returning)]),
     ibcOf([a.acknowledge(refused, encodeAck('IBC_RECEIVER_INVALID'))]),
   );
-  const denom = denomOf(`${pathPrefix(a)}upokt`);
+  const denom = voucherDenom(`${pathPrefix(a)}upokt`);
   chain.do({ type: 'utility.MessageVoucherSend', from: BOB.address, to: HOLDER.address, amount: 5n, denom });
   for (const { transactions, timestamp_ms } of chain.blocks) await ledger.advance(transactions, [], timestamp_ms);
 }

@@ -159,6 +159,8 @@ export interface RpcStart {
   readonly genesis: PinnedText;
   readonly networkId: string;
   readonly addressPrefix: string;
+  /** The name of the network's own token. */
+  readonly token: string;
   /** How far ahead the last valid height of a transaction may be. */
   readonly txWindowBlocks: number;
   readonly blockIntervalMs: number;

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { denomOf, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import { NATIVE_DENOM, voucherDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { AMOUNT_FORMS, parseAmountOf } from '../../client/amount.ts';
 import { parseDenom } from '../../client/denom.ts';
@@ -68,5 +68,5 @@ function withToken(command: Command): Command {
 
 /** A path can name a voucher before the first one has arrived. */
 function parseToken(text: string): string {
-  return /^transfer\/channel-\d+\/./.test(text) ? denomOf(text) : parseDenom(text);
+  return /^transfer\/channel-\d+\/./.test(text) ? voucherDenom(text) : parseDenom(text);
 }

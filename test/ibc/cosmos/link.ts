@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { denomOf, pathPrefix } from '../../../actors/pocket/chain/ibc/packet.ts';
+import { pathPrefix, voucherDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { TRANSFER_PORT } from '../../../actors/pocket/chain/ibc/paths.ts';
 import type { CompleteLink } from '../../../actors/pocket/ibc-relayer/config.ts';
 import { Chains } from '../../../actors/pocket/ibc-relayer/io/chains.ts';
@@ -142,5 +142,5 @@ export function ownToken({ token }: User): Token {
 /** The voucher that the route's destination mints for a token. */
 export function voucherFor({ to }: Route, token: Token): Token {
   const path = pathPrefix({ portId: TRANSFER_PORT, channelId: to.channel }) + token.path;
-  return { path, denom: denomOf(path) };
+  return { path, denom: voucherDenom(path) };
 }

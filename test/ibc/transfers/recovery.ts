@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { homeLayout } from '../../../actors/home-layout.ts';
-import { denomOf, NATIVE_DENOM, pathPrefix } from '../../../actors/pocket/chain/ibc/packet.ts';
+import { NATIVE_DENOM, pathPrefix, voucherDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { TRANSFER_PORT } from '../../../actors/pocket/chain/ibc/paths.ts';
 import { revisionOf } from '../../../actors/pocket/chain/ibc/tendermint/height.ts';
 import type { CompleteLink } from '../../../actors/pocket/ibc-relayer/config.ts';
@@ -171,7 +171,7 @@ async function recover(pair: Pair, CLIENT: string): Promise<void> {
 
 async function sendHome(pair: Pair, link: CompleteLink, amount: number): Promise<void> {
   const voucherOn = (side: Side): string =>
-    denomOf(pathPrefix({ portId: TRANSFER_PORT, channelId: link[side].channel }) + NATIVE_DENOM);
+    voucherDenom(pathPrefix({ portId: TRANSFER_PORT, channelId: link[side].channel }) + NATIVE_DENOM);
   await transferFromEach(pair, link, (from) => `${RECEIVER} ${amount} --denom ${voucherOn(from)}`);
   await shell(pair, 'potoroo ibc relay --once');
   for (const side of SIDES) {

@@ -1,7 +1,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { denomOf, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import { NATIVE_DENOM, voucherDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
 import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
@@ -16,7 +16,7 @@ import { canTimeOut, opposite, type Transfer, USERS } from './plan.ts';
 /** The same at both ends. */
 export const CHANNEL = 'channel-0';
 /** The other side's uPOKT. */
-export const VOUCHER = denomOf(`transfer/${CHANNEL}/${NATIVE_DENOM}`);
+export const VOUCHER = voucherDenom(`transfer/${CHANNEL}/${NATIVE_DENOM}`);
 
 /** Twice a user's grant. */
 const FUNDS_UPOKT = 2_000_000_000_000n;

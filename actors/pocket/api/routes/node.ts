@@ -64,6 +64,7 @@ const health = z
       .describe('Protocol version of the latest block; absent while persistence is busy.'),
     network_id: z.string().optional().describe('The ID of the network.'),
     address_prefix: z.string().optional().describe('The prefix of its Bech32 addresses.'),
+    token: z.string().optional().describe('The name of its token; absent if that is POKT.'),
     params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
     state_size: stateSize,
     diagnostics: z.boolean().optional().describe('Present and false if `rpc.diagnostics` is off.'),

@@ -30,6 +30,7 @@ test('an export refunds open claims, pays out unstaking actors, and keeps what d
     genesisText([active, paused], [[leaver, 1n]], {
       protocol_version: 2,
       address_prefix: 'test',
+      token: 'ACME',
       allow_v1_transactions: true,
       applications: [{ ...stakedEntry(app, 1_000n), gateways: [owner.hex], geo_zone: 'eu' }],
       servicers: [
@@ -68,6 +69,7 @@ test('an export refunds open claims, pays out unstaking actors, and keeps what d
     { networkId: 'again', owner: owner.hex },
   );
   assert.equal(exported.addressPrefix, 'test');
+  assert.equal(exported.token, 'ACME');
   assert.equal(exported.allowV1Transactions, false, 'unbound transactions of the old chain cannot be replayed');
   assert.deepEqual(exported.applications, previous.applications);
   assert.deepEqual(exported.servicers, previous.servicers.slice(1));

@@ -8,6 +8,7 @@ import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { hexSchema, userHexSchema } from '../encoding/schemas.ts';
 import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
 import { isStorableText, SERVICE_ID } from '../encoding/text.ts';
+import { DEFAULT_TOKEN, TOKEN_NAME, TOKEN_NAME_FIX } from '../encoding/token-name.ts';
 import { findTypeFix } from '../governance/param-spec.ts';
 import { PARAM_SPECS } from '../governance/parameters.ts';
 import { FEATURES, LATEST_VERSION } from '../governance/versions.ts';
@@ -205,6 +206,8 @@ export const genesisSchema = z.strictObject({
     .string(ADDRESS_PREFIX_FIX)
     .regex(ADDRESS_PREFIX, ADDRESS_PREFIX_FIX)
     .default(DEFAULT_ADDRESS_PREFIX),
+  /** The name of the network's own token. */
+  token: z.string(TOKEN_NAME_FIX).regex(TOKEN_NAME, TOKEN_NAME_FIX).default(DEFAULT_TOKEN),
   max_block_bytes: whole(1, MAX_BLOCK_BYTES).default(4_000_000),
   block_interval_ms: whole(1, 3_600_000).default(500),
   empty_block_interval_ms: whole(1, 3_600_000).default(1_000),

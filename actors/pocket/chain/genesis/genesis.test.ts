@@ -207,3 +207,12 @@ test('text that is not a JSON object is rejected', () => {
     assert.throws(() => parseGenesis(text), { code: 'GENESIS_INVALID' }, text);
   }
 });
+
+test("the token's name is in the canonical file unless it is the default", () => {
+  const named = (token: unknown) => parseWith((one) => Object.assign(one, { token }));
+  assert.equal(named(undefined).token, 'POKT');
+  assert.doesNotMatch(genesisJson(named('POKT')), /"token"/);
+  assert.equal(parseGenesis(genesisJson(named('ACME'))).token, 'ACME');
+  for (const token of ['AB', 'ABCDEFGHI', 'acme', 'AC1', 'ACME\n', 'ÄCME', 7])
+    assert.throws(() => named(token), { code: 'GENESIS_INVALID', message: /token.*3 to 8 upper-case letters/ });
+});

@@ -10,6 +10,7 @@ import { DEFAULT_ADDRESS_PREFIX } from '../encoding/address-text.ts';
 import { formatAmount } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
+import { DEFAULT_TOKEN } from '../encoding/token-name.ts';
 import { isProtocolState, listFeatures, protocolVersion } from '../governance/protocol-state.ts';
 import type { IbcEntry } from '../ibc/entries.ts';
 import type { Account } from '../state/account.ts';
@@ -92,6 +93,8 @@ export interface Genesis extends Omit<GenesisLists, 'accounts' | 'ibcState' | 'd
   networkId: string;
   /** The prefix of the network's Bech32 addresses. */
   addressPrefix: string;
+  /** The name of the network's own token, such as POKT. */
+  token: string;
   /** Timestamp of block 0. */
   genesisTime_ms: bigint;
   maxBlockBytes: number;
@@ -171,6 +174,7 @@ export function genesisObject(genesis: FullGenesis): object {
     allow_v1_transactions: genesis.allowV1Transactions,
     // Omitted at their defaults, so that the genesis hashes of older networks do not change.
     ...(genesis.addressPrefix === DEFAULT_ADDRESS_PREFIX ? {} : { address_prefix: genesis.addressPrefix }),
+    ...(genesis.token === DEFAULT_TOKEN ? {} : { token: genesis.token }),
     ...(genesis.voteWeight === 'validator' ? {} : { vote_weight: genesis.voteWeight }),
     ...(genesis.leaderElection === 'round_robin' ? {} : { leader_election: genesis.leaderElection }),
     ...(genesis.hasRelays ? { relays_from_height: 0 } : {}),

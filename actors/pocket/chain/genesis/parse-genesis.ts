@@ -104,6 +104,7 @@ function toGenesis(file: GenesisFile): FullGenesis {
   const genesis: FullGenesis = {
     networkId: file.chain_id,
     addressPrefix: file.address_prefix,
+    token: file.token,
     genesisTime_ms: file.genesis_time,
     maxBlockBytes: file.max_block_bytes,
     blockInterval_ms: file.block_interval_ms,

@@ -5,7 +5,15 @@ import { create } from '@bufbuild/protobuf';
 import fc from 'fast-check';
 import { nullIfInvalid } from '../encoding/invalid-data.ts';
 import { PacketSchema } from '../gen/ibc/channel_pb.ts';
-import { denomOf, encodeAck, encodeTransferData, isSuccessAck, packetCommitment, parseTransferData } from './packet.ts';
+import {
+  denomOf,
+  encodeAck,
+  encodeTransferData,
+  isSuccessAck,
+  packetCommitment,
+  parseTransferData,
+  voucherDenom,
+} from './packet.ts';
 import { mutations } from './testing/mutations.ts';
 
 const DATA = { amount: 5n, denom: 'uatom', memo: 'é', receiver: 'r', sender: 's' };
@@ -14,10 +22,12 @@ const jsonOf = (changed: object) => Buffer.from(JSON.stringify({ ...DATA, amount
 test('a voucher has the name that Cosmos chains give it', () => {
   // ATOM on Osmosis.
   assert.equal(
-    denomOf('transfer/channel-0/uatom'),
+    voucherDenom('transfer/channel-0/uatom'),
     'ibc/27394FB092D2ECCD56123C74F36E4C1F926001CEADA9CA97EA622B25F41E5EB2',
   );
-  assert.equal(denomOf('upokt'), 'upokt');
+  assert.equal(denomOf('upokt', 'POKT'), 'upokt');
+  assert.equal(denomOf('uacme', 'ACME'), 'upokt');
+  assert.equal(denomOf('upokt', 'ACME'), voucherDenom('upokt'));
 });
 
 test('a commitment covers the timeouts and the hash of the data', () => {

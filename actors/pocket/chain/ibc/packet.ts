@@ -93,9 +93,19 @@ export function isPath(path: string): boolean {
   return path !== '' && isText && new TextEncoder().encode(path).length <= MAX_PATH_BYTES;
 }
 
-/** The name under which accounts hold the token of this path. */
-export function denomOf(path: string): string {
-  return path === NATIVE_DENOM ? path : `ibc/${toHex(sha256(new TextEncoder().encode(path))).toUpperCase()}`;
+/** What packets call the network's own token, such as `uacme`. @param token its name in the genesis file */
+export function nativePath(token: string): string {
+  return `u${token.toLowerCase()}`;
+}
+
+/** The name under which accounts hold the token of this path. @param token as for `nativePath` */
+export function denomOf(path: string, token: string): string {
+  return path === nativePath(token) ? NATIVE_DENOM : voucherDenom(path);
+}
+
+/** The name of another chain's token. */
+export function voucherDenom(path: string): string {
+  return `ibc/${toHex(sha256(new TextEncoder().encode(path))).toUpperCase()}`;
 }
 
 /** What the chain at this end puts before the path of a token that it receives. */

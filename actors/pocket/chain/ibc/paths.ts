@@ -7,7 +7,7 @@ export const IBC_TREES = ['ibc', 'token'] as const;
 /** Printable ASCII without spaces and backslashes. The longest key that the ledger writes has under 200 characters. */
 export const IBC_KEY = /^[!-[\]-~]{1,512}$/;
 
-/** The name and the path of uPOKT. */
+/** The name of the network's own token in messages and in the state. Packets have its `nativePath`. */
 export const NATIVE_DENOM = 'upokt';
 /** The name of every other token. */
 export const VOUCHER_DENOM = /^ibc\/[0-9A-F]{64}$/;

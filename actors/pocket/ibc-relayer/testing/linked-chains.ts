@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { type Clock, systemClock } from '../../../../runtime/clock.ts';
-import { denomOf } from '../../chain/ibc/packet.ts';
+import { voucherDenom } from '../../chain/ibc/packet.ts';
 import { escrowKey } from '../../chain/ibc/paths.ts';
 import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
 import type { MessageTransfer } from '../../chain/transactions/messages/ibc-messages.ts';
@@ -17,7 +17,7 @@ import { LedgerChain } from './ledger-chain.ts';
 
 export const DAY_MS = 86_400_000n;
 export const CLIENT = '07-tendermint-0';
-export const VOUCHER = denomOf('transfer/channel-0/upokt');
+export const VOUCHER = voucherDenom('transfer/channel-0/upokt');
 export const UNLINKED: Link = { a: { chain: 'a-1' }, b: { chain: 'b' } };
 export const QUIET = { save: () => undefined, report: () => undefined };
 

@@ -6,7 +6,7 @@ import { ClientStateSchema, ConsensusStateSchema } from '../../chain/gen/ibc/ten
 import { type IbcChange, ibcTrieKey } from '../../chain/ibc/entries.ts';
 import { PROOF_SPECS } from '../../chain/ibc/ics23/specs.ts';
 import { verifyMembership, verifyNonMembership } from '../../chain/ibc/ics23/verify.ts';
-import { denomOf, encodeTransferData } from '../../chain/ibc/packet.ts';
+import { encodeTransferData, voucherDenom } from '../../chain/ibc/packet.ts';
 import * as paths from '../../chain/ibc/paths.ts';
 import { encodeRateLimit } from '../../chain/ibc/rate-limit.ts';
 import * as values from '../../chain/ibc/values.ts';
@@ -21,7 +21,7 @@ const NOW_S = 1_800_000_000n;
 export const HOLDER = toHex(address(2));
 export const ATOM_PATH = 'transfer/channel-0/uatom';
 export const OSMO_PATH = 'transfer/channel-0/uosmo';
-export const [ATOM, OSMO] = [denomOf(ATOM_PATH), denomOf(OSMO_PATH)];
+export const [ATOM, OSMO] = [voucherDenom(ATOM_PATH), voucherDenom(OSMO_PATH)];
 /** Neither SQL text nor PostgreSQL's JSON functions can hold all of it. */
 const AWKWARD_TEXT = "it's\0\\";
 export const RECEIPT_KEY = paths.receiptKey(END, 1n);
@@ -35,7 +35,7 @@ const held = (denom: string, value: bigint) => amount(paths.balanceKey(HOLDER, d
 const escrowed = (value: bigint) => amount(paths.escrowKey(END.channelId, 'upokt'), value);
 const pool = (value: bigint): AccountRow[] => [{ address: POOL_IBC_ESCROW, amount: value }];
 const minted = (path: string, supply: bigint) =>
-  token(paths.denomKey(denomOf(path)), values.encodeDenom({ path, supply }));
+  token(paths.denomKey(voucherDenom(path)), values.encodeDenom({ path, supply }));
 
 /** A client that trusts for 100 s, and its newest consensus state. */
 function client(number: number, chainId: string, height: bigint, ageS: bigint, isFrozen = false): IbcChange[] {
@@ -104,7 +104,7 @@ const CHANNEL = {
 const RATE_LIMITS = [
   limited('channel-1', ATOM),
   limited('channel-1', 'upokt'),
-  limited('channel-10', denomOf('unseen')),
+  limited('channel-10', voucherDenom('unseen')),
 ];
 
 /**

@@ -1,4 +1,5 @@
 import type { Health } from '../../api/routes/node.ts';
+import { DEFAULT_TOKEN } from '../../chain/encoding/token-name.ts';
 import type { ConsensusState } from '../../consensus/protocol.ts';
 import { isForeignOutput } from '../../relay/chain/output-monitor.ts';
 import type { DeliveryStatus } from '../../utility/protocol.ts';
@@ -43,6 +44,7 @@ export function createNodeState(context: ApiContext): NodeState {
         ...health,
         network_id: context.networkId,
         address_prefix: context.addressPrefix,
+        ...(context.token !== DEFAULT_TOKEN && { token: context.token }),
         ...(!context.config.diagnostics && { diagnostics: false }),
         ...(found.length > 0 && { warnings: found }),
       };

@@ -140,6 +140,7 @@ export async function startNode(
       genesis: keptText(GENESIS),
       networkId,
       addressPrefix: 'test',
+      token: 'POKT',
       txWindowBlocks: 100,
       blockIntervalMs: 500,
       crashes,

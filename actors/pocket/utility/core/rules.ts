@@ -94,6 +94,7 @@ export interface LedgerRules extends RewardTerms {
   readonly schedule: Schedule;
   readonly networkId: string;
   readonly addressPrefix: string;
+  readonly token: string;
   readonly maxBlockBytes: number;
   readonly txWindowBlocks: bigint;
   readonly allowV1Transactions: boolean;
@@ -134,6 +135,7 @@ export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom:
   return {
     networkId: genesis.networkId,
     addressPrefix: genesis.addressPrefix,
+    token: genesis.token,
     maxBlockBytes: genesis.maxBlockBytes,
     emptyBlockIntervalMs: genesis.emptyBlockInterval_ms,
     txWindowBlocks: BigInt(genesis.txWindowBlocks),

@@ -333,3 +333,9 @@ test('the reference has every key of the network file, and a valid genesis file'
     [],
   );
 });
+
+test("the token's name may be in any letter case", () => {
+  const read = (name: string) => readNetwork(save(setting(`token: ${name}`))).genesis.token;
+  assert.equal(read('Acme'), 'ACME');
+  for (const name of ['AB', 'ACME2', 'Maß']) assert.throws(() => read(name), /token.*3 to 8/s);
+});

@@ -7,6 +7,7 @@ import {
 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { MAX_AMOUNT } from '../../../../actors/pocket/chain/encoding/amounts.ts';
 import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
+import { DEFAULT_TOKEN, TOKEN_NAME, TOKEN_NAME_FIX } from '../../../../actors/pocket/chain/encoding/token-name.ts';
 import type { FullGenesis } from '../../../../actors/pocket/chain/genesis/genesis.ts';
 import { genesisSchema } from '../../../../actors/pocket/chain/genesis/genesis-schema.ts';
 import { parseGenesis } from '../../../../actors/pocket/chain/genesis/parse-genesis.ts';
@@ -29,6 +30,7 @@ export const NETWORK_KEYS = [
   'chain_id',
   'genesis_time',
   'address_prefix',
+  'token',
   'founders',
   'owner',
   'treasury',
@@ -80,6 +82,13 @@ function parseVersion(text: string): number {
   throw invalidValue(`expected a version from ${RULES_SINCE.delegation} to ${LATEST_VERSION}`);
 }
 
+function parseTokenName(text: string): string {
+  // Only ASCII is converted: the upper case of ß is SS.
+  const name = text.replace(/[a-z]/g, (letter) => letter.toUpperCase());
+  if (TOKEN_NAME.test(name)) return name;
+  throw invalidValue(TOKEN_NAME_FIX);
+}
+
 /** The JSON of the genesis file, without accounts. */
 function genesisEntries(fields: Fields, founders: readonly Founder[], prefix: string): object {
   const settings = readSettings(fields);
@@ -98,6 +107,7 @@ function genesisEntries(fields: Fields, founders: readonly Founder[], prefix: st
     address_prefix: prefix,
     protocol_version: version,
     params: { ...ownerParams(owner.address), ...networkParams(version, { blockIntervalMs, chosen }) },
+    token: fields.token.readIfSet(parseTokenName) ?? DEFAULT_TOKEN,
     groups: owner.groups,
     pools: [{ address: toHex(POOL_DAO), amount: String(fields.treasury.readIfSet(parseAmountWithUnit) ?? 0n) }],
     validators: founders.toSorted((a, b) => (a.address < b.address ? -1 : 1)).map(validatorEntry),

@@ -1,9 +1,11 @@
 import { join } from 'node:path';
+import { homeLayout } from '../../../../actors/home-layout.ts';
 import { getIbcSummary } from '../../../../actors/pocket/api/routes/ibc.ts';
-import { denomOf, NATIVE_DENOM, pathPrefix } from '../../../../actors/pocket/chain/ibc/packet.ts';
+import { nativePath, pathPrefix, voucherDenom } from '../../../../actors/pocket/chain/ibc/packet.ts';
 import { TRANSFER_PORT } from '../../../../actors/pocket/chain/ibc/paths.ts';
 import type { CompleteLink } from '../../../../actors/pocket/ibc-relayer/config.ts';
 import { listKeys } from '../../../../actors/pocket/keys/keystore.ts';
+import { pinGenesis } from '../../../../config/genesis-file.ts';
 import { type IbcLocalnetLayout, SIDES, type Side } from '../../../../local-network/files.ts';
 import { type NetworkPair, USERS } from '../../../../local-network/ibc/pair.ts';
 import type { LocalNode } from '../../../../local-network/local-node.ts';
@@ -42,7 +44,8 @@ async function formatExample(layout: IbcLocalnetLayout, link: CompleteLink): Pro
   if (alice === undefined || bob === undefined) return [];
   const program = programName();
   const [onA, onB] = SIDES.map((side) => `--dir ${shellPath(layout[side].directory)}`);
-  const voucher = denomOf(pathPrefix({ portId: TRANSFER_PORT, channelId: link.b.channel }) + NATIVE_DENOM);
+  const { token } = pinGenesis(homeLayout(layout.a.home(1)).genesis).genesis;
+  const voucher = voucherDenom(pathPrefix({ portId: TRANSFER_PORT, channelId: link.b.channel }) + nativePath(token));
   return [
     `Send 1000 uPOKT from ${USERS.a} on a to ${USERS.b} on b, in another terminal in this directory:`,
     `  ${program} ibc transfer ${USERS.a} ${link.a.channel} ${bob} 1000 \\`,

@@ -1,4 +1,4 @@
-import { denomOf, parseTransferData, senderAddress } from '../../../chain/ibc/packet.ts';
+import { NATIVE_DENOM, parseTransferData, senderAddress, voucherDenom } from '../../../chain/ibc/packet.ts';
 import { decodeRateLimit } from '../../../chain/ibc/rate-limit.ts';
 import { isZeroHeight } from '../../../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS, toNs } from '../../../chain/ibc/tendermint/time.ts';
@@ -98,13 +98,18 @@ function rateLimitFacts(value: Uint8Array): Facts {
   return { window_ms: windowMs, max_inflow: inflow.max ?? undefined, max_outflow: outflow.max ?? undefined };
 }
 
+/** This chain sends its own token, whose path is one word, or a voucher, whose path begins with a port and a channel. */
+function sentDenom(path: string): string {
+  return path.includes('/') ? voucherDenom(path) : NATIVE_DENOM;
+}
+
 function packetFacts(value: Uint8Array): Facts {
   const { data, timeoutTimestamp } = decodePacket(value);
   const transfer = parseTransferData(data);
   return {
     ...transfer,
     sender: (transfer && senderAddress(transfer)) ?? transfer?.sender,
-    denom: transfer ? denomOf(transfer.denom) : undefined,
+    denom: transfer ? sentDenom(transfer.denom) : undefined,
     path: transfer?.denom,
     timeout_ns: timeoutTimestamp,
   };

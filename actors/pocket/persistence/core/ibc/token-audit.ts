@@ -1,4 +1,4 @@
-import { denomOf, NATIVE_DENOM, parseTransferData, pathPrefix, sourceOf } from '../../../chain/ibc/packet.ts';
+import { NATIVE_DENOM, parseTransferData, pathPrefix, sourceOf, voucherDenom } from '../../../chain/ibc/packet.ts';
 import { decodeDenom, decodePacket, decodeTokenAmount } from '../../../chain/ibc/values.ts';
 
 /** What one entry adds to the tokens of a denomination that are held. What backs them counts as negative. */
@@ -81,5 +81,5 @@ function burnedBy(value: Uint8Array): Holding | null {
   const packet = decodePacket(value);
   const data = parseTransferData(packet.data);
   if (data === null || !data.denom.startsWith(pathPrefix(sourceOf(packet)))) return null;
-  return { denom: denomOf(data.denom), amount: data.amount };
+  return { denom: voucherDenom(data.denom), amount: data.amount };
 }

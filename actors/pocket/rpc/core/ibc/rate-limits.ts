@@ -1,5 +1,5 @@
 import type { RateLimit } from '../../../api/routes/ibc.ts';
-import { NATIVE_DENOM } from '../../../chain/ibc/paths.ts';
+import { NATIVE_DENOM, nativePath } from '../../../chain/ibc/packet.ts';
 import { availableOf, type Direction, decodeRateLimit, rateLimitAt, usedOf } from '../../../chain/ibc/rate-limit.ts';
 import { decodeDenom } from '../../../chain/ibc/values.ts';
 import type { Serializable } from '../json.ts';
@@ -12,7 +12,7 @@ export interface RateLimitRow {
   readonly voucher: Uint8Array | null;
 }
 
-export function renderRateLimit(row: RateLimitRow, nowMs: bigint): Serializable<RateLimit> {
+export function renderRateLimit(row: RateLimitRow, nowMs: bigint, token: string): Serializable<RateLimit> {
   const { channel_id, denom, value, voucher } = row;
   const limit = rateLimitAt(decodeRateLimit(value), nowMs);
   const renderQuota = (direction: Direction) => ({
@@ -27,7 +27,7 @@ export function renderRateLimit(row: RateLimitRow, nowMs: bigint): Serializable<
   return {
     channel_id,
     denom,
-    path: denom === NATIVE_DENOM ? denom : voucher && decodeDenom(voucher).path,
+    path: denom === NATIVE_DENOM ? nativePath(token) : voucher && decodeDenom(voucher).path,
     window_ms: limit.windowMs,
     inflow: renderQuota('inflow'),
     outflow: renderQuota('outflow'),

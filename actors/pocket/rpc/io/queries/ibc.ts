@@ -83,7 +83,10 @@ export function ibcStateQueries(database: Database) {
           select denom, path, amount::text from vouchers_of(${address}, ${height}, ${after}) limit ${limit}`,
       ),
 
-    async rateLimits(request: ParsedRequestOf<typeof listRateLimits>): Promise<Reply<typeof listRateLimits>> {
+    async rateLimits(
+      request: ParsedRequestOf<typeof listRateLimits>,
+      token: string,
+    ): Promise<Reply<typeof listRateLimits>> {
       const { channel_id, denom, cursor = '', limit } = request;
       const prefix = channel_id === undefined ? RATE_LIMITS_PREFIX : rateLimitKey(channel_id, '');
       const rows = await database.query(
@@ -103,7 +106,7 @@ export function ibcStateQueries(database: Database) {
       return {
         height,
         time_ms,
-        rate_limits: found.slice(0, limit).map((row) => renderRateLimit(row, time_ms)),
+        rate_limits: found.slice(0, limit).map((row) => renderRateLimit(row, time_ms, token)),
         ...(found.length > limit && { next_cursor: found[limit - 1]!.key! }),
       };
     },

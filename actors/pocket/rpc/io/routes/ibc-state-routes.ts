@@ -8,7 +8,7 @@ import {
   proveIbcKeys,
 } from '../../../api/routes/ibc.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { NATIVE_DENOM } from '../../../chain/ibc/packet.ts';
+import { NATIVE_DENOM, nativePath } from '../../../chain/ibc/packet.ts';
 import { checkpointJson, missingCheckpoint } from '../../core/ibc/checkpoints.ts';
 import type { Reply } from '../../core/json.ts';
 import type { Limiter } from '../../core/limiter.ts';
@@ -23,13 +23,13 @@ type ProofsResponse = Reply<typeof proveIbcKeys>;
  * @param proofGate limits the proofs of all routes together
  */
 export function registerIbcStateRoutes(app: FastifyInstance, context: ApiContext, proofGate: Limiter): void {
-  const { queries, persistence } = context;
+  const { queries, persistence, token } = context;
   register(app, proveIbcKeys, ({ keys, height }) =>
     proofGate.run(() => (height === 0n ? proveAtCheckpoint(persistence, keys) : proveKeys(persistence, keys, height))),
   );
   register(app, listIbcEntries, (request) => queries.ibc.entries(request));
   register(app, getIbcSummary, ({ limit }) => queries.ibc.summary(limit));
-  register(app, listRateLimits, (request) => queries.ibc.rateLimits(request));
+  register(app, listRateLimits, (request) => queries.ibc.rateLimits(request, token));
   register(app, listTokenBalances, async ({ address, height: wanted, cursor, limit }) => {
     const height = await queries.resolve(wanted);
     const found = await queries.ibc.vouchers(address, height, cursor ?? '', limit + 1);
@@ -37,7 +37,7 @@ export function registerIbcStateRoutes(app: FastifyInstance, context: ApiContext
     const next = found.length > limit && { next_cursor: balances.at(-1)!.denom };
     if (cursor !== undefined) return { height, balances, ...next };
     const amount = String(await queries.balanceAt(address, height));
-    return { height, balances: [{ denom: NATIVE_DENOM, path: NATIVE_DENOM, amount }, ...balances], ...next };
+    return { height, balances: [{ denom: NATIVE_DENOM, path: nativePath(token), amount }, ...balances], ...next };
   });
 }
 

@@ -7,7 +7,7 @@ import { genesisJson } from '../../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { hasFeature } from '../../../chain/governance/protocol-state.ts';
 import { isIbcEnabled } from '../../../chain/ibc/ibc-feature.ts';
-import { denomOf } from '../../../chain/ibc/packet.ts';
+import { voucherDenom } from '../../../chain/ibc/packet.ts';
 import { balanceKey } from '../../../chain/ibc/paths.ts';
 import { packAmounts } from '../../../chain/state/balance-list.ts';
 import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
@@ -25,7 +25,7 @@ import { IbcOverlay } from './overlay.ts';
 
 const [a] = withChannel();
 const WITHOUT_IBC = { features: [], params: { ...SHORT_SESSIONS, acl_owner: OWNER.hex } };
-const VOUCHER = denomOf('transfer/channel-0/uatom');
+const VOUCHER = voucherDenom('transfer/channel-0/uatom');
 const SEND = sendOf(ALICE, BOB.address, 60n);
 const VOUCHER_SEND = { ...SEND, type: 'utility.MessageVoucherSend', denom: VOUCHER } as const;
 const MESSAGES = [ibcOf([createClientOf(a.seen)]), a.transferOf(), VOUCHER_SEND];

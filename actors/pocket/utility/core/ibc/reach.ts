@@ -103,7 +103,7 @@ function reachOfPacket(message: MsgRecvPacket | MsgAcknowledgement | MsgTimeout,
   const own = isIncoming ? destinationOf(packet) : sourceOf(packet);
   const key = ibcKey((isIncoming ? receiptKey : commitmentKey)(own, packet.sequence));
   const reach = { keys: [key], channelKey: channelKey(own), height: message.proofHeight };
-  const movement = isIncoming ? incomingMovement(packet, rules) : outgoingMovement(packet);
+  const movement = isIncoming ? incomingMovement(packet, rules) : outgoingMovement(packet, rules);
   if (movement === null || typeof movement === 'string') return reach;
   const account = movement.denom === NATIVE_DENOM ? movement.account : undefined;
   return { ...reach, keys: [key, ...movementKeys(movement)], account };

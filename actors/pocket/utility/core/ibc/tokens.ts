@@ -10,6 +10,7 @@ import {
   destinationOf,
   isPath,
   NATIVE_DENOM,
+  nativePath,
   parseTransferData,
   pathPrefix,
   senderAddress,
@@ -44,10 +45,10 @@ export interface Movement {
 }
 
 /** The movement of a packet that this chain has sent. Null only for one that it cannot have sent. */
-export function outgoingMovement(packet: Packet): Movement | null {
+export function outgoingMovement(packet: Packet, { token }: LedgerRules): Movement | null {
   const data = parseTransferData(packet.data);
   const account = data && senderAddress(data);
-  return data === null || account === null ? null : sentOn(sourceOf(packet), account, data);
+  return data === null || account === null ? null : sentOn(sourceOf(packet), account, data, token);
 }
 
 /** The movement that a packet of another chain asks for, or why it is refused. */
@@ -62,19 +63,19 @@ export function incomingMovement(packet: Packet, rules: LedgerRules): Movement |
   const { amount, receiver } = data;
   const account = (hasRule(rules.version, 'bech32Packets') && fromBech32(receiver, rules.addressPrefix)) || receiver;
   if (!HEX_ADDRESS.test(account)) return 'IBC_RECEIVER_INVALID';
-  return { account, channelId: own.channelId, path, denom: denomOf(path), amount, isEscrowed };
+  return { account, channelId: own.channelId, path, denom: denomOf(path, rules.token), amount, isEscrowed };
 }
 
 /** Takes the tokens of a transfer from its sender. @throws INSUFFICIENT_FUNDS, IBC_RATE_LIMITED */
 export function sendTokens(context: IbcContext, own: ChannelEnd, transfer: MessageTransfer): TransferData {
   const { denom, amount, memo, receiver } = transfer;
-  const { version, addressPrefix } = context.rules;
+  const { version, addressPrefix, token } = context.rules;
   const account = toHex(transfer.from);
   const sender = hasRule(version, 'bech32Packets') ? toBech32(account, addressPrefix) : account;
   debit(context, account, denom, amount, { reason: 'ibc_send', detail: own.channelId, packet: noteOf(receiver, memo) });
-  const path = denom === NATIVE_DENOM ? denom : decodeDenom(context.store.token.get(denomKey(denom))!).path;
+  const path = denom === NATIVE_DENOM ? nativePath(token) : decodeDenom(context.store.token.get(denomKey(denom))!).path;
   const data = { amount, denom: path, memo, receiver, sender };
-  const movement = sentOn(own, account, data);
+  const movement = sentOn(own, account, data, token);
   reserveOutflow(context, movement);
   if (movement.isEscrowed) addEscrow(context, movement, amount);
   return data;
@@ -99,14 +100,14 @@ export function receiveTokens(context: IbcContext, packet: Packet): AckError | n
 
 /** Completes a send. The supply falls only now, so that a refund can never overflow it. */
 export function confirmTokens(context: IbcContext, packet: Packet): void {
-  const movement = outgoingMovement(packet)!;
+  const movement = outgoingMovement(packet, context.rules)!;
   settleOutflow(context, movement, packet.sequence, 'delivered');
   if (!movement.isEscrowed) addSupply(context, movement, -movement.amount);
 }
 
 /** Undoes a send. @throws INSUFFICIENT_FUNDS if the other chain has returned tokens that it denies receiving */
 export function refundTokens(context: IbcContext, packet: Packet): void {
-  const movement = outgoingMovement(packet)!;
+  const movement = outgoingMovement(packet, context.rules)!;
   const { account, channelId, denom, amount, isEscrowed } = movement;
   if (isEscrowed && escrowOf(context, movement) < amount) {
     throw new CodedError('INSUFFICIENT_FUNDS', `The escrow of ${channelId} does not cover the refund.`);
@@ -129,9 +130,9 @@ export function sendVoucher(context: IbcContext, { from, to, amount, denom }: Me
   addBalance(context, toHex(to), denom, amount, { reason: 'transfer' });
 }
 
-function sentOn(own: ChannelEnd, account: string, { denom: path, amount }: TransferData): Movement {
+function sentOn(own: ChannelEnd, account: string, { denom: path, amount }: TransferData, token: string): Movement {
   const isEscrowed = !path.startsWith(pathPrefix(own));
-  return { account, channelId: own.channelId, path, denom: denomOf(path), amount, isEscrowed };
+  return { account, channelId: own.channelId, path, denom: denomOf(path, token), amount, isEscrowed };
 }
 
 function debit(context: IbcContext, account: string, denom: string, amount: bigint, cause: BalanceCause): void {

@@ -28,13 +28,13 @@ import { PROOF_SPECS } from '../../../chain/ibc/ics23/specs.ts';
 import { type IbcMessage, pack } from '../../../chain/ibc/messages.ts';
 import {
   ACK_ERRORS,
-  denomOf,
   destinationOf,
   encodeAck,
   ICS20_VERSION,
   packetCommitment,
   pathPrefix,
   sourceOf,
+  voucherDenom,
 } from '../../../chain/ibc/packet.ts';
 import {
   ackKey,
@@ -302,4 +302,4 @@ export const linkChains = (first: IbcChain, second?: IbcChain): Link =>
 export const escrowAt = ({ chain, channelId }: Endpoint, denom = 'upokt') =>
   chain.amountAt(escrowKey(channelId, denom));
 /** The name that a token of this path gets when it arrives at an end. */
-export const voucherAt = (end: Endpoint, path = 'upokt') => denomOf(pathPrefix(end) + path);
+export const voucherAt = (end: Endpoint, path = 'upokt') => voucherDenom(pathPrefix(end) + path);
