@@ -8,6 +8,7 @@ export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 export { type Trust, trustGenesis } from '../actors/pocket/chain/proofs/state-proof.ts';
 export type { KeyProof, Message } from '../actors/pocket/chain/transactions/messages.ts';
+export { type Notation, transactionText } from '../actors/pocket/chain/transactions/signed-text.ts';
 export { decodeSignBytes, type UnsignedTransaction } from '../actors/pocket/chain/transactions/transaction.ts';
 export { createMnemonic, type MnemonicOptions } from '../actors/pocket/keys/mnemonic.ts';
 export { CodedError, hasCode } from '../runtime/errors.ts';

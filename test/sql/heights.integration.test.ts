@@ -67,7 +67,7 @@ const WITHOUT_HEIGHT = {
   ...{ transaction: ['00'.repeat(32)], history: [ALICE.hex], balanceHistory: [ALICE.hex], subscribe: [] },
   ...{ fee: [SEND], dryRun: [SEND], prepare: [SEND] },
 };
-const NOT_OF_THE_CHAIN = ['constructor', 'health', 'retention', 'addressPrefix', 'resolveAddress'];
+const NOT_OF_THE_CHAIN = ['constructor', 'health', 'retention', 'addressPrefix', 'notation', 'resolveAddress'];
 
 function callMethod(name: string, args: unknown[], height?: number): PromiseLike<unknown> {
   const result = Object(client)[name](...args, { height, ...(name === 'delegations' && { validator: STEADY.hex }) });

@@ -10,7 +10,12 @@ import type { PersistenceProtocol } from '../../actors/pocket/persistence/protoc
 import type { TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
-import type { DeliveryStatus, SubmitResult, UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
+import type {
+  DeliveryStatus,
+  DryRunReply,
+  SubmitResult,
+  UtilityProtocol,
+} from '../../actors/pocket/utility/protocol.ts';
 import { submitResults } from '../../actors/pocket/utility/protocol.ts';
 import type { Behaviour, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -28,6 +33,8 @@ export class LedgerNode {
   deliversEvents = true;
   /** The validators that the next certificates lack. */
   absent: readonly { readonly address: Uint8Array }[] = [];
+  /** The types of the one-way messages that its actors have sent, such as `gossip`. */
+  readonly told: string[] = [];
   readonly persistence: Peer<PersistenceProtocol>;
   readonly #genesis: Genesis;
   #store!: Behaviour<PersistenceProtocol>;
@@ -39,7 +46,11 @@ export class LedgerNode {
       const handler = this.#store.ask[type as never] as (body: object, envelope: Envelope) => Promise<object>;
       return overWire(await handler(overWire(body), envelope()));
     };
-    this.persistence = { ready: true, tell: () => true, ask } as unknown as Peer<PersistenceProtocol>;
+    this.persistence = {
+      ready: true,
+      tell: (type: string) => this.told.push(type) > 0,
+      ask,
+    } as unknown as Peer<PersistenceProtocol>;
   }
 
   /** @param config the `utility` section of the configuration */
@@ -95,6 +106,14 @@ export class LedgerNode {
     return submitResults(await this.#ledger.ask.submit({ transactions: joinByteList(transactions) }, envelope()));
   }
 
+  async dryRun(signBytes: Uint8Array): Promise<DryRunReply> {
+    return this.#ledger.ask.dryRun({ signBytes }, envelope());
+  }
+
+  async execute(block: Uint8Array): Promise<void> {
+    await this.#ledger.ask.execute({ block }, envelope());
+  }
+
   /** Delivers an event of the p2p actor. */
   async receive(type: string, body: object): Promise<void> {
     await this.#ledger.on?.p2p?.[type]?.(body as never, envelope());
@@ -129,7 +148,7 @@ export class LedgerNode {
       ...beaconAfter(tip, { genesis: this.#genesis }),
     };
     const { block, blockHash } = await this.#ledger.ask.propose(terms, envelope());
-    for (const other of others) await other.#ledger.ask.execute({ block }, envelope());
+    for (const other of others) await other.execute(block);
     const present = tip.validators.filter(
       ({ address }) => !this.absent.some((one) => equalBytes(one.address, address)),
     );

@@ -12,6 +12,8 @@ export const CHAIN_ERRORS = {
     'The message type is unknown, or it or a field of the transaction is not enabled on this network.',
   TX_NONCE_EMPTY: 'The transaction has no nonce.',
   TX_NONCE_INVALID: 'The nonce is not 1 to 64 printable ASCII characters.',
+  TX_TEXT_INVALID:
+    'The transaction cannot be signed as text: its message has none, the text is too long, or it lacks a network ID or a maximum fee.',
   TX_MEMO_INVALID:
     'The memo is not up to 256 bytes of UTF-8 without control characters, or is on a claim, report or proof. The client also refuses a mnemonic as a memo.',
   TX_PUBLIC_KEY_EMPTY: 'The transaction has no public key.',

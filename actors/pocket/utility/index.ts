@@ -34,7 +34,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
     const { genesis, relaysFrom, upgradeV2, skipUpgrades } = context.config;
     const rules = ledgerRules(genesis, { relaysFrom, upgradeV2, skipUpgrades });
     const metrics = utilityMetrics(context.metrics);
-    const verifier = new Verifier(context, metrics, genesis.networkId, context.config.utility.verify_threads ?? 0);
+    const verifier = new Verifier(context, metrics, rules, context.config.utility.verify_threads ?? 0);
     const mempoolSync = new MempoolSync(context, rules, metrics);
     await mempoolSync.journal.open();
     const admitter = new BatchAdmitter(context, mempoolSync, verifier, metrics);

@@ -11,6 +11,7 @@ import { utilityMetrics } from './metrics.ts';
 import { NETWORK, send, testKey } from './testing/fixtures.ts';
 import { Verifier } from './verifier.ts';
 
+const network = { networkId: NETWORK, addressPrefix: 'poto', token: 'POKT' };
 const [from, to] = [testKey(1), testKey(2)];
 /** Every tenth has too large an amount for a plain transfer. */
 const transfers = Array.from({ length: 600 }, (_, i) => send(from, to.address, i % 10 === 0 ? 2n ** 64n : 5n, `n${i}`));
@@ -20,7 +21,7 @@ for (const index of FORGED) transfers[index]![transfers[index]!.length - 20]! ^=
 for (const threads of [0, 2]) {
   test(`hashes and verification results are the same with ${threads} worker threads`, async (t) => {
     const metrics = utilityMetrics(new Registry());
-    const verifier = new Verifier({ clock: systemClock, log: pino({ level: 'silent' }) }, metrics, NETWORK, threads);
+    const verifier = new Verifier({ clock: systemClock, log: pino({ level: 'silent' }) }, metrics, network, threads);
     t.after(() => verifier.stop());
     const batch = await verifier.hash(splitByteList(joinByteList(transfers)));
     await verifier.decode(batch, () => assert.fail('all can be decoded'));

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { verifyAllSlices, verifySlices } from '../../../wasm/ed25519/ed25519.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import { verify, verifyAllSlices, verifySlices } from '../../../wasm/ed25519/ed25519.ts';
 import { VerifyPool } from '../../../wasm/ed25519/verify-pool.ts';
 import { hashSlices } from '../../../wasm/hash/hash-slices.ts';
 import type { GappedSlices, Slices } from '../../../wasm/slices.ts';
@@ -12,10 +12,12 @@ import { verifyEvidence } from '../chain/transactions/evidence.ts';
 import { requireKeyProof, stakesNeedingProof } from '../chain/transactions/key-proof.ts';
 import { isEvidence } from '../chain/transactions/message-kinds.ts';
 import { offenceOf } from '../chain/transactions/messages.ts';
+import { type Notation, renderText } from '../chain/transactions/signed-text.ts';
 import { encodedWeight } from '../chain/transactions/weight.ts';
 import { RecentHashes } from './core/batch/recent-hashes.ts';
 import type { RecentTransfers } from './core/batch/recent-transfers.ts';
 import { TransactionBatch } from './core/batch/transaction-batch.ts';
+import type { PreparedTransaction } from './core/prepared-transaction.ts';
 import { RecordBatch } from './core/relays/proof-records.ts';
 import type { RelayOverlay } from './core/relays/relay-overlay.ts';
 import type { LedgerRules } from './core/rules.ts';
@@ -25,6 +27,8 @@ import type { UtilityMetrics } from './metrics.ts';
 const SLICE = 40;
 /** Decoding takes about 13 µs for each unit of `encodedWeight`. */
 const DECODING_COST = 1 / 6;
+/** Rendering a text, and verifying its signature. */
+const TEXT_COST = 2;
 /** Signatures per batch on this thread: the kernel's limit, about 70 ms. Each costs 30 % less than in one of 256. */
 const IN_PLACE = 4_096;
 /** Signatures per batch after one has failed. Finding the invalid ones takes up to ten times as long as a valid batch. */
@@ -37,6 +41,8 @@ const IN_POOL = 10_000;
 const MIN_POOLED_SIGNATURES = 16;
 const MIN_POOLED_HASHES = 512;
 
+type Network = Notation & { readonly networkId: string };
+
 /** Called for each transaction that fails a check, with its index. */
 type Refuse = (index: number, error: unknown) => void;
 
@@ -44,7 +50,7 @@ type Refuse = (index: number, error: unknown) => void;
 export class Verifier {
   readonly #clock: Clock;
   readonly #metrics: UtilityMetrics;
-  readonly #networkId: string;
+  readonly #network: Network;
   /** Undefined if there are no spare cores. */
   readonly #pool: VerifyPool | undefined;
   /** Gossip, a draft and the blocks of several rounds can bring the same transaction. Its hash covers the signature. */
@@ -53,12 +59,12 @@ export class Verifier {
   constructor(
     { clock, log }: { clock: Clock; log: Logger },
     metrics: UtilityMetrics,
-    networkId: string,
+    network: Network,
     threads: number,
   ) {
     this.#clock = clock;
     this.#metrics = metrics;
-    this.#networkId = networkId;
+    this.#network = network;
     const onFailure = (error: CodedError): void =>
       log.warn({ error: toErrorRecord(error) }, 'verifying signatures without worker threads for a while');
     this.#pool = threads > 0 ? new VerifyPool({ threads, clock, onFailure }) : undefined;
@@ -75,7 +81,7 @@ export class Verifier {
 
   /** A batch of these transactions, with their hashes and the replay keys of the plain transfers. */
   async hash(transactions: Slices, recent?: RecentTransfers): Promise<TransactionBatch> {
-    const batch = new TransactionBatch(transactions, this.#networkId, recent);
+    const batch = new TransactionBatch(transactions, this.#network.networkId, recent);
     const { whole, signed } = batch.unhashed();
     batch.setDigests(...(await Promise.all([this.#sha3(whole), this.#sha3(signed)])));
     return batch;
@@ -99,8 +105,9 @@ export class Verifier {
     const unknown = indexes.filter((index) => !this.#verified.has(batch.hashes, index));
     if (unknown.length < indexes.length)
       this.#metrics.signatures.inc({ result: 'known' }, indexes.length - unknown.length);
-    const signed = unknown.filter((index) => batch.other(index)?.payer !== null);
-    const forged: number[] = [];
+    const signed = unknown.filter((index) => hasBinarySignature(batch.other(index)));
+    const forged = signed.length < unknown.length ? await this.#findForgedTexts(batch, unknown) : [];
+    const forgedTexts = forged.length;
     for (let from = 0; from < signed.length; ) {
       if (from > 0) await this.#pause();
       const isPooled = this.hasPool && signed.length - from >= MIN_POOLED_SIGNATURES;
@@ -112,7 +119,7 @@ export class Verifier {
       }
       from += part.length;
     }
-    this.#count(signed.length, forged.length);
+    this.#count(signed.length, forged.length - forgedTexts);
     return forged;
   }
 
@@ -172,6 +179,19 @@ export class Verifier {
     records.verify();
   }
 
+  /** Batches verify bytes where they lie in the block, and a text is not there. */
+  async #findForgedTexts(batch: TransactionBatch, indexes: readonly number[]): Promise<number[]> {
+    const texts = indexes.filter((index) => batch.other(index)?.transaction.signsText);
+    const forged: number[] = [];
+    await this.#forEachSliced(texts, (index) => {
+      if (this.#timed(() => isTextSigned(batch.decode(index), this.#network))) this.#verified.add(batch.hashes, index);
+      else forged.push(index);
+      return TEXT_COST;
+    });
+    this.#count(texts.length, forged.length);
+    return forged;
+  }
+
   /** If the pool is full or its threads are failing, this thread does the work. The same holds for `#verify`. */
   async #sha3(slices: Slices | GappedSlices): Promise<Uint8Array> {
     const inPlace = (): Uint8Array => hashSlices('sha3-256', slices);
@@ -225,6 +245,22 @@ export class Verifier {
 
   #pause(): Promise<void> {
     return new Promise((resolve) => this.#clock.after(0, resolve));
+  }
+}
+
+/** @param prepared null for a plain transfer */
+function hasBinarySignature(prepared: PreparedTransaction | null): boolean {
+  return prepared === null || (prepared.payer !== null && !prepared.transaction.signsText);
+}
+
+/** Rule T5 of docs/protocol/signed-text.md. A transaction without a text has no valid signature. */
+function isTextSigned({ transaction, replayKey }: PreparedTransaction, notation: Notation): boolean {
+  try {
+    const text = new TextEncoder().encode(renderText(transaction, replayKey, notation));
+    return verify(transaction.publicKey, text, transaction.signature);
+  } catch (error) {
+    if (hasCode(error, 'TX_TEXT_INVALID')) return false;
+    throw error;
   }
 }
 

@@ -67,6 +67,8 @@ function broadcastCommand(): Command {
 async function sign(file: string, given: string | undefined, flags: SignFlags): Promise<void> {
   const transaction = readTransaction(file);
   if (isSigned(transaction)) throw invalidFile(`${file} is already signed. Send it with \`potoroo tx broadcast\``);
+  if (transaction.signsText)
+    throw invalidFile(`${file} is for a wallet that signs text. To sign here, generate it with --generate-only`);
   const { networkId } = transaction;
   // A transaction without a network and an expiry could be replayed anywhere, at any time.
   if (networkId === '') throw invalidFile(`${file} names no network. Generate it with --generate-only`);

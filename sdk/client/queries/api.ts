@@ -25,6 +25,7 @@ export { getSession, listClaims } from '../../../actors/pocket/api/routes/relays
 export { listServices } from '../../../actors/pocket/api/routes/relays/services.ts';
 export { getTx, listAccountTxs, listBlockTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 export { DEFAULT_ADDRESS_PREFIX, looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+export { DEFAULT_TOKEN } from '../../../actors/pocket/chain/encoding/token-name.ts';
 export { checkTypeFilter } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 export { addressToHex } from '../address.ts';
 export { hashToHex } from '../arguments.ts';

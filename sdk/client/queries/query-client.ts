@@ -1,5 +1,6 @@
 import { Connection, type RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
+import type { Notation } from '../../../actors/pocket/chain/transactions/signed-text.ts';
 import { hasCode, orNull } from '../../../runtime/errors.ts';
 import type { Hex } from '../arguments.ts';
 import { newerThan, parseCursor } from './history-cursor.ts';
@@ -48,7 +49,7 @@ const loadApi = () => import('./api.ts');
 /** Typed queries and subscriptions. They trust the node. */
 export class QueryClient extends Connection {
   protected override missingCodes = ['BLOCK_NOT_FOUND'];
-  #addressPrefix: string | undefined;
+  #notation: Notation | undefined;
 
   /** Whether the node is ready, and why not. */
   async health(options?: RequestOptions): Promise<Health> {
@@ -58,9 +59,16 @@ export class QueryClient extends Connection {
 
   /** The prefix of the network's Bech32 addresses. A node that reports none predates the setting. */
   async addressPrefix(options?: RequestOptions): Promise<string> {
-    const { getHealth, DEFAULT_ADDRESS_PREFIX } = await loadApi();
-    this.#addressPrefix ??= (await this.call(getHealth, undefined, options)).address_prefix ?? DEFAULT_ADDRESS_PREFIX;
-    return this.#addressPrefix;
+    return (await this.notation(options)).addressPrefix;
+  }
+
+  /** The network's address prefix and the name of its token, which the text of a transaction needs. */
+  async notation(options?: RequestOptions): Promise<Notation> {
+    if (this.#notation !== undefined) return this.#notation;
+    const { getHealth, DEFAULT_ADDRESS_PREFIX, DEFAULT_TOKEN } = await loadApi();
+    const { address_prefix, token } = await this.call(getHealth, undefined, options);
+    this.#notation = { addressPrefix: address_prefix ?? DEFAULT_ADDRESS_PREFIX, token: token ?? DEFAULT_TOKEN };
+    return this.#notation;
   }
 
   /** An address of this network as 40 lower-case hex digits. Only Bech32 may need a request. @throws ADDRESS_INVALID */

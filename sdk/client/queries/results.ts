@@ -128,7 +128,7 @@ function ownPayments({ type, code, sender, recipient, amount, voucher }: Outer):
 }
 
 export function toTransaction(json: CommittedTx): types.CommittedTransaction {
-  const { fee, max_fee, message } = json.tx.txMsg;
+  const { fee, max_fee, message, signs_text } = json.tx.txMsg;
   const { amount, voucher } = message as { amount?: string; voucher?: Voucher };
   const { message_type: type, result_code: code, signer_addr: sender, recipient_addr: recipient } = json;
   return {
@@ -146,6 +146,7 @@ export function toTransaction(json: CommittedTx): types.CommittedTransaction {
     },
     ...pick(json.tx.txMsg, 'nonce', 'memo'),
     ...(max_fee && { maxFee: toBigInt(max_fee.amount) }),
+    ...(signs_text && { signsText: true }),
   };
 }
 

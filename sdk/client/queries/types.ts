@@ -74,6 +74,8 @@ export interface CommittedTransaction extends Paid {
   readonly cost?: TransactionCost;
   /** Absent if the signer has set no limit. */
   readonly maxFee?: bigint;
+  /** Present and true if it was signed as text. */
+  readonly signsText?: boolean;
   /** Text from the signer, if any. */
   readonly memo?: string;
   readonly signerAddr: string;

@@ -1,6 +1,8 @@
+import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { checkAllPayees } from '../../../actors/pocket/chain/transactions/payees.ts';
+import { type Notation, transactionText } from '../../../actors/pocket/chain/transactions/signed-text.ts';
 import * as chain from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type Hex, toBytes } from '../arguments.ts';
@@ -20,20 +22,32 @@ export function signerAddress({ message }: chain.UnsignedTransaction): string {
 }
 
 /**
- * Signs a transaction. It needs no network. The result has its `hash` and `bytes`.
+ * Signs a transaction. It needs no network. The result has its `hash` and `bytes`. With `signsText`, the signer gets
+ * the transaction's text, which needs the network's `notation`.
  * @throws TX_WRONG_KEY, TX_*, and what the signer throws
  */
 export async function signTransaction(
   transaction: chain.UnsignedTransaction,
   signer: Signer,
+  notation?: Notation,
 ): Promise<SignedTransaction> {
-  const bytes = chain.signedBytes(transaction);
+  const bytes = bytesToSign(transaction, notation);
   checkAllPayees(transaction.message);
   checkMemos(transaction.message, transaction.memo);
   const { publicKey } = signer;
   checkSigner(transaction, addressOfKey(publicKey));
   const signature = toBytes('the signature', await signer.sign(bytes, { kind: 'transaction', transaction }));
   return decodeTransaction(chain.encodeTransaction({ ...transaction, publicKey, signature }));
+}
+
+function bytesToSign(transaction: chain.UnsignedTransaction, notation: Notation | undefined): Uint8Array {
+  if (!transaction.signsText) return chain.signedBytes(transaction);
+  checkArgument(
+    Boolean(notation),
+    'notation',
+    'the result of client.notation(), because the transaction sets signsText',
+  );
+  return new TextEncoder().encode(transactionText(transaction, notation!));
 }
 
 /** @throws TX_WRONG_KEY */

@@ -27,11 +27,13 @@ export interface TransactionFile {
   readonly memo?: string;
   /** uPOKT. Absent if there is no limit. */
   readonly max_fee?: string;
+  /** Present and true if the signature is over the transaction's text. */
+  readonly signs_text?: boolean;
   /** The address that signs and pays the fee. */
   readonly signer: string;
   /** Every field of the message. */
   readonly message: { readonly [field: string]: Json };
-  /** Hex: the bytes to sign, or the signed transaction. */
+  /** Hex: the transaction, with or without its signature. */
   readonly bytes: string;
 }
 
@@ -52,6 +54,7 @@ export function toTransactionFile(transaction: UnsignedTransaction | SignedTrans
     nonce: decoded.nonce,
     ...(decoded.memo !== undefined && { memo: decoded.memo }),
     ...(decoded.maxFee !== undefined && { max_fee: String(decoded.maxFee) }),
+    ...(decoded.signsText && { signs_text: true }),
     signer: signerAddress(decoded),
     message: messageFields(decoded.message),
     bytes: toHex(bytes),

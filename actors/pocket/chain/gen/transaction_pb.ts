@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file transaction.proto.
  */
 export const file_transaction: GenFile = /*@__PURE__*/
-  fileDesc("ChF0cmFuc2FjdGlvbi5wcm90bxIEY29yZSKyAQoLVHJhbnNhY3Rpb24SIQoDbXNnGAEgASgLMhQuZ29vZ2xlLnByb3RvYnVmLkFueRINCgVub25jZRgCIAEoCRIiCglzaWduYXR1cmUYAyABKAsyDy5jb3JlLlNpZ25hdHVyZRISCgpuZXR3b3JrX2lkGAQgASgJEhoKEnZhbGlkX3VudGlsX2hlaWdodBgFIAEoBBIMCgRtZW1vGAYgASgJEg8KB21heF9mZWUYByABKAQiMgoJU2lnbmF0dXJlEhIKCnB1YmxpY19rZXkYASABKAwSEQoJc2lnbmF0dXJlGAIgASgMYgZwcm90bzM", [file_google_protobuf_any]);
+  fileDesc("ChF0cmFuc2FjdGlvbi5wcm90bxIEY29yZSLGAQoLVHJhbnNhY3Rpb24SIQoDbXNnGAEgASgLMhQuZ29vZ2xlLnByb3RvYnVmLkFueRINCgVub25jZRgCIAEoCRIiCglzaWduYXR1cmUYAyABKAsyDy5jb3JlLlNpZ25hdHVyZRISCgpuZXR3b3JrX2lkGAQgASgJEhoKEnZhbGlkX3VudGlsX2hlaWdodBgFIAEoBBIMCgRtZW1vGAYgASgJEg8KB21heF9mZWUYByABKAQSEgoKc2lnbnNfdGV4dBgIIAEoCCIyCglTaWduYXR1cmUSEgoKcHVibGljX2tleRgBIAEoDBIRCglzaWduYXR1cmUYAiABKAxiBnByb3RvMw", [file_google_protobuf_any]);
 
 /**
  * Fields 1 to 3 are the published ones; 4 and 5 bind a transaction to a network and a time.
@@ -58,6 +58,13 @@ export type Transaction = Message<"core.Transaction"> & {
    * @generated from field: uint64 max_fee = 7;
    */
   maxFee: bigint;
+
+  /**
+   * From protocol version 6 on. The signature is over the text of the transaction: docs/protocol/signed-text.md.
+   *
+   * @generated from field: bool signs_text = 8;
+   */
+  signsText: boolean;
 };
 
 /**

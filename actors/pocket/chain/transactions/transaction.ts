@@ -32,13 +32,15 @@ export interface UnsignedTransaction {
   memo?: string;
   /** The most uPOKT that the signer pays in fees, state growth included. At least 1. From protocol version 4 on. */
   maxFee?: bigint;
+  /** True if the signature is over `transactionText`, which a wallet can show. From protocol version 6 on. */
+  signsText?: boolean;
 }
 
 /** The key and the signature are empty for evidence, and only for evidence. */
 export interface Transaction extends UnsignedTransaction {
   /** 32 bytes. */
   publicKey: Uint8Array;
-  /** 64 bytes, over signedBytes. */
+  /** 64 bytes, over signedBytes, or over the text if `signsText` is set. */
   signature: Uint8Array;
 }
 
@@ -85,6 +87,7 @@ function decodeFields(bytes: Uint8Array, inPlace: boolean): Transaction {
   };
   if (wire.memo !== '') transaction.memo = wire.memo;
   if (wire.maxFee !== 0n) transaction.maxFee = wire.maxFee;
+  if (wire.signsText) transaction.signsText = true;
   checkUnsigned(transaction);
   return transaction;
 }
@@ -140,7 +143,7 @@ function evidenceNonce(message: Message): string {
   return toHex(sha256(encodeMessage(message)));
 }
 
-/** What the sender signs: the canonical transaction without its signature. @throws TX_* */
+/** The canonical transaction without its signature. The sender signs it, or a text with its hash. @throws TX_* */
 export function signedBytes(transaction: UnsignedTransaction): Uint8Array {
   checkUnsigned(transaction);
   return encodeCanonical(TransactionSchema, unsignedFields(transaction));
@@ -166,7 +169,7 @@ export function replayKey(transaction: UnsignedTransaction): Uint8Array {
   return sha3_256(signedBytes(transaction));
 }
 
-/** Signs with a 32-byte ed25519 seed. @throws TX_* */
+/** Signs the binary form with a 32-byte ed25519 seed. @throws TX_* */
 export function signTransaction(
   transaction: UnsignedTransaction,
   seed: Uint8Array,
@@ -176,9 +179,10 @@ export function signTransaction(
   return { bytes, hash: transactionHash(bytes) };
 }
 
-function unsignedFields({ message, nonce, networkId, validUntilHeight, memo = '', maxFee = 0n }: UnsignedTransaction) {
+function unsignedFields(transaction: UnsignedTransaction) {
+  const { message, nonce, networkId, validUntilHeight, memo = '', maxFee = 0n, signsText = false } = transaction;
   const msg = { typeUrl: TYPE_URL_PREFIX + message.type, value: encodeMessage(message) };
-  return { msg, nonce, networkId, validUntilHeight, memo, maxFee };
+  return { msg, nonce, networkId, validUntilHeight, memo, maxFee, signsText };
 }
 
 function checkUnsigned(transaction: UnsignedTransaction): void {
@@ -192,6 +196,7 @@ function checkUnsigned(transaction: UnsignedTransaction): void {
   checkMemo(transaction);
   checkMaxFee(transaction);
   if (signerOf(message) !== null) return;
+  check(!transaction.signsText, 'TX_EVIDENCE_INVALID', 'evidence is not signed: leave signs_text out');
   check(!transaction.memo && !transaction.maxFee, 'TX_EVIDENCE_INVALID', 'evidence has no memo and no maximum fee');
   check(networkId !== '', 'TX_BINDING_INVALID', 'evidence must have a network ID and a last valid height');
   check(

@@ -99,7 +99,7 @@ export function renderTransaction(
   fees: Fees,
   transaction = decodeTransaction(bytes),
 ): Serializable<DecodedTx> {
-  const { message, memo, maxFee } = transaction;
+  const { message, memo, maxFee, signsText } = transaction;
   const fee = transactionFee(message, bytes.length, fees);
   return {
     hash: position.hash,
@@ -114,6 +114,7 @@ export function renderTransaction(
       valid_until_height: transaction.validUntilHeight,
       ...(memo !== undefined && { memo }),
       ...(maxFee !== undefined && { max_fee: upokt(maxFee) }),
+      ...(signsText && { signs_text: true }),
     },
   };
 }

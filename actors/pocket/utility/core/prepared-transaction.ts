@@ -29,6 +29,7 @@ import {
   offenceOf,
 } from '../../chain/transactions/messages.ts';
 import type { Reads, Requirement } from '../../chain/transactions/rows/row.ts';
+import { renderText } from '../../chain/transactions/signed-text.ts';
 import {
   decodeTransaction,
   signedPart,
@@ -76,7 +77,7 @@ export function prepareTransaction(bytes: Uint8Array, hash = transactionHash(byt
     sender: senderOf(transaction.message),
     claim: submissionKeyOf(transaction.message),
     reads: readsOf(transaction.message),
-    weight: transactionWeight(transaction.message, bytes.length),
+    weight: transactionWeight(transaction, bytes.length),
     isProven: false,
   };
 }
@@ -145,6 +146,7 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
       payer: prepared.sender,
     });
   }
+  if (transaction.signsText) requireText(prepared, rules);
   if (transaction.memo !== undefined) requireRule(rules, 'memoAndMaxFee', 'A memo');
   if (transaction.maxFee !== undefined) requireRule(rules, 'memoAndMaxFee', 'A maximum fee');
   if (hasRule(rules.version, 'strictUrls')) requirePrintableUrl(prepared);
@@ -152,6 +154,12 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
   for (const message of liveMessages(transaction.message))
     checkMessageTerms(message, transaction.validUntilHeight, rules, height);
   if (transaction.message.type === 'utility.MessageGroupRevoke') requireKnownFormat(transaction.message, rules);
+}
+
+/** Rules T1 to T4 of docs/protocol/signed-text.md. @throws CodedError TX_UNKNOWN_MESSAGE, TX_TEXT_INVALID */
+function requireText({ transaction, replayKey }: PreparedTransaction, rules: LedgerRules): void {
+  requireRule(rules, 'signedText', 'A signature over text');
+  renderText(transaction, replayKey, rules);
 }
 
 /** The message and those inside it that may run, now or after a vote. */

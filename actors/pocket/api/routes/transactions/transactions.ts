@@ -39,6 +39,10 @@ const transaction = z
           .describe(
             'The most that the signer pays, state growth included. Absent if there is no limit. Extension of V1.',
           ),
+        signs_text: z
+          .boolean()
+          .optional()
+          .describe('Present and true if the signature is over the text of the transaction. Extension of V1.'),
       })
       .meta({ title: 'TxBody' })
       .describe('The decoded transaction.'),

@@ -161,8 +161,8 @@ export class TransactionBatch {
   }
 
   /**
-   * The transactions at these ascending indexes, in the form that the verifier takes. None of them may be evidence. The
-   * encoding is canonical, so the signature field of every message type has the same layout.
+   * The transactions at these ascending indexes, in the form that the verifier takes. Each must have a binary
+   * signature. The encoding is canonical, so the signature field of every message type has the same layout.
    */
   signedSlices(indexes: readonly number[]): SignedSlices {
     const { bytes, starts, ends } = pickSlices(this.transactions, indexes);
