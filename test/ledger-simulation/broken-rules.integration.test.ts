@@ -15,6 +15,8 @@ const SEEDS: Partial<Record<BrokenRuleName, number>> = {
   'covered-raise': 3,
   'missing-owner': 5,
   'unpriced-account': 2,
+  'shared-growth': 13,
+  'free-exit': 3,
   'early-rise': 2,
   'diluted-shares': 2,
   'spared-entries': 4,

@@ -113,7 +113,7 @@ export const BROKEN_RULES = {
   'unpriced-account': rule("a proposer ignores the price of a recipient's account", 'messages', 'affordability', {
     proposerRules: (rules) => ({ ...rules, space: rules.space && { ...rules.space, bytePrice: 0n } }),
   }),
-  'shared-growth': rule('a proposer gets a part of the price of growth', 'messages', 'rewards', {
+  'shared-growth': rule('a proposer gets a part of the price of growth', 'rounding', 'rewards', {
     without: 'unsharedGrowth',
   }),
   'biased-rounding': rule("the delegators' part is always rounded down", 'rounding', 'rewards', {
