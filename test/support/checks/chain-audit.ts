@@ -67,8 +67,9 @@ export class ChainAudit {
   async faults(): Promise<{ height: number; faults: string[] }> {
     const { blocks, rows } = await this.#sql.begin('isolation level repeatable read read only', async (sql) => ({
       blocks: await sql<BlockRow[]>`
-        select b.*, (select array_agg(t.bytes order by t.index) from v_transactions t where t.height = b.height) as bodies
-        from block b order by b.height`,
+        select b.height, b.hash, b.state_hash, b.transactions, v.header,
+          (select array_agg(t.bytes order by t.index) from v_transactions t where t.height = b.height) as bodies
+        from block b join v_blocks v using (height) order by b.height`,
       rows: await sql<{ fault: string }[]>`
         select 'rows of height ' || height || ', which has no block' as fault from
           (select last_height as height from index_segment where state = 'ready' union select height from pool) r

@@ -97,7 +97,8 @@ export async function readGenesisHash(tx: Transaction): Promise<Uint8Array | nul
  */
 export async function loadState(tx: Transaction, genesis: Genesis, options: LoadOptions = {}): Promise<LoadedState> {
   const rules = validatorRules(genesis);
-  const [block] = await tx()<BlockRow[]>`select hash, header, commit_qc from block order by height desc limit 1`;
+  const [block] = await tx()<BlockRow[]>`
+    select decode(hash, 'hex') as hash, header, commit_qc from v_blocks order by height desc limit 1`;
   if (block === undefined) throw new CodedError('STATE_CORRUPT', 'the database has a genesis but no block');
   const header = decodeHeader(block.header);
   const actors = await actorsAt(tx(), header.height);

@@ -4,6 +4,8 @@ import { type Body, splitBody } from '../../chain/blocks/body.ts';
 import { changesValidators } from '../../chain/blocks/validator-changes.ts';
 import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { protocolVersion } from '../../chain/governance/protocol-state.ts';
+import { hasRule } from '../../chain/governance/versions.ts';
 import { stateValueJson } from '../../chain/proofs/state-proof-json.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { sharesJson } from '../../chain/state/actor-options.ts';
@@ -14,6 +16,7 @@ import { decodeStateValue } from '../../chain/state/state-values.ts';
 import type { TipState } from '../core/chain-state.ts';
 import type { ParamRow } from '../core/entries.ts';
 import type { GenesisBlock } from '../core/genesis/genesis-block.ts';
+import { packHeader } from '../core/packed-header.ts';
 import { removalRows, type ValueRow } from '../core/relays/value-rows.ts';
 import type { ReplayWindowRow, SnapshotRows } from '../core/snapshots/snapshot-rows.ts';
 import type { StagedBlock } from '../core/staging.ts';
@@ -88,6 +91,7 @@ interface BlockEntry {
   readonly body: { readonly count: number; readonly bytes: number } | null;
   /** Absent before protocol version 4, and until the state of genesis or of a snapshot is loaded. */
   readonly size?: bigint | null;
+  readonly isPacked?: boolean;
 }
 
 /** The rows of decided blocks in all tables that are not paged. */
@@ -101,7 +105,13 @@ export function tablesOf(
     {
       target: BLOCKS,
       rows: decided.map(({ block, commitQc }) =>
-        blockRow({ ...block, commitQc, body: measure(block.body), size: storedSize(block) }),
+        blockRow({
+          ...block,
+          commitQc,
+          body: measure(block.body),
+          size: storedSize(block),
+          isPacked: packsHeader(block),
+        }),
       ),
     },
     {
@@ -171,6 +181,11 @@ function measure(body: Body): BlockEntry['body'] {
   return { count: starts.length, bytes: ends.reduce((sum, end, index) => sum + end - starts[index]!, 0) };
 }
 
+/** Releases that lack this rule cannot read packed headers either. */
+function packsHeader({ params }: StagedBlock): boolean {
+  return hasRule(protocolVersion(params), 'treasuryRewards');
+}
+
 function storedSize({ params, stateBytes }: Pick<StagedBlock, 'params' | 'stateBytes'>): bigint | null {
   return stateSpaceOf(params, stateBytes) && BigInt(stateBytes);
 }
@@ -182,7 +197,7 @@ export async function recordStateSize(tx: Transaction, tip: TipState): Promise<v
   await tx()`update block set state_bytes = ${size} where height = ${tip.header.height} and state_bytes is null`;
 }
 
-function blockRow({ header, hash, commitQc, body, size: stateBytes = null }: BlockEntry): ColumnValue[] {
+function blockRow({ header, hash, commitQc, body, size: stateBytes = null, isPacked }: BlockEntry): ColumnValue[] {
   const { height, stateHash, parentHash, proposerAddress, timestamp_ms } = header;
   const bytes = encodeHeader(header);
   const count = body?.count ?? null;
@@ -191,7 +206,7 @@ function blockRow({ header, hash, commitQc, body, size: stateBytes = null }: Blo
   return [
     height,
     hash,
-    bytes,
+    isPacked ? packHeader(bytes) : bytes,
     stateHash,
     parentHash,
     proposerAddress,

@@ -29,7 +29,7 @@ export async function* findIbcCheckpointFaults(tx: Transaction, from: bigint): A
     tx,
     'ibc_checkpoint',
     `select height, signed_header, b.header, v.validators, n.validators as next_validators
-      from ibc_checkpoint c left join block b using (height)
+      from ibc_checkpoint c left join v_blocks b using (height)
       left join ibc_validator_set v on v.hash = c.validators_hash left join ibc_validator_set n on n.hash = c.next_validators_hash
       where height > ${from} order by height`,
   );

@@ -34,7 +34,7 @@ export async function beginExport(
   }
   const [block] = await tx()<
     { hash: Uint8Array; header: Uint8Array }[]
-  >`select hash, header from block where height = ${height}`;
+  >`select decode(hash, 'hex') as hash, header from v_blocks where height = ${height}`;
   return { height, blockHash: block!.hash, timestamp_ms: decodeHeader(block!.header).timestamp_ms };
 }
 

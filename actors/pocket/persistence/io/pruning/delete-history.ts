@@ -67,7 +67,7 @@ async function chooseStep(sql: Sql, from: bigint, goal: bigint): Promise<bigint>
 }
 
 async function moveBeginning(tx: Transaction, rules: ValidatorRules, height: bigint): Promise<void> {
-  const [block] = await tx()<{ header: Uint8Array }[]>`select header from block where height = ${height}`;
+  const [block] = await tx()<{ header: Uint8Array }[]>`select header from v_blocks where height = ${height}`;
   const voters = encodeValidatorSet(await readVoters(tx(), decodeHeader(block!.header), rules));
   await tx()`
     insert into beginning (height, voters, pruned) values (${height}, ${voters}, true)

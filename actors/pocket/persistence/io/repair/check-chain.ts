@@ -74,8 +74,9 @@ export async function checkChain(
   const blocks = await HeightRows.open<BlockRow>(
     tx,
     'block',
-    `select height, hash, header, state_hash, parent_hash, proposer, timestamp_ms, commit_qc, transactions, size_bytes,
-      beacon from block where height >= ${stateFrom} order by height`,
+    `select height, hash, state_hash, parent_hash, proposer, timestamp_ms, commit_qc, transactions, size_bytes,
+      beacon, (select header from v_blocks v where v.height = b.height)
+      from block b where height >= ${stateFrom} order by height`,
   );
   const pages = await HeightRows.open<PageRow>(
     tx,

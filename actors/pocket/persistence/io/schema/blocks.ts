@@ -1,3 +1,4 @@
+import { FIRST_WORD_TAG, HEADER_WORDS, HEX_TAG, PACKED_MARK } from '../../core/packed-header.ts';
 import { TIP } from './fragments.ts';
 
 /** No chain reaches this height, so a caller that passes it or more means the latest. */
@@ -5,12 +6,42 @@ const UNREACHABLE_HEIGHT = 10n ** 12n;
 /** Fails above the latest block. */
 const NOT_AHEAD = `case when wanted < ${UNREACHABLE_HEIGHT} and wanted > ${TIP} then raise_ahead(wanted, ${TIP}) else true end`;
 
+const WORDS = HEADER_WORDS.map((word) => `'\\x${Buffer.from(word, 'latin1').toString('hex')}'`).join(', ');
+
 /** Blocks, and the range of heights that the node has. */
 export const BLOCKS = `
+-- Reverses packHeader. Damaged bytes give a wrong header and no error, so that a check can name the block.
+create or replace function unpack_header(stored bytea) returns bytea language plpgsql immutable strict parallel safe
+  set search_path = pg_catalog as $$
+declare
+  words constant bytea[] := array[${WORDS}]::bytea[];
+  -- A copy, so that a toasted value is read once.
+  packed constant bytea := stored || ''::bytea;
+  header bytea := '';
+  at integer := 1;
+  tag integer;
+begin
+  if packed = '' or get_byte(packed, 0) <> ${PACKED_MARK} then return packed; end if;
+  while at < length(packed) loop
+    tag := get_byte(packed, at);
+    if tag >= ${FIRST_WORD_TAG} then
+      header := header || coalesce(words[tag - ${FIRST_WORD_TAG} + 1], '');
+      at := at + 1;
+    elsif tag = ${HEX_TAG} then
+      header := header || decode(encode(substr(packed, at + 2, 32), 'hex'), 'escape');
+      at := at + 33;
+    else
+      header := header || substr(packed, at + 2, tag);
+      at := at + 1 + tag;
+    end if;
+  end loop;
+  return header;
+end $$;
+
 create or replace view v_blocks as
   select height, encode(hash, 'hex') as hash, encode(state_hash, 'hex') as state_hash,
     encode(parent_hash, 'hex') as parent_hash, encode(proposer, 'hex') as proposer,
-    to_timestamp(timestamp_ms / 1000.0) as time, timestamp_ms, transactions, size_bytes, header, commit_qc,
+    to_timestamp(timestamp_ms / 1000.0) as time, timestamp_ms, transactions, size_bytes, unpack_header(header) as header, commit_qc,
     encode(beacon, 'hex') as beacon
   from block;
 

@@ -31,7 +31,7 @@ interface BodyRow extends Pick<HeaderRow, 'height' | 'header'> {
 /** The canonical bytes of a committed block, or null if it is missing or only its header is stored. */
 export async function readBlock(sql: Sql, hash: Uint8Array, damage: Reporter): Promise<Uint8Array | null> {
   const [row] = await sql<BodyRow[]>`
-    select height, header, transactions from block where hash = ${hash} and transactions is not null`;
+    select height, unpack_header(header) as header, transactions from block where hash = ${hash} and transactions is not null`;
   if (row === undefined) return null;
   const pages = await readTransactionPages(sql, row.height, row.height);
   const block = equalBytes(sha256(row.header), hash) ? assemble(row, pages) : null;
@@ -54,8 +54,8 @@ export async function readBlocks(
   const maxBytes = Math.min(range.maxBytes, MAX_ANSWER_BYTES);
   if (count < 1 || first > MAX_FIRST) return [];
   const rows = await sql<(BodyRow & HeaderRow)[]>`
-    select height, header, coalesce(commit_qc, '') as "commitQc", transactions,
-      (select n.header from block n where n.height = b.height + 1 and sha256(n.header) = n.hash) as child
+    select height, unpack_header(header) as header, coalesce(commit_qc, '') as "commitQc", transactions,
+      (select h from block n, unpack_header(n.header) h where n.height = b.height + 1 and sha256(h) = n.hash) as child
     from (
       select height, header, commit_qc, transactions, sum(size_bytes) over (order by height) as total
       from block where height >= ${first} and height < ${first + BigInt(count)} and transactions is not null) b
@@ -122,8 +122,8 @@ export async function readHeaders(
 
 function readHeaderRange(sql: Sql, first: bigint, count: number) {
   return sql<(StoredHeader & HeaderRow)[]>`
-    select height, header, coalesce(commit_qc, '') as "commitQc",
-      (select n.header from block n where n.height = b.height + 1 and sha256(n.header) = n.hash) as child,
+    select height, unpack_header(header) as header, coalesce(commit_qc, '') as "commitQc",
+      (select h from block n, unpack_header(n.header) h where n.height = b.height + 1 and sha256(h) = n.hash) as child,
       coalesce((select validators from validator_change c where c.height = b.height), '') as validators
     from block b where height >= ${first} and height < ${first + BigInt(count)} order by height`;
 }

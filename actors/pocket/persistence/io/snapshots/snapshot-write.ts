@@ -57,7 +57,7 @@ export async function writeSnapshot(
 
 async function readParts(sql: Sql, { height, genesis }: SnapshotRequest) {
   const rows = await sql<{ header: Uint8Array }[]>`
-    select header from block where height between ${height} and ${height + 1n} order by height`;
+    select header from v_blocks where height between ${height} and ${height + 1n} order by height`;
   const [header, child] = rows.map((row) => decodeHeader(row.header));
   if (rows[0] === undefined || header === undefined || child === undefined) {
     throw new Error(`block ${height} and the one after it are not both in the database`);

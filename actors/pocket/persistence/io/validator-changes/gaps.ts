@@ -19,7 +19,7 @@ const BATCH = 64;
  * @param linkedTo 0, or the height of a change up to which there is no gap
  */
 export async function findGap(sql: Sql, linkedTo = 0n): Promise<ChangeGap | null> {
-  const [base] = await sql<{ header: Uint8Array }[]>`select header from beginning join block using (height)`;
+  const [base] = await sql<{ header: Uint8Array }[]>`select header from beginning join v_blocks using (height)`;
   if (base === undefined) return null;
   const first = decodeHeader(base.header);
   let last = await readLink(sql, linkedTo);

@@ -25,7 +25,7 @@ export interface ChangeRow extends HeaderRow {
 export function readChangeRows(sql: Sql, from: bigint, count = PAGE.count): Promise<ChangeRow[]> {
   return sql<ChangeRow[]>`
     select height, header, commit_qc as "commitQc", validators,
-      (select n.header from block n where n.height = c.height + 1 and sha256(n.header) = n.hash) as child,
+      (select n.header from v_blocks n where n.height = c.height + 1 and sha256(n.header) = decode(n.hash, 'hex')) as child,
       height < coalesce((select height from beginning), 0) as "isPruned"
     from (
       select *, row_number() over (order by height) as position,
