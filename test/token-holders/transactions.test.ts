@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findHaltReason } from '../../actors/pocket/chain/activation/halt.ts';
 import { pendingUpgrade } from '../../actors/pocket/chain/governance/protocol-state.ts';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { POOL_DAO, POOL_VALIDATOR_STAKE } from '../../actors/pocket/chain/state/pools.ts';
 import type { GovernanceMessage } from '../../actors/pocket/chain/transactions/messages/governance-messages.ts';
 import { actorMessageOf, editOf } from '../../actors/pocket/utility/testing/chain.ts';
@@ -30,7 +31,7 @@ const COUNCIL = new TestGroup(OWNER, policyOf([ALICE, BOB], 2));
 const FEE_CHANGE = changeOf('message_send_fee', 7, REFERENDUM);
 
 function upgradeAt(height: bigint): GovernanceMessage {
-  return { type: 'utility.MessageUpgrade', version: 6, height, signer: REFERENDUM.address };
+  return { type: 'utility.MessageUpgrade', version: LATEST_VERSION + 1, height, signer: REFERENDUM.address };
 }
 
 /** A group hands over everything, and these messages pass. The next block, 25, is the first that can execute them. */
@@ -53,8 +54,8 @@ test('a referendum upgrades a network that a group has handed over', () => {
   const chain = passed(messages);
   assert.equal(chain.run(executionOf(BOB, 1n, messages)), 'ok');
   assert.equal(chain.params.get('message_send_fee'), '7');
-  assert.deepEqual(pendingUpgrade(chain.params), { version: 6, height: 30n });
-  // This software has no version 6, so the upgrade stops it.
+  assert.deepEqual(pendingUpgrade(chain.params), { version: LATEST_VERSION + 1, height: 30n });
+  // This software lacks that version, so the upgrade stops it.
   const haltAt = (height: bigint) => findHaltReason(chain.params, height, { relaysFrom: null, skipUpgrades: [] })?.code;
   assert.deepEqual([29n, 30n].map(haltAt), [undefined, 'UPGRADE_NEEDED']);
 });

@@ -68,19 +68,26 @@ function* boundaryChanges(): Generator<[name: string, value: string]> {
   }
 }
 
-test('the start, the warnings, governance and the forecast agree on every value, and the verdicts never change', () => {
-  const params = start(5, SHORT, IBC);
+/** Asserts that all agree on the parameters of a version, and returns a hash of the verdicts. */
+function agreedVerdicts(version: number): string {
+  const params = start(version, SHORT, IBC);
   const verdicts = createHash('sha256');
   for (const [name, value] of boundaryChanges()) {
-    const started = orNull(() => start(5, { ...SHORT, [name]: value }, IBC));
+    if (!params.has(name)) continue;
+    const started = orNull(() => start(version, { ...SHORT, [name]: value }, IBC));
     const isAccepted = canSet(params, name, value);
     const forecast = describeChanges([{ name, value }], { params, blockIntervalMs: 500 }).join();
     assert.equal(started !== null && findUngovernable(started).length === 0, isAccepted, `${name} ${value}`);
     assert.equal(!/cannot be |would fail/.test(forecast), isAccepted, forecast);
     verdicts.update(`${name} ${value} ${started !== null} ${isAccepted}\n`);
   }
+  return verdicts.digest('hex');
+}
+
+test('the start, the warnings, governance and the forecast agree on every value, and the verdicts never change', () => {
+  agreedVerdicts(LATEST_VERSION);
   // Recorded with release 0.7.0. A different verdict would split a network.
-  assert.equal(verdicts.digest('hex'), 'dc6b1147f884bcab679731e3455b9b0c786ef6dd1d487cc1e4d2d09b7825fe9e');
+  assert.equal(agreedVerdicts(5), 'dc6b1147f884bcab679731e3455b9b0c786ef6dd1d487cc1e4d2d09b7825fe9e');
 });
 
 test('whatever governance reaches is a valid genesis, so a chain can always restart from its state', () => {

@@ -186,7 +186,7 @@ describe('potoroo genesis', () => {
       '203.0.113.7:42069',
       'node1.example.org:42069',
     ]);
-    assert.equal(genesis.params.get('protocol_version'), '5');
+    assert.equal(genesis.params.get('protocol_version'), '6');
     assert.deepEqual([genesis.params.get('feature.ibc'), genesis.params.get('ibc_fee_per_byte')], ['on', '1']);
     assert.match(stderr, /nobody governs/);
     const group = await run(

@@ -24,6 +24,8 @@ const CHANGED: readonly string[] = [
   ...['created_ids', 'transaction_at', 'fees_at', 'latest_before', 'require_block', 'require_state'],
   // It reads through `account_pages`.
   'v_accounts',
+  // It unpacks headers.
+  'v_blocks',
   // They skip the old versions of the progress.
   ...['account_rows', 'unfilled_balance'],
   // A transaction can have several payees.
