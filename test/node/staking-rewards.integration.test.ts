@@ -17,14 +17,11 @@ const GENESIS = holderGenesis(
   {
     acl_owner: REFERENDUM.hex,
     treasury_reward_ppm: '100000',
-    referendum_blocks: '100',
     validator_unstaking_blocks: '500',
   },
   {
     protocol_version: 6,
     tx_window_blocks: 1_000,
-    block_interval_ms: 100,
-    empty_block_interval_ms: 100,
     validators: [
       { ...stakedEntry(A, 30_000n * POKT), output: ALICE.hex, chains: [], profile: { name: 'Test', commission: 0 } },
     ],
@@ -58,6 +55,7 @@ test('one command sends both votes, and one executes two referenda on the rate i
     await run(`referendum vote alice ${id} yes --with-delegations --wait`);
   }
   assert.equal((await client.delegations({ delegator: ALICE.hex }).next()).value!.votes.length, 2);
+  await network.advanceTo(Number((await client.referendum(2))!.executableHeight));
   await run('referendum execute alice 2 --older-first');
   assert.equal((await client.referendum(1))!.status, 'executed');
   assert.match(await run('query params'), /treasury_reward_ppm +(25000|2\.5%)/);
