@@ -21,6 +21,7 @@ const transfer = fc.record({
   validUntilHeight: fc.constantFrom(0n, ...HEIGHTS),
   memo: often(fc.oneof(words(3), words(256), fc.constantFrom('8', 'é\\€', 'a'.repeat(127), 'a'.repeat(128)))),
   maxFee: often(fc.oneof(fc.constantFrom(...HEIGHTS, 2n ** 63n - 1n, 2n ** 63n), fc.bigInt(1n, 2n ** 64n - 1n))),
+  signsText: rarely(fc.constant(true)),
   error: rarely(fc.constant('insufficient amount')),
 });
 
@@ -31,7 +32,7 @@ test('the rows of all forms of a transfer equal those of the general view', asyn
   const samples = fc.sample(transfer, 600);
   const parties = { from: address(1), to: address(2) };
   const block = draft(await actor.ask.tip({}), { payments: [pay(2, 1n)] });
-  const transactions = samples.map(({ amount, nonce, networkId, validUntilHeight, memo, maxFee }) =>
+  const transactions = samples.map(({ amount, nonce, networkId, validUntilHeight, memo, maxFee, signsText }) =>
     encodeTransaction({
       message: { type: 'utility.MessageSend', ...parties, amount },
       nonce,
@@ -41,6 +42,7 @@ test('the rows of all forms of a transfer equal those of the general view', asyn
       signature: new Uint8Array(64).fill(34),
       ...(memo !== undefined && { memo }),
       ...(maxFee !== undefined && { maxFee }),
+      ...(signsText && { signsText }),
     }),
   );
   const receipts = samples.map(({ validUntilHeight, error = '' }, index) => {

@@ -45,9 +45,9 @@ const FEE_START = `case when memo_start = stop then stop when ${byteAt('memo_sta
 /** A varint of this length fits a bigint. */
 const MAX_FEE_BYTES = 9;
 
-/** True if at most a maximum fee (tag 56) is left. */
+/** True if at most a maximum fee (tag 56) is left. If `signs_text` follows, the last byte but one is its tag, 64. */
 const IS_USUAL = `case when fee_start = stop then true
-    when stop - fee_start <= ${1 + MAX_FEE_BYTES} then ${byteAt('fee_start')} = 56 else false end`;
+    when stop - fee_start <= ${1 + MAX_FEE_BYTES} then ${byteAt('fee_start')} = 56 and ${byteAt('stop - 2')} <> 64 else false end`;
 
 /** The varint of the maximum fee, from its nth byte on. */
 function maxFeeFrom(n: number): string {
