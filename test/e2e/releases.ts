@@ -4,6 +4,9 @@ import { CACHE, cached } from '../support/cache.ts';
 import { withExtraCertificates } from '../support/environment.ts';
 import { ROOT } from '../support/pages.ts';
 
+/** The highest protocol version of the latest release. */
+export const RELEASED_VERSION = 5;
+
 const keyOf = (commit: string): string => join('releases', commit);
 
 export const checkoutOf = (commit: string): string => join(CACHE, keyOf(commit));

@@ -11,7 +11,7 @@ const RELEASE_0_6: Release = { commit: '10af3116' };
 const RELEASE_0_7: Release = { commit: '5cf04651' };
 /** Its programs must keep working, and benchmarks compare with it. */
 export const LATEST_RELEASE: Release = { commit: '847d6c34' };
-const RELEASED_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--latest', LATEST_RELEASE];
+const OLDER_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6];
 
 const INTEGRATION_FILES = ['scripts/test.mjs', '--integration'];
 /** Short sizes inject the same faults in every run, so that no commit fails by bad luck. Full sizes draw a seed. */
@@ -194,11 +194,24 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'ibc',
-    summary: 'Tokens travel to and from ibc-go through faulty endpoints, and an expired client is recovered',
+    summary:
+      'Tokens travel to and from ibc-go across an upgrade and through faulty endpoints, and an expired client is recovered',
     command: ['dist/test/ibc/cosmos/main.js'],
-    cpuSeconds: 350,
-    short: ['proofs', 'transfers', 'checks', 'recovery-manual', 'faults', 'backlog', '--packets', '120', ...FIXED_SEED],
-    full: [],
+    cpuSeconds: 375,
+    short: [
+      'proofs',
+      'transfers',
+      'checks',
+      'recovery-manual',
+      'faults',
+      'backlog',
+      '--packets',
+      '120',
+      ...FIXED_SEED,
+      '--released',
+      LATEST_RELEASE,
+    ],
+    full: ['--released', LATEST_RELEASE],
     needs: [programs('go')],
     prepare: [ibcGo('ics23check'), ibcGo('chain10')],
   },
@@ -271,16 +284,16 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'A network of an earlier release crosses every later protocol version beside released peers',
     command: ['dist/test/upgrade/main.js'],
     cpuSeconds: 240,
-    short: [RELEASE_0_6, ...RELEASED_PROGRAMS],
+    short: [LATEST_RELEASE, '--client', LATEST_RELEASE, '--latest', LATEST_RELEASE],
     // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
-    full: [RELEASE_0_1, ...RELEASED_PROGRAMS, '--client', RELEASE_0_5],
+    full: [RELEASE_0_1, ...OLDER_PROGRAMS, '--client', RELEASE_0_5, '--latest', LATEST_RELEASE],
   },
   {
     name: 'upgrade-0.7',
-    summary: 'The same upgrade, beside a node of 0.7.0',
+    summary: 'The same upgrade from 0.6.0, beside a node of 0.7.0',
     command: ['dist/test/upgrade/main.js'],
     cpuSeconds: 240,
-    short: [RELEASE_0_6, '--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--latest', RELEASE_0_7],
+    short: [RELEASE_0_6, ...OLDER_PROGRAMS, '--latest', RELEASE_0_7],
     isFullOnly: true,
   },
   {

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { openSql } from '../support/checks/chain-audit.ts';
 import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { codeBlocks, pasteIntoShell, shellBlocks } from '../support/pages.ts';
@@ -87,7 +88,8 @@ export async function govern(network: LocalNetwork): Promise<void> {
   assert.match(output, /^message_send_fee would change from 0\.01 POKT to 0\.02 POKT$/m);
   assert.match(output, /to 2 blocks \(1 second\).*PARAM_CONFLICT.*unstaking-outlasts-evidence/s);
   assert.match(output, /would succeed$/m);
-  assert.match(output, /^protocol_version +6$.*^max_state_bytes +2147483648 .*^message_send_fee +20000 /ms);
+  assert.match(output, new RegExp(`^protocol_version +${LATEST_VERSION}$`, 'm'));
+  assert.match(output, /^max_state_bytes +2147483648 .*^message_send_fee +20000 /ms);
   assert.equal(output.match(/committed at height/g)?.length, 4);
   assert.equal(network.status.governance?.owner, join(network.directory, 'owner.json'));
 }

@@ -1,30 +1,64 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { RELEASED_VERSION } from '../e2e/releases.ts';
 import { usesTree } from '../raintree/tree-metrics.ts';
 import { setConfig, wipeHome } from '../support/edit-config.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
+import { RunningProcess } from '../support/running-command.ts';
 import { countRelays, readSessions, relayBodies, SERVICE } from './relays.ts';
+import { hasProposedAbove, RELEASED_NODE } from './released-validator.ts';
 
-/** A validator with a servicer. */
-export const RELEASED_NODE = 2;
+/** The node whose servicer, and a second gateway, run the latest release in processes of their own. */
+const RELAY_NODE = 2;
 
-/** Runs a node with the latest release, and a second gateway in it. It syncs, because its database may be too new. */
-export async function startLatestRelease(network: TestNetwork, checkout: string): Promise<void> {
-  const home = network.home(RELEASED_NODE);
+/** Call it before the node starts. */
+export function separateRelayRoles(network: TestNetwork): void {
+  const home = network.home(RELAY_NODE);
   const { node, address } = network.status.relays!.gateway;
-  await network.control('stop', RELEASED_NODE);
-  wipeHome(home.home);
   cpSync(network.home(node).gatewayKeys, home.gatewayKeys, { recursive: true });
-  setConfig(home, { gateway: { enabled: true, port: 0, applications: [{ address }] } });
-  await network.restartAs(RELEASED_NODE, { script: join(checkout, 'bin', 'potoroo') });
+  setConfig(home, { servicer: { enabled: false }, gateway: { port: 0, applications: [{ address }] } });
+}
+
+export function startRelayRoles(network: TestNetwork, bin: string): RunningProcess[] {
+  const { home } = network.home(RELAY_NODE);
+  return ['servicer', 'gateway'].map(
+    (role) =>
+      new RunningProcess([process.execPath, bin, role, 'start', '--home', home], { log: join(home, `${role}.log`) }),
+  );
+}
+
+/** Runs a node with the latest release. It syncs, because its database may be too new. */
+export async function startLatestRelease(network: TestNetwork, bin: string): Promise<void> {
+  await network.control('stop', RELEASED_NODE);
+  wipeHome(network.node(RELEASED_NODE).home);
+  await network.restartAs(RELEASED_NODE, { script: bin });
   await network.reaches(await network.advance());
+}
+
+/** Continues all homes but the last with the current code. The other three validators make a block during each restart. */
+export async function upgradeNodeByNode(network: TestNetwork): Promise<void> {
+  for (const number of network.numbers.filter((one) => one !== RELEASED_NODE)) {
+    await network.control('stop', number);
+    await network.advance();
+    await network.restartAs(number, 'shared');
+    await network.reaches(await network.advance(1, { via: RELEASED_NODE }));
+  }
+}
+
+/** Waits until the latest release stops at the next version, and continues its home, with any extension. */
+export async function upgradeLastNode(network: TestNetwork): Promise<void> {
+  const needed = new RegExp(`Block (\\d+) needs protocol version ${RELEASED_VERSION + 1}`);
+  const log = join(network.home(RELEASED_NODE).logs, 'node.log');
+  const height = await network.until('the release stops', () => needed.exec(readFileSync(log, 'utf8'))?.[1]);
+  await network.restartAs(RELEASED_NODE, 'product');
+  await network.until('a block of the last node', () => hasProposedAbove(network, Number(height)));
 }
 
 /** Sends relays through the gateway of each version until a servicer of the other has some. Returns their number. */
 export async function relayAcrossVersions(network: TestNetwork): Promise<number> {
   const logged = (numbers?: number[]) =>
     countRelays(readSessions(network, numbers).filter(({ service }) => service === SERVICE));
-  const current = network.numbers.filter((number) => number !== RELEASED_NODE);
+  const current = network.numbers.filter((number) => number !== RELAY_NODE);
   let answered = 0;
   const relay = async (gateway: number, servicers: number[]): Promise<void> => {
     const url = await network.until('the gateway', () => readFileSync(network.home(gateway).gatewayAddress, 'utf8'));
@@ -35,8 +69,8 @@ export async function relayAcrossVersions(network: TestNetwork): Promise<number>
       return logged(servicers) > before;
     });
   };
-  await relay(network.status.relays!.gateway.node, [RELEASED_NODE]);
-  await relay(RELEASED_NODE, current);
+  await relay(network.status.relays!.gateway.node, [RELAY_NODE]);
+  await relay(RELAY_NODE, current);
   return answered;
 }
 

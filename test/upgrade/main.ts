@@ -1,26 +1,39 @@
 /** Takes a network that an earlier release wrote through every kind of upgrade. See README.md. */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { protocolVersion } from '../../actors/pocket/chain/governance/protocol-state.ts';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { localnetLayout } from '../../local-network/files.ts';
 import { prepareNetwork } from '../../local-network/setup/network.ts';
+import { RELEASED_VERSION } from '../e2e/releases.ts';
 import { setConfig } from '../support/edit-config.ts';
 import { WITH_OUTAGES } from '../support/networks/chain-driver.ts';
 import { TestNetwork } from '../support/networks/test-network.ts';
 import { ROOT } from '../support/pages.ts';
 import { startBackend } from '../support/relays/fixture.ts';
+import type { RunningProcess } from '../support/running-command.ts';
 import { runScenario, type ScenarioContext } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
 import { run } from './commands.ts';
 import { haltBeforeUnknownVersion, restartFromExport, skipMistypedFeature, syncFromGenesis } from './halts.ts';
-import { assertBroadcasts, RELEASED_NODE, relayAcrossVersions, startLatestRelease } from './latest-release.ts';
+import {
+  assertBroadcasts,
+  relayAcrossVersions,
+  separateRelayRoles,
+  startLatestRelease,
+  startRelayRoles,
+  upgradeLastNode,
+  upgradeNodeByNode,
+} from './latest-release.ts';
 import { assertPaid, relayDuring, SERVICE, serveBodies } from './relays.ts';
 import { stakeAnotherKey, transferDuring, transferThroughEach } from './released-clients.ts';
-import { ReleasedValidator } from './released-validator.ts';
-import { crossVersions, UPGRADE_HEIGHT } from './versions.ts';
+import { RELEASED_NODE, ReleasedValidator } from './released-validator.ts';
+import { assertTextRefused, installWebhook, readTextsWithRelease } from './signed-texts.ts';
+import { crossVersions, switchTo, UPGRADE_HEIGHT } from './versions.ts';
 
 /** The miners run in the validators, so blocks are slow whenever they are. They look for a new one every second. */
 const GENESIS = {
@@ -33,21 +46,24 @@ const GENESIS = {
     servicer_unstaking_blocks: '60',
   },
 };
-const USAGE =
-  'usage: npm run test:e2e -- upgrade -- CHECKOUT [--peer CHECKOUT] [--latest CHECKOUT] [--client CHECKOUT]…';
+const USAGE = 'usage: npm run test:e2e -- upgrade -- CHECKOUT --latest CHECKOUT [--peer CHECKOUT] [--client CHECKOUT]…';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     peer: { type: 'string' },
-    latest: { type: 'string', default: ROOT },
+    latest: { type: 'string' },
     client: { type: 'string', multiple: true, default: [ROOT] },
   },
 });
-assert.equal(positionals.length, 1, USAGE);
+assert.ok(positionals.length === 1 && values.latest !== undefined, USAGE);
 const locate = (path: string): string => resolve(process.env.INIT_CWD ?? '.', path);
 /** The checkouts whose `potoroo/client` is used. */
 const clients = values.client.map(locate);
+const latest = locate(values.latest);
+const latestBin = join(latest, 'bin', 'potoroo');
+/** A network of the latest release goes on with it. An older one continues with the current code at once. */
+const isOfLatest = locate(positionals[0]!) === latest;
 
 async function writeOlderChain(context: ScenarioContext): Promise<TestNetwork> {
   const [directory, genesis] = [join(context.directory, 'net'), join(context.directory, 'entries.json')];
@@ -68,7 +84,19 @@ async function writeOlderChain(context: ScenarioContext): Promise<TestNetwork> {
     '--load',
     '5',
   );
-  return TestNetwork.adopt(directory, await prepareNetwork(localnetLayout(directory), { tree: 'always' }));
+  return TestNetwork.adopt(
+    directory,
+    await prepareNetwork(localnetLayout(directory), { tree: 'always' }),
+    isOfLatest ? { script: latestBin } : 'shared',
+  );
+}
+
+/** Returns the number of relays. @param firstKey differs between calls, so that each client gets new accounts */
+function underLoad(network: TestNetwork, firstKey: number, start: () => Promise<unknown>): Promise<number> {
+  return relayDuring(network, () => {
+    const work = start();
+    return Promise.all(clients.map((checkout, index) => transferDuring(network, checkout, firstKey + index, work)));
+  });
 }
 
 await runScenario('upgrade', async (context) => {
@@ -79,28 +107,49 @@ await runScenario('upgrade', async (context) => {
   const version = protocolVersion(readGenesis(network.home(1).genesis).genesis.params);
   const owner = version > 1 ? network.layout.ownerKey : network.accounts[0]!;
 
-  await step('the current code continues it', async () => {
+  const deposits = isOfLatest ? await installWebhook(context, network, latest) : undefined;
+  const roles: RunningProcess[] = [];
+  const endRoles = () => Promise.all(roles.map((role) => role.end()));
+  context.defer(endRoles);
+
+  await step(`${isOfLatest ? 'that release' : 'the current code'} continues it`, async () => {
     if (version === 1) {
       for (const number of network.numbers)
         setConfig(network.home(number), { upgrade_v2: { height: UPGRADE_HEIGHT, owner } });
     }
+    separateRelayRoles(network);
     await network.control('start', ...network.numbers);
+    roles.push(...startRelayRoles(network, latestBin));
     assert.ok(version > 1 || (await network.height(1)) < UPGRADE_HEIGHT);
     await peer?.start();
   });
-  await step('it crosses every later version, and the relays of that time are paid', async () => {
-    const answered = await relayDuring(network, () => {
-      const work = Promise.all([crossVersions(network, owner, version), peer?.upgradeAtSwitch()]);
-      return Promise.all(clients.map((checkout, index) => transferDuring(network, checkout, index, work)));
-    });
-    await assertPaid(network, answered);
-  });
-  await step('the latest release validates, broadcasts and relays with the current code', async () => {
-    await startLatestRelease(network, locate(values.latest));
-    await assertPaid(network, await relayAcrossVersions(network));
+  if (isOfLatest) await step('three nodes get the current code, one by one', () => upgradeNodeByNode(network));
+  // A servicer can miss a window while its node restarts.
+  const since = isOfLatest ? await network.height(1) : undefined;
+  let answered = await step(`its rules change, up to version ${RELEASED_VERSION}`, () =>
+    underLoad(network, 0, () => Promise.all([crossVersions(network, owner, version), peer?.upgradeAtSwitch()])),
+  );
+  await step('the latest release validates and broadcasts with the current code', async () => {
+    if (!isOfLatest) await startLatestRelease(network, latestBin);
+    await assertTextRefused(network);
     await transferThroughEach(network);
     await stakeAnotherKey(network, clients[0]!);
     await assertBroadcasts(network);
+  });
+  answered += await step(`it switches to version ${LATEST_VERSION}, at which the last node is upgraded`, async () => {
+    await peer?.upgradeSigner();
+    return underLoad(network, clients.length, () =>
+      switchTo(network, owner, LATEST_VERSION, () => upgradeLastNode(network)),
+    );
+  });
+  await step('released programs work on blocks with signed texts, and all relays are paid', async () => {
+    answered += await relayAcrossVersions(network);
+    const hash = await readTextsWithRelease(network, latest);
+    if (deposits) await network.until('the extension reports the deposit', () => deposits.includes(hash));
+    await assertPaid(network, answered, since);
+    for (const role of roles) role.assertRunning();
+    await endRoles();
+    setConfig(network.home(RELEASED_NODE), { extensions: [] });
     await network.restartAs(RELEASED_NODE, 'shared');
     await network.reaches(await network.advance());
   });

@@ -51,11 +51,15 @@ export async function relayDuring(network: TestNetwork, work: () => Promise<unkn
   return answered;
 }
 
-/** Advances the chain until this many relays are paid. No session may be lost. */
-export async function assertPaid(network: TestNetwork, answered: number): Promise<void> {
+/** Advances the chain until this many relays are paid. No session that begins above `since` may be lost. */
+export async function assertPaid(network: TestNetwork, answered: number, since = -1): Promise<void> {
   const end = await network.height(1);
   // The fisherman goes on sending relays.
-  const served = () => readSessions(network).filter(({ session_height }) => Number(session_height) <= end);
+  const served = () =>
+    readSessions(network).filter(
+      ({ session_height, state }) =>
+        Number(session_height) <= end && (state !== 'lost' || Number(session_height) > since),
+    );
   await network.advanceUntil(`${answered} relays are paid`, () => {
     const sessions = served();
     assert.deepEqual(

@@ -10,7 +10,7 @@ import { pay } from './commands.ts';
 /** As much as each of the four validators has. */
 const STAKE_UPOKT = 15_000_000_000n;
 
-function importClient(root: string): Promise<typeof Sdk> {
+export function importClient(root: string): Promise<typeof Sdk> {
   return import(pathToFileURL(join(root, 'dist', 'threads', 'client.js')).href);
 }
 

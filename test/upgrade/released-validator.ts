@@ -2,20 +2,20 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { RELEASED_VERSION } from '../e2e/releases.ts';
 import { wipeHome } from '../support/edit-config.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
 import { RunningProcess } from '../support/running-command.ts';
 
 /** The node without a relay role. */
-const NODE = 4;
+export const RELEASED_NODE = 4;
 /** Two rotations of the earlier schedule. */
 const RECENT_BLOCKS = 8;
 /** The API's largest page. */
 const PAGE_BLOCKS = 100;
 
-/** A validator that runs the previous release until the latest protocol version begins, and its signer throughout. */
+/** A validator that runs an older release until RELEASED_VERSION begins. Its signer keeps that release for longer. */
 export class ReleasedValidator {
   readonly #network: TestNetwork;
   readonly #bin: string;
@@ -30,8 +30,8 @@ export class ReleasedValidator {
   /** Takes over a node of the network. The release cannot open a migrated database, so it syncs from its peers. */
   async start(): Promise<void> {
     const network = this.#network;
-    const layout = network.home(NODE);
-    await network.control('stop', NODE);
+    const layout = network.home(RELEASED_NODE);
+    await network.control('stop', RELEASED_NODE);
     wipeHome(layout.home);
     this.#signer = await MovedSigner.from(layout, join(network.directory, 'signer'), this.#bin);
     this.#node = new RunningProcess([process.execPath, this.#bin, 'start', '--home', layout.home]);
@@ -43,25 +43,30 @@ export class ReleasedValidator {
   async upgradeAtSwitch(): Promise<void> {
     const [network, node] = [this.#network, this.#node!];
     await node.exit;
-    const needed = new RegExp(`UPGRADE_NEEDED: Block (\\d+) needs protocol version ${LATEST_VERSION}`);
+    const needed = new RegExp(`UPGRADE_NEEDED: Block (\\d+) needs protocol version ${RELEASED_VERSION}`);
     const height = Number(needed.exec(node.output)?.[1] ?? assert.fail(node.output));
     assert.ok(
       await hasProposedAbove(network, height - 1 - RECENT_BLOCKS),
       'the release took no part before the switch',
     );
-    await network.control('start', NODE);
+    await network.control('start', RELEASED_NODE);
     await network.until('a block through the released signer', () => hasProposedAbove(network, height));
     console.log(`${this.#bin} validated until height ${height}, and its signer goes on`);
+  }
+
+  /** A released signer cannot vote in a round of two phases. */
+  async upgradeSigner(): Promise<void> {
+    await this.#signer!.upgrade();
   }
 
   /** Stops both processes, and returns the key to the node's home. */
   async end(): Promise<void> {
     await Promise.all([this.#node?.end(), this.#signer?.process.end()]);
-    if (this.#signer) cpSync(this.#signer.home.validatorKey, this.#network.home(NODE).validatorKey);
+    if (this.#signer) cpSync(this.#signer.home.validatorKey, this.#network.home(RELEASED_NODE).validatorKey);
   }
 }
 
-async function hasProposedAbove(network: TestNetwork, least: number): Promise<boolean> {
+export async function hasProposedAbove(network: TestNetwork, least: number): Promise<boolean> {
   const { blocks } = await network.client(1).call(listBlocks, { per_page: PAGE_BLOCKS, sort: 'desc' });
-  return blocks.some(({ height, proposer }) => height > least && proposer === network.node(NODE).address);
+  return blocks.some(({ height, proposer }) => height > least && proposer === network.node(RELEASED_NODE).address);
 }

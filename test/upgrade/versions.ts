@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { homeLayout } from '../../actors/home-layout.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { hasRule } from '../../actors/pocket/chain/governance/versions.ts';
 import { transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { send, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
+import { RELEASED_VERSION } from '../e2e/releases.ts';
 import { postJson } from '../support/http.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
 import { govern, pay } from './commands.ts';
@@ -23,7 +24,12 @@ const CHANGES = {
 };
 
 /** Switches to a version while the replay window holds transfers, and checks that those of both versions stay in it. */
-async function switchTo(network: TestNetwork, owner: string, version: number): Promise<void> {
+export async function switchTo(
+  network: TestNetwork,
+  owner: string,
+  version: number,
+  atSwitch?: () => Promise<void>,
+): Promise<void> {
   const { home, rpc_url } = network.node(1);
   const { networkId } = readGenesis(homeLayout(home).genesis).genesis;
   const submit = async (bytes: Uint8Array): Promise<number> =>
@@ -42,6 +48,8 @@ async function switchTo(network: TestNetwork, owner: string, version: number): P
   await pay(network, sender.hex, 1_000_000);
   const before = await commit(`before ${version}`);
   const upgrade = await govern(network, owner, 'upgrade', String(version), 'next');
+  await network.reaches(upgrade.activation_height - 1, [1]);
+  await atSwitch?.();
   // Node 2 gets the messages that need the new version.
   await network.reaches(upgrade.activation_height, [1, 2]);
   const after = await commit(`after ${version}`);
@@ -49,19 +57,19 @@ async function switchTo(network: TestNetwork, owner: string, version: number): P
   console.log(`the network switched to version ${version} at height ${upgrade.activation_height}, and refuses replays`);
 }
 
-/** Changes parameters and a feature, and goes through every later version. */
+/** Changes parameters and a feature, and goes through every later version that the latest release has. */
 export async function crossVersions(network: TestNetwork, owner: string, from: number): Promise<void> {
   if (from === 1) await network.reaches(UPGRADE_HEIGHT);
   for (const [name, value] of Object.entries(CHANGES))
     await govern(network, owner, 'change-parameter', name, String(value));
   await govern(network, owner, 'feature', 'burn_fees', 'on', 'next');
   await pay(network, network.node(1).address, HOLDER_FUNDS);
-  await assertHolderMessagesRefused(network);
-  for (let version = Math.max(from, 2) + 1; version <= LATEST_VERSION; version++)
+  if (!hasRule(from, 'delegation')) await assertHolderMessagesRefused(network);
+  for (let version = Math.max(from, 2) + 1; version <= RELEASED_VERSION; version++)
     await switchTo(network, owner, version);
   await sendHolderMessages(network);
   const { protocol_version, features } = await network.json('query', 'params');
-  assert.deepEqual([protocol_version, features[0].enabled], [LATEST_VERSION, true]);
+  assert.deepEqual([protocol_version, features[0].enabled], [RELEASED_VERSION, true]);
   assert.equal((await pay(network, testKey(1).hex, 1)).fee, 20_000);
-  console.log(`the network runs version ${LATEST_VERSION}, with another fee, session length and feature`);
+  console.log(`the network runs version ${RELEASED_VERSION}, with another fee, session length and feature`);
 }

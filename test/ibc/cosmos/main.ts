@@ -1,6 +1,7 @@
-/** `npm run test:e2e -- ibc -- [PART…] [--ibc-go-8] [--packets 300] [--seed 1] [--seeds 1]`. See ../README.md. */
+/** `npm run test:e2e -- ibc -- [PART…] [--ibc-go-8] [--released CHECKOUT] [--packets 300] [--seed 1] [--seeds 1]`. See ../README.md. */
 
 import assert from 'node:assert/strict';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { chooseParts, runScenario } from '../../support/scenario.ts';
 import { step } from '../../support/step.ts';
@@ -18,6 +19,7 @@ import { testRecovery } from './scenarios/recovery.ts';
 import { testRelayerManual } from './scenarios/relayer-manual.ts';
 import { testThirdChain } from './scenarios/third-chain.ts';
 import { testTransfers } from './scenarios/transfers.ts';
+import { testUpgrade } from './scenarios/upgrade.ts';
 import { testValidatorChange } from './scenarios/validator-change.ts';
 import { testWrongPackets } from './scenarios/wrong-packets.ts';
 import { startWorld, type World } from './world.ts';
@@ -26,6 +28,7 @@ const { positionals, values: flags } = parseArgs({
   allowPositionals: true,
   options: {
     'ibc-go-8': { type: 'boolean', default: false },
+    released: { type: 'string' },
     packets: { type: 'string', default: '300' },
     seed: { type: 'string', default: '1' },
     seeds: { type: 'string', default: '1' },
@@ -37,6 +40,7 @@ assert.match(
   '--seed must be a whole number, and --seeds 1 to 99',
 );
 const seeds = Array.from({ length: Number(flags.seeds) }, (_, i) => Number(flags.seed) + i);
+const released = flags.released && resolve(process.env.INIT_CWD ?? '.', flags.released, 'bin', 'potoroo');
 /** It is opened before the first part, so that its client expires meanwhile. */
 let shortLived: Leg;
 
@@ -76,7 +80,8 @@ await runScenario('ibc', async (scenario) => {
 
   const parts = Object.entries(PARTS).filter(([name]) => chosen.includes(name));
   if (parts.length > 0) {
-    const world = await startWorld(scenario, validators, hasIbcGo8 ? [10, 8] : [10]);
+    const world = await startWorld(scenario, validators, hasIbcGo8 ? [10, 8] : [10], released);
+    if (released) await testUpgrade(world, released);
     if (chosen.includes('recovery-manual')) shortLived = await prepareRecoveryManual(world);
     for (const [name, run] of parts) await attempt(name, () => run(world));
     await attempt('audit', () => auditWorld(world, checker));

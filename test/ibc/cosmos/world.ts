@@ -49,11 +49,14 @@ export async function startWorld(
   scenario: ScenarioContext,
   validators: number,
   versions: readonly Version[],
+  released?: string,
 ): Promise<World> {
   const { directory, defer } = scenario;
   const keyFile = join(directory, 'cosmos-relayer.json');
   const key = await cli<{ cosmos_address: string }>('ibc', 'key', 'create', keyFile, '--unencrypted');
-  const network = await step('start Potoroo without IBC', () => Network.start(join(directory, 'potoroo'), validators));
+  const network = await step('start Potoroo without IBC', () =>
+    Network.start(join(directory, 'potoroo'), validators, released),
+  );
   defer(() => network.chain.stop());
   if (validators > 1) await network.concentrateStake();
   await step('turn IBC on by governance', () => network.activateIbc());

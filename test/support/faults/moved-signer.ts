@@ -27,7 +27,7 @@ export class MovedSigner {
   /** The current or last signer process. */
   process: RunningProcess;
   readonly #peerId: string;
-  readonly #bin: string;
+  #bin: string;
   #port = '0';
 
   private constructor(home: HomeLayout, peerId: string, bin: string) {
@@ -65,6 +65,13 @@ export class MovedSigner {
     const command = ['signer', 'serve', '--home', this.home.home, '--allow', allowed, ...addresses];
     this.process = new RunningProcess([process.execPath, this.#bin, ...command]);
     return this.process;
+  }
+
+  /** Restarts the signer with the current code. */
+  async upgrade(): Promise<void> {
+    await this.process.end();
+    this.#bin = BIN;
+    await this.serve().waitForOutput(/\/p2p\/12D3KooW/);
   }
 
   status(): Promise<SignerStatus> {
