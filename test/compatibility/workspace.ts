@@ -2,7 +2,9 @@
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { listDirectory } from '../../runtime/util/list-directory.ts';
+import { RELEASED_VERSION } from '../e2e/releases.ts';
 import { outputOf } from '../support/command.ts';
 import { ROOT } from '../support/pages.ts';
 import { redirectExports } from './redirect.ts';
@@ -21,6 +23,7 @@ export async function createWorkspace(release: string, workspace: string): Promi
   cpSync(release, workspace, { recursive: true, filter: (path) => !NOT_COPIED.test(relative(release, path)) });
   const files = listDirectory(workspace, { recursive: true }).filter((file) => file.endsWith('.ts'));
   const sources = new Map(files.map((file) => [file, readFileSync(join(workspace, file), 'utf8')]));
+  expectLatestVersion(sources);
   for (const [file, text] of redirectExports(sources)) writeFileSync(join(workspace, file), text);
   symlinkSync(join(release, 'node_modules'), join(workspace, 'node_modules'));
   await compile(workspace);
@@ -28,6 +31,13 @@ export async function createWorkspace(release: string, workspace: string): Promi
   cpSync(join(ROOT, 'package.json'), join(workspace, 'package.json'));
   for (const path of PRODUCT) symlinkSync(join(ROOT, path), join(workspace, path));
   return files.sort();
+}
+
+/** A new network starts at the latest protocol version, which the release's recipe for governance has as a number. */
+function expectLatestVersion(sources: Map<string, string>): void {
+  const file = 'test/manual/holders.ts';
+  const row = (version: number): string => `^protocol_version +${version}`;
+  sources.set(file, sources.get(file)!.replace(row(RELEASED_VERSION), row(LATEST_VERSION)));
 }
 
 /** The release's build of its tests, without the bundles of its node. Its packages get their patches and fixed seeds. */
