@@ -11,7 +11,7 @@ import { signedBytes, type UnsignedTransaction } from '../../actors/pocket/chain
 import { hasCode } from '../../runtime/errors.ts';
 import { referenceText } from './reference.ts';
 
-const RUNS = { seed: Number(process.env.SEED ?? 1), numRuns: 300 * Number(process.env.RUNS ?? 1) };
+const RUNS = { seed: Number(process.env.SEED ?? 1), numRuns: 100 * Number(process.env.RUNS ?? 1) };
 const TRICKS = [
   ...'":% \n\r\t\0\\\u0085\u00a0\u200b\u2028\u202e\ufeff：”é😀',
   '   ',

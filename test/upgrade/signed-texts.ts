@@ -67,6 +67,9 @@ export async function readTextsWithRelease(network: TestNetwork, checkout: strin
     address: PAYEE,
     height: Number(height),
   });
-  assert.deepEqual([proven.header.header.height, proven.value?.tree === 'account' && proven.value.account.amount], [height, AMOUNT]);
+  assert.deepEqual(
+    [proven.header.header.height, proven.value?.tree === 'account' && proven.value.account.amount],
+    [height, AMOUNT],
+  );
   return hash;
 }

@@ -43,7 +43,9 @@ export async function sendHolderMessages(network: TestNetwork): Promise<void> {
   const client = new Client(network.node(2).rpc_url);
   const signer = signerFromKey((await loadKey(network.home(1).validatorKey)).seed);
   for (const message of holderMessages(signer.address)) await client.send(signer, message);
-  const { value: delegation } = await client.delegations({ delegator: signer.address, validator: signer.address }).next();
+  const { value: delegation } = await client
+    .delegations({ delegator: signer.address, validator: signer.address })
+    .next();
   assert.equal(delegation?.entries[0]?.amount, AMOUNT / 2n);
   assert.ok((await client.referendum(1))!.tally.yes >= AMOUNT / 2n - 1n);
   for (const { hex } of PAYEES) assert.equal(await client.balance(hex), 1n);
