@@ -32,6 +32,7 @@ import {
 import { assertPaid, relayDuring, SERVICE, serveBodies } from './relays.ts';
 import { stakeAnotherKey, transferDuring, transferThroughEach } from './released-clients.ts';
 import { RELEASED_NODE, ReleasedValidator } from './released-validator.ts';
+import { readRewardsWithRelease } from './rewards.ts';
 import { assertTextRefused, installWebhook, readTextsWithRelease } from './signed-texts.ts';
 import { crossVersions, switchTo, UPGRADE_HEIGHT } from './versions.ts';
 
@@ -142,10 +143,11 @@ await runScenario('upgrade', async (context) => {
       switchTo(network, owner, LATEST_VERSION, () => upgradeLastNode(network)),
     );
   });
-  await step('released programs work on blocks with signed texts, and all relays are paid', async () => {
+  await step('released programs work on blocks with signed texts and rewards, and all relays are paid', async () => {
     answered += await relayAcrossVersions(network);
     const hash = await readTextsWithRelease(network, latest);
     if (deposits) await network.until('the extension reports the deposit', () => deposits.includes(hash));
+    await readRewardsWithRelease(network, owner, latest);
     await assertPaid(network, answered, since);
     for (const role of roles) role.assertRunning();
     await endRoles();
