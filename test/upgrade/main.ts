@@ -29,6 +29,7 @@ import {
   upgradeLastNode,
   upgradeNodeByNode,
 } from './latest-release.ts';
+import { switchWithOutdatedSigner } from './outdated-signer.ts';
 import { assertPaid, relayDuring, SERVICE, serveBodies } from './relays.ts';
 import { stakeAnotherKey, transferDuring, transferThroughEach } from './released-clients.ts';
 import { RELEASED_NODE, ReleasedValidator } from './released-validator.ts';
@@ -160,4 +161,5 @@ await runScenario('upgrade', async (context) => {
   await step('all nodes stop before an unknown version', () => haltBeforeUnknownVersion(network, owner));
   await stop();
   await step('the exported state starts a new chain', () => restartFromExport(network));
+  await step('a released signer is reported before the switch', () => switchWithOutdatedSigner(context, latestBin));
 });
