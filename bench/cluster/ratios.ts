@@ -36,7 +36,7 @@ export function computeRatios<R extends Named>(
   const runtimes = names.filter((system) => system !== BASELINE);
   const pairs = [
     ...(names.includes(BASELINE) ? runtimes : []).map((one) => [one, BASELINE, `${one} ÷ ${BASELINE}`] as const),
-    ...runtimes.slice(1).map((one) => [runtimes[0]!, one, `The runtime alone: ${runtimes[0]} ÷ ${one}`] as const),
+    ...runtimes.slice(1).map((one) => [runtimes[0]!, one, `${runtimes[0]} ÷ ${one}`] as const),
   ];
   return headlines.flatMap(([figure, measurement, value]) =>
     pairs.flatMap(([one, other, systems]) => {
