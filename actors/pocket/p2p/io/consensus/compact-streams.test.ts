@@ -4,7 +4,15 @@ import { connectValidator } from '../../../../../test/raintree/faulty-validator.
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { decodePacket } from '../../core/compact/packets.ts';
-import { addressOfValidator, hexOf, startNode, type TestNode, until, untilValidators } from '../../testing/network.ts';
+import {
+  addressOfValidator,
+  clockWithDelays,
+  hexOf,
+  startNode,
+  type TestNode,
+  until,
+  untilValidators,
+} from '../../testing/network.ts';
 import { BLOCK_HASH, testDraft, testProposal, testTransactions } from '../../testing/proposals.ts';
 import { COMPACT_PROTOCOL, OFFER_PROTOCOL } from '../connections/outbound-stream.ts';
 
@@ -55,8 +63,10 @@ describe('a proposal of gossiped transactions', { concurrency: true }, () => {
   });
 
   it('costs a validator without the batch one request, and is not overtaken', async (t) => {
-    const leader = await startNode(t, { index: 0 });
-    const replica = await startNode(t, { index: 1, peers: [leader.address] });
+    // A message may overtake a proposal whose request takes two seconds, as it can on a starved machine.
+    const clock = clockWithDelays((delayMs) => (delayMs >= 2_000 ? 30 * delayMs : delayMs));
+    const leader = await startNode(t, { index: 0, clock });
+    const replica = await startNode(t, { index: 1, clock, peers: [leader.address] });
     await gossip(leader, replica);
     // Only the replica sees a commit, which releases the batch.
     leader.network.sender.broadcast(testProposal(TRANSACTIONS.toReversed()));
