@@ -51,18 +51,17 @@ function hideLock(liar: Liar, victim: SimulatedNode, revealMs: number): Behaviou
   };
 }
 
-function slowDown(world: World, victim: SimulatedNode) {
-  const delayed = new WeakSet<object>();
-  world.filterSent = (from, outbound) => {
-    if (from !== victim || delayed.has(outbound)) return outbound;
-    delayed.add(outbound);
-    world.after(VICTIM_DELAY_MS, () => world.post(from, outbound));
-    return [];
+/** @param stepMs how much longer the victim's messages take to each further validator */
+function slowDown(world: World, victim: SimulatedNode, stepMs: number) {
+  const carry = world.network.carry.bind(world.network);
+  world.network.carry = (from, to, ...rest) => {
+    const delayMs = from === victim ? VICTIM_DELAY_MS + stepMs * Math.max(0, to.index - 2) : 0;
+    world.after(delayMs, () => carry(from, to, ...rest));
   };
 }
 
 /** The most rounds with an honest leader that failed at one height. */
-function lostRounds({ validators = 7, revealMs = 0, version = 6, forgets = false }): number {
+function lostRounds({ validators = 7, revealMs = 0, stepMs = 0, version = 6, forgets = false }): number {
   const world = new World(modelKeys(validators), 1, {}, { version });
   // At height 1, the leaders are the validators 1, 2, 3 and so on.
   const isHostile = (index: number) => index % 2 === 1 && index < (2 * (validators - 1)) / 3;
@@ -71,7 +70,7 @@ function lostRounds({ validators = 7, revealMs = 0, version = 6, forgets = false
   for (const node of world.nodes.filter(({ options }) => options.liar)) {
     node.hooks = new Liar(node, world, world.random, new Coalition(), [(liar) => hideLock(liar, victim, revealMs)]);
   }
-  slowDown(world, victim);
+  slowDown(world, victim, stepMs);
   world.start();
   if (forgets)
     for (const { state } of world.honest) Object.defineProperty(state, 'reportedLock', { get: () => null, set() {} });
@@ -95,6 +94,10 @@ for (const [when, revealMs, rounds] of [
       assert.equal(lostRounds({ validators, revealMs }), rounds, `${validators} validators`);
   });
 }
+
+test('it costs one round also if that ends before the next leader hears from the locked validator', () => {
+  assert.equal(lostRounds({ validators: 4, stepMs: 400 }), 1);
+});
 
 test('with three phases it costs none, and without rule V17 one for each hostile leader', () => {
   assert.equal(lostRounds({ version: 5 }), 0);

@@ -9,7 +9,6 @@ import {
 } from '../../../chain/consensus/consensus.ts';
 import { encodeTimeoutCertificate } from '../../../chain/consensus/timeout-certificate.ts';
 import { addOwnBlock, getOrFetchBlock, preferSource } from '../commit/blocks.ts';
-import type { VerifiedQc } from '../rules.ts';
 import {
   ask,
   canRequest,
@@ -28,7 +27,7 @@ import { buildHeaderCertificates, lateVotesWaitMs } from './late-votes.ts';
 import { blockShare, currentBudget } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
 import { roundTimeMs } from './pacemaker.ts';
-import { rememberLock, stepAfter } from './phases.ts';
+import { highestPrepareQc, rememberLock, stepAfter } from './phases.ts';
 import { draftMessage, type UnsignedMessage } from './replica.ts';
 import { proposalDueMs } from './schedule.ts';
 
@@ -73,15 +72,13 @@ function waitUntil(s: State, lead: PlannedLead, dueMs: number) {
  * quorum.
  */
 function plan(s: State): PlannedLead | null {
-  const { round, newRounds, isInStep } = s.view;
+  const { newRounds, isInStep } = s.view;
   const newBlock: PlannedLead = { kind: 'planned', prepareQc: null, quorumMs: s.nowMs, dueMs: null };
   // No block can be prepared before round 0. A leader that may be behind still waits: if its signer has lost its
   // record, a proposal for an old height would be a double sign.
   if (isInStep && isLeaderOnlyView(s)) return newBlock;
   if (!s.rules.isQuorum(s.validators, newRounds)) return null;
-  const reported = newRounds.map((one) => one.prepareQc).filter((one): one is VerifiedQc => one !== null);
-  if (s.prepareQc) reported.push(s.prepareQc);
-  if (s.reportedLock && round > 0) reported.push(s.reportedLock);
+  const reported = [...newRounds.map((one) => one.prepareQc), highestPrepareQc(s)].filter((one) => one !== null);
   const prepareQc = s.rules.highest(reported);
   if (!prepareQc) return newBlock;
   const reporter = newRounds.find((one) => one.prepareQc === prepareQc);

@@ -8,10 +8,15 @@ export function stepAfter({ tip }: Pick<State, 'tip'>, { round, step }: { round:
 }
 
 /**
- * Rule V17. Keeps a prepareQC of this height that is also a lock, for the rounds that this validator leads. No quorum
- * had to store it, so the NEWROUND messages of such a round can all lack it.
+ * Rule V17. Keeps a prepareQC of this height that is also a lock. No quorum had to store it, so a leader could
+ * otherwise miss it in every round.
  */
 export function rememberLock(s: State, certified: VerifiedQc) {
   const { qc } = certified;
   if (qc.step === STEP_PREPARE && stepAfter(s, qc) === STEP_COMMIT) s.reportedLock ??= certified;
+}
+
+/** Rules V1 and V17. The prepareQC that this validator reports and builds on. Its own is never the older one. */
+export function highestPrepareQc({ prepareQc, reportedLock, view }: State): VerifiedQc | null {
+  return prepareQc ?? (view.round > 0 ? reportedLock : null);
 }

@@ -18,7 +18,7 @@ import { verifyJustifyQc } from './certificates.ts';
 import { ensureElectionProof } from './election.ts';
 import { isNewRoundOmitted } from './new-round.ts';
 import { enterView } from './pacemaker.ts';
-import { stepAfter } from './phases.ts';
+import { highestPrepareQc, stepAfter } from './phases.ts';
 import { type ValidProposal, validatePrepare } from './proposal.ts';
 
 /** A message waiting to be signed, with the QC that the signer requires for it. */
@@ -147,7 +147,7 @@ export function nextLateVote(s: State): UnsignedMessage | null {
 export function nextNewRound(s: State): UnsignedMessage | null {
   if (s.view.lastSignedPosition >= positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND })) return null;
   if (isNewRoundOmitted(s) || !ensureElectionProof(s)) return null;
-  const justify = s.prepareQc?.bytes ?? s.tip.commitQc;
+  const justify = highestPrepareQc(s)?.bytes ?? s.tip.commitQc;
   return { message: draftMessage(s, MESSAGE_PROPOSE, STEP_NEWROUND, { justify }), justify };
 }
 
