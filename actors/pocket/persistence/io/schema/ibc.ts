@@ -1,4 +1,5 @@
-import { ANY_HEIGHT } from './fragments.ts';
+import { DEFAULT_TOKEN } from '../../../chain/encoding/token-name.ts';
+import { ANY_HEIGHT, genesisSetting } from './fragments.ts';
 
 /** The condition that a key has a prefix, as a range of the index. No key has a character above `~`. */
 const startsWith = (key: string, prefix: string): string => `${key} >= ${prefix} and ${key} < ${prefix} || chr(127)`;
@@ -10,9 +11,11 @@ const latest = (tree: string, key: string, at = ANY_HEIGHT): string => `lateral 
 
 const amountIn = (value: string): string => `convert_from(${value}, 'UTF8')::numeric`;
 
-/** The path of a denomination. uPOKT has no entry, and is its own path. */
+const NATIVE_PATH = `'u' || lower(coalesce(${genesisSetting('token')}, '${DEFAULT_TOKEN}'))`;
+
+/** The path of a denomination. Only the network's own token has no entry. */
 const pathOf = (denom: string, at?: string): string =>
-  `coalesce((select d.facts->>'path' from ${latest('token', `'denom/' || ${denom}`, at)} d), ${denom})`;
+  `coalesce((select d.facts->>'path' from ${latest('token', `'denom/' || ${denom}`, at)} d), ${NATIVE_PATH})`;
 
 /** The tries `ibc` and `token`. */
 export const IBC = `
