@@ -1,4 +1,5 @@
 import { Command, Option } from 'commander';
+import { setTokenName } from '../actors/pocket/api/text/amounts.ts';
 import { versionWithCommit } from '../runtime/io/process/version.ts';
 import { groupOptions, HELP } from './help.ts';
 import { beginOutput, usageText } from './terminal/terminal.ts';
@@ -66,6 +67,7 @@ const COMMANDS: Readonly<Record<string, Loaders>> = {
  * @param asked the first argument; if it names a command, only that command is loaded
  */
 export async function program(asked = ''): Promise<Command> {
+  setTokenName(undefined);
   const potoroo = new Command('potoroo')
     .description('A blockchain node that restarts its own modules')
     .version(versionWithCommit())

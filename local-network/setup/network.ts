@@ -14,6 +14,7 @@ import {
   findEntriesProblem,
   newDevnetKey,
 } from '../../config/devnet.ts';
+import { pinGenesis } from '../../config/genesis-file.ts';
 import { createHome, writeConfig } from '../../config/home.ts';
 import { loadConfig, parseConfig, readConfigText } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
@@ -66,6 +67,8 @@ export interface NetworkOptions {
   readonly databaseUrl?: string;
   /** A file of genesis entries that override the defaults of a new network. */
   readonly genesis?: string | undefined;
+  /** The name of a new network's token. */
+  readonly token?: string | undefined;
   /** Undefined keeps the existing network, or means the latest version for a new one. */
   readonly protocolVersion?: number | undefined;
   /** Relay backends by service ID, in addition to the network's own API. */
@@ -138,6 +141,10 @@ function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStat
     throw differs('--database-url', withoutPassword(status.database_url));
   }
   if (genesis !== undefined) throw differs('its own genesis, not with --genesis', genesis);
+  if (options.token !== undefined) {
+    const { token } = pinGenesis(homeLayout(layout.home(1)).genesis).genesis;
+    if (options.token !== token) throw differs('--token', token);
+  }
   const began = status.governance === undefined ? 1 : RULES_SINCE.governance;
   if ((options.protocolVersion ?? began) !== began) throw differs('--protocol-version', began);
   const unknown = Object.keys(services).find((id) => status.relays?.services[id] === undefined);
@@ -186,8 +193,9 @@ function atRest(ports: readonly NodePorts[]) {
 }
 
 async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
-  const { validators = 4, rehearsal } = options;
-  const entries = options.genesis === undefined ? NO_ENTRIES : readEntries(options.genesis);
+  const { validators = 4, rehearsal, token } = options;
+  const given = options.genesis === undefined ? NO_ENTRIES : readEntries(options.genesis);
+  const entries: GenesisEntries = { ...given, values: { ...given.values, ...(token && { token }) } };
   removeUnfinished(layout);
   mkdirSync(layout.directory, { recursive: true });
   writeFileSync(layout.unfinished, '');

@@ -1,10 +1,12 @@
 import { randomInt } from 'node:crypto';
 import { InvalidArgumentError, Option } from 'commander';
+import { DEFAULT_TOKEN } from '../../../actors/pocket/chain/encoding/token-name.ts';
 import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
 import { CHAOS_MODES, type ChaosMode } from '../../../local-network/chaos/plan.ts';
 import { type NodeCommand, sendNodeCommand } from '../../../local-network/control.ts';
 import { isIbcLocalnet, localnetLayout } from '../../../local-network/files.ts';
 import { parseDatabaseUrl } from '../../../runtime/io/postgres/url.ts';
+import { tokenOption } from '../../client/amount.ts';
 import { DEFAULT_REHEARSAL } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { SCRIPT } from '../../script.ts';
@@ -34,6 +36,7 @@ interface Flags {
   dir: string;
   databaseUrl?: string;
   genesis?: string;
+  token?: string;
   rehearse?: string;
   protocolVersion?: string;
   service: Record<string, string>;
@@ -94,9 +97,10 @@ export function localnetCommand(): Command {
         '--rehearse <network>',
         'run the network file of a real network with throwaway keys, by default in ./rehearsal',
       )
-        .conflicts(['validators', 'genesis', 'protocolVersion', 'service', 'sample', 'load', 'ibc'])
+        .conflicts(['validators', 'genesis', 'token', 'protocolVersion', 'service', 'sample', 'load', 'ibc'])
         .implies({ dir: DEFAULT_REHEARSAL }),
     )
+    .addOption(tokenOption(`${DEFAULT_TOKEN} for a new network`))
     .addOption(protocolVersionOption())
     .option(
       '--service <id=url>',
@@ -170,6 +174,7 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
         sentries: flags.sentries,
         databaseUrl,
         genesis: flags.genesis,
+        token: flags.token,
         protocolVersion: flags.protocolVersion === undefined ? undefined : Number(flags.protocolVersion),
         services: flags.service,
         relays: flags.relays,
