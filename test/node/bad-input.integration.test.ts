@@ -497,7 +497,7 @@ async function checkAfterAllInput(): Promise<void> {
   const ofLevel = (...levels: string[]) => entries.filter(({ level }) => levels.includes(level));
   assert.deepEqual(ofLevel('error', 'fatal'), []);
   assert.ok(ofLevel('warn').length < 10, JSON.stringify(ofLevel('warn')));
-  const other = ofLevel('info').filter(({ msg }) => !['block committed', 'migrating the schema'].includes(msg));
+  const other = ofLevel('info').filter(({ msg }) => !['block committed', 'creating the schema'].includes(msg));
   assert.ok(other.length < 30, `${other.length} lines`);
   for (const secret of secrets()) assert.equal(log.includes(secret), false);
 

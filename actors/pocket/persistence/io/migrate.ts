@@ -93,7 +93,8 @@ export async function createSchemaLike(
     );
   }
   await withReaderSchemaRebuilt(tx, schema, async () => {
-    for (const migration of MIGRATIONS.slice(0, applied.length)) await apply(tx, migration, log);
+    log.info({ schema }, 'creating the schema');
+    for (const migration of MIGRATIONS.slice(0, applied.length)) await apply(tx, migration);
   });
 }
 
@@ -132,8 +133,10 @@ async function applyBatch(
     (batch.length > 0 || !(await hasDefinitions(tx, definitions, schema)));
   if (batch.length === 0 && !needsDefinitions) return next;
   await withReaderSchemaRebuilt(tx, schema, async () => {
+    if (isNew) log.info({ schema }, 'creating the schema');
     for (const migration of batch) {
-      await (isNew || slow.has(migration) ? apply(tx, migration, log) : applyQuickly(tx, migration, log));
+      if (!isNew) log.info({ version: migration.version, name: migration.name }, 'migrating the schema');
+      await (isNew || slow.has(migration) ? apply(tx, migration) : applyQuickly(tx, migration));
     }
     if (needsDefinitions) await applyDefinitions(tx, definitions, log);
   });
@@ -141,9 +144,9 @@ async function applyBatch(
 }
 
 /** @throws SlowMigration */
-async function applyQuickly(tx: Transaction, migration: Migration, log: Logger): Promise<void> {
+async function applyQuickly(tx: Transaction, migration: Migration): Promise<void> {
   await tx().unsafe(`set local statement_timeout = ${QUICK_STATEMENT_MS}`);
-  await apply(tx, migration, log).catch((error: unknown) => {
+  await apply(tx, migration).catch((error: unknown) => {
     throw hasCode(error, QUERY_CANCELED) ? new SlowMigration(migration) : error;
   });
   await tx()`set local statement_timeout = 0`;
@@ -221,8 +224,7 @@ export function requireKnownMigrations(
   }
 }
 
-async function apply(tx: Transaction, migration: Migration, log: Logger): Promise<void> {
-  log.info({ version: migration.version, name: migration.name }, 'migrating the schema');
+async function apply(tx: Transaction, migration: Migration): Promise<void> {
   try {
     await tx().unsafe(migration.sql);
   } catch (cause) {
