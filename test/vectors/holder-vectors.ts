@@ -101,7 +101,7 @@ export function isHolderVectors(content: object): content is HolderVectors {
 
 export function checkHolderVectors({ result_codes, referendum_address, scenarios }: HolderVectors, tally: Tally): void {
   for (const [name, code] of Object.entries(result_codes))
-    tally.check('result codes', name, () => assert.equal(toResult(new CodedError(name, '')).code, code));
+    tally.check('result codes', name, () => assert.equal(toResult(new CodedError(name, ''), 'POKT').code, code));
   tally.check('referendum address', 'hex', () => assert.equal(toHex(REFERENDUM_ADDRESS), referendum_address));
   for (const [name, scenario] of Object.entries(scenarios)) checkScenario(name, scenario, tally);
 }

@@ -1,5 +1,6 @@
 import type { Logger } from 'pino';
 import { toErrorRecord } from '../../../runtime/errors.ts';
+import { tokenName } from '../api/text/amounts.ts';
 import { compareBytes, fromHex } from '../chain/encoding/hex.ts';
 import { hasRule } from '../chain/governance/versions.ts';
 import { computeDraw, drawnPosition, needsProof } from '../chain/relays/claim-draw.ts';
@@ -123,7 +124,7 @@ export class Claimer {
     if (worth <= fee && !this.#options.belowFee) {
       return this.#lose(
         work,
-        `worth ${worth} uPOKT, which does not exceed the claim fee of ${fee} (see servicer.claim_below_fee)`,
+        `worth ${worth} u${tokenName()}, which does not exceed the claim fee of ${fee} (see servicer.claim_below_fee)`,
       );
     }
     if (tip.height < windows.claimClose) {
@@ -309,7 +310,7 @@ export class Claimer {
     // Fines for claims that were settled later in the block may have lowered the stake.
     const before = (await api.stakeAt(servicer, height - 1n)) ?? after;
     if (before - fined >= fine) return null;
-    return `the chain returned the amount to the application: the stake was below the possible fine of ${fine} uPOKT. Raise the stake`;
+    return `the chain returned the amount to the application: the stake was below the possible fine of ${fine} u${tokenName()}. Raise the stake`;
   }
 
   async #lose(work: PendingClaim, why: string): Promise<void> {

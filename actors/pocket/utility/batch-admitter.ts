@@ -68,7 +68,7 @@ export class BatchAdmitter {
     const { recent } = mempoolSync;
     const batch = await this.#verifier.hash(splitByteList(transactions), recent);
     batch.keepIn(recent);
-    const admission = new Admission(batch, source, mempoolSync.mempool);
+    const admission = new Admission(batch, source, mempoolSync.mempool, mempoolSync.rules.token);
     await this.#verifier.decode(batch, (index, error) => admission.refuse(index, error));
     await admission.inSteps(mempoolSync.rules, mempoolSync.nextHeight, async () => {
       await blocks?.idle();

@@ -7,7 +7,7 @@ import { DEFAULT_TOKEN, renameToken, TOKEN_NAME } from '../../chain/encoding/tok
 const DECIMALS = 6;
 const TYPED = /^(?<whole>0|[1-9]\d{0,99})(?:\.(?<fraction>\d{1,99}))?(?:\s?(?<unit>[uµ]?[a-z]{3,8}))?$/i;
 
-/** A command or a page serves one network, so the name is set once and not passed to every caller. */
+/** A command, a page or a relay role's thread serves one network, so the name is set once and not passed to every caller. */
 let token = DEFAULT_TOKEN;
 
 /** Names the token for everything in this file. A node's answer is not trusted: an invalid name means the default. */

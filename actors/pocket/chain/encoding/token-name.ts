@@ -6,7 +6,7 @@ export const TOKEN_NAME = /^[A-Z]{3,8}$/;
 export const TOKEN_NAME_FIX = 'expected 3 to 8 upper-case letters';
 
 /** `POKT` and `uPOKT` as words, and `pokt` and `upokt` after a number. Alone, `upokt` is the identifier. */
-const DEFAULT_UNIT = /(?<=\bu?)POKT\b|(?<=\b\d+u?)pokt\b/g;
+const DEFAULT_UNIT = /(?<=\bu?)POKT\b|(?<=\b\d+(?: ?u)?)pokt\b/g;
 
 /** Rewrites the units in a text that was written for the default token. */
 export function renameToken(text: string, token: string): string {

@@ -1,6 +1,8 @@
 import { orNull } from '../../../../runtime/errors.ts';
 import { getGovernance } from '../../api/routes/governance/governance.ts';
 import { getHealth } from '../../api/routes/node.ts';
+import { DEFAULT_TOKEN } from '../../chain/encoding/token-name.ts';
+import { nativePath } from '../../chain/ibc/packet.ts';
 import type { PotorooChain } from '../io/potoroo-chain.ts';
 import { type Checks, checkFunds, checkHead, type Purpose } from './finding.ts';
 
@@ -26,9 +28,9 @@ export function potorooChecks(chain: PotorooChain, purpose: Purpose): Checks {
     },
     async balance() {
       const funds = await orNull(chain.funds(), 'PARAM_NOT_FOUND');
-      return funds === null
-        ? ['warning', 'The fee is unknown while the feature ibc is off.']
-        : checkFunds(funds, purpose);
+      if (funds === null) return ['warning', 'The fee is unknown while the feature ibc is off.'];
+      const { token = DEFAULT_TOKEN } = await chain.api.call(getHealth);
+      return checkFunds({ ...funds, denom: nativePath(token) }, purpose);
     },
   };
 }

@@ -3,6 +3,7 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { type CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { getHealth } from '../../api/routes/node.ts';
+import { setTokenName } from '../../api/text/amounts.ts';
 import { NETWORK_ID } from '../../chain/encoding/canonical.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { ChainRules } from './chain-rules.ts';
@@ -112,6 +113,7 @@ export class ChainView {
       convertAnswer('health', () => assert((height < 0n || timeMs >= 0) && hasValidId));
       if (network_id !== undefined && !this.#follows(network_id, height)) return;
       this.#isUnreachable = false;
+      setTokenName(health.token);
       // A lower block comes from a node that is behind, unless it is newer: then the chain was rolled back.
       if (height > this.#height || (height >= 0n && height < this.#height && timeMs > this.#blockTimeMs)) {
         await this.#rules.update(height, params_hash);

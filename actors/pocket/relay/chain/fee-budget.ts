@@ -1,4 +1,5 @@
 import { getBalance } from '../../api/routes/holders/accounts.ts';
+import { tokenName } from '../../api/text/amounts.ts';
 import type { Params } from '../../chain/governance/protocol-state.ts';
 import { submissionFees } from '../../chain/transactions/fees.ts';
 import { type Caller, PINNED } from './node-api.ts';
@@ -44,7 +45,7 @@ export class FeeBudget {
     const balance = needed === 0n ? 0n : (this.#balances.get(address) ?? (await this.#fetchBalance(address)));
     if (needed > 0n) this.#balances.set(address, balance);
     if (balance < needed)
-      return `the balance of ${balance} uPOKT does not cover the ${needed} uPOKT of fees, proofs included`;
+      return `the balance of ${balance} u${tokenName()} does not cover the ${needed} u${tokenName()} of fees, proofs included`;
     this.reservePending(address);
     return null;
   }

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
 import { INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
+import { renameToken } from '../../chain/encoding/token-name.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
 import { getHttpStatus, RPC_ERRORS } from '../errors.ts';
@@ -48,7 +49,11 @@ export function describeError(options: ApiOptions, route: string | undefined, er
   if (status === 500) options.log.error({ err: error, route }, 'request failed');
   const retryAfter = status === 503 || status === 504 ? RETRY_AFTER_S : null;
   const details = code === 'TX_NOT_FOUND' && { searched: data?.searched };
-  return { status, retryAfter, body: { code, message: message.slice(0, MESSAGE_LENGTH), ...details } };
+  return {
+    status,
+    retryAfter,
+    body: { code, message: renameToken(message.slice(0, MESSAGE_LENGTH), options.token), ...details },
+  };
 }
 
 export function sendError(options: ApiOptions, reply: FastifyReply, error: unknown): FastifyReply {

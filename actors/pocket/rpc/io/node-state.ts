@@ -1,5 +1,5 @@
 import type { Health } from '../../api/routes/node.ts';
-import { DEFAULT_TOKEN } from '../../chain/encoding/token-name.ts';
+import { DEFAULT_TOKEN, renameToken } from '../../chain/encoding/token-name.ts';
 import type { ConsensusState } from '../../consensus/protocol.ts';
 import { isForeignOutput } from '../../relay/chain/output-monitor.ts';
 import type { DeliveryStatus } from '../../utility/protocol.ts';
@@ -34,6 +34,7 @@ export function createNodeState(context: ApiContext): NodeState {
   const validator = latestValidator(context);
   const delivery = latestDelivery(context);
   const warnings = cached(clock, WARNINGS_CACHE_MS, () => askWarnings(context));
+  const inOwnToken = (text: string): string => renameToken(text, context.token);
   return {
     health: cached(clock, HEALTH_CACHE_MS, async () => {
       const [health, found] = await Promise.all([
@@ -42,11 +43,12 @@ export function createNodeState(context: ApiContext): NodeState {
       ]);
       return {
         ...health,
+        reasons: health.reasons.map(inOwnToken),
         network_id: context.networkId,
         address_prefix: context.addressPrefix,
         ...(context.token !== DEFAULT_TOKEN && { token: context.token }),
         ...(!context.config.diagnostics && { diagnostics: false }),
-        ...(found.length > 0 && { warnings: found }),
+        ...(found.length > 0 && { warnings: found.map(inOwnToken) }),
       };
     }),
     consensus: cached(clock, STATE_CACHE_MS, () => consensus.ask('state', {})),

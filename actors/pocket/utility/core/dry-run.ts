@@ -61,7 +61,7 @@ export function dryRun(batch: TransactionBatch, next: DryRunBlock, scratch: Memp
   try {
     ledger.admit(prepared, replayed.length > 0);
   } catch (error) {
-    return refused(toResult(error));
+    return refused(toResult(error, rules.token));
   }
   const { code, error: text } = ledger.apply(prepared, 0);
   const paidFor = (wanted: BalanceCause['reason']): bigint =>
@@ -82,7 +82,7 @@ export function dryRun(batch: TransactionBatch, next: DryRunBlock, scratch: Memp
 /** The steps of `BatchAdmitter`, without the signature. */
 function admit(batch: TransactionBatch, next: DryRunBlock, scratch: Mempool): Admission {
   const { rules, height } = next;
-  const admission = new Admission(batch, 'submit', scratch);
+  const admission = new Admission(batch, 'submit', scratch, rules.token);
   admission.precheck(rules, height);
   if (admission.remaining().length === 0) return admission;
   try {

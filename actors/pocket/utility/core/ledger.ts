@@ -287,7 +287,7 @@ export class BlockLedger {
     try {
       return { code: RESULT_OK, message: isMetered ? this.#executeMetered(prepared) : this.#execute(prepared) };
     } catch (error) {
-      return toResult(error);
+      return toResult(error, this.#state.rules.token);
     }
   }
 

@@ -1,4 +1,5 @@
 import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
+import { renameToken } from '../../chain/encoding/token-name.ts';
 import {
   RESULT_COMMITTED,
   RESULT_DUPLICATE,
@@ -139,12 +140,15 @@ export const RESULT_CODES: Readonly<Record<string, number>> = {
   QUORUM_AT_RISK: 450,
 };
 
-/** The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown. */
-export function toResult(error: unknown): { code: number; message: string } {
+/**
+ * The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown.
+ * @param token replaces POKT in the message. It never changes on a chain, so all nodes store the same text.
+ */
+export function toResult(error: unknown, token: string): { code: number; message: string } {
   const record: ErrorRecord = toErrorRecord(error);
   const code = RESULT_CODES[record.code];
   if (code === undefined) throw error;
-  return { code, message: `${record.code}: ${record.message}` };
+  return { code, message: `${record.code}: ${renameToken(record.message, token)}` };
 }
 
 /** Rejections that may not recur once there is room or the account has received funds. */

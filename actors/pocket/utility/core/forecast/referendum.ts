@@ -29,6 +29,6 @@ export function forecastExecution(prepared: PreparedTransaction, next: NextBlock
     beginBlock(next).tryOutReferendum(execution);
     return { code: RESULT_OK, message: '' };
   } catch (error) {
-    return toResult(error);
+    return toResult(error, next.rules.token);
   }
 }

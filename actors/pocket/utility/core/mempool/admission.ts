@@ -4,6 +4,7 @@ import { ABSENT } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import { DEFAULT_TOKEN } from '../../../chain/encoding/token-name.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { findIbcObstacle } from '../../../chain/ibc/ibc-feature.ts';
 import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
@@ -76,13 +77,15 @@ export class Admission {
   readonly codes: Uint16Array;
   readonly #source: Source;
   readonly #mempool: Mempool;
+  readonly #token: string;
   readonly #refusals: Refusal[] = [];
   /** For a duplicate, the hash of the version that is kept. */
   readonly #hashes: HashList;
   /** The indexes that are being admitted. */
   #step: BatchRange;
 
-  constructor(batch: TransactionBatch, source: Source, mempool: Mempool) {
+  constructor(batch: TransactionBatch, source: Source, mempool: Mempool, token = DEFAULT_TOKEN) {
+    this.#token = token;
     this.batch = batch;
     this.codes = new Uint16Array(batch.count);
     this.#source = source;
@@ -136,7 +139,7 @@ export class Admission {
 
   /** @param error is thrown again unless it has a result code */
   refuse(index: number, error: unknown): void {
-    const { code, message } = toResult(error);
+    const { code, message } = toResult(error, this.#token);
     this.codes[index] = code;
     this.#refusals.push({ index, code, message });
   }
