@@ -5,6 +5,8 @@ export interface HomeLayout {
   readonly home: string;
   readonly config: string;
   readonly genesis: string;
+  /** The network that commands use if the home has no node, 0600. */
+  readonly rememberedNetwork: string;
   /** Directory of keys, 0700. */
   readonly keys: string;
   readonly validatorKey: string;
@@ -56,6 +58,7 @@ export function homeLayout(directory: string): HomeLayout {
     home,
     config: join(home, 'config.json'),
     genesis: join(home, 'genesis.json'),
+    rememberedNetwork: join(home, 'remembered-network.json'),
     keys: join(home, 'keys'),
     validatorKey: join(home, 'keys', 'validator.json'),
     signer: join(home, 'signer'),

@@ -58,6 +58,7 @@ export const CLI_ERRORS = {
   DEVNET_INCOMPLETE: 'The genesis of a DevNet exists, but the Secret of one of its keys was deleted.',
   NETWORK_FILE_INVALID:
     "A network file, a founder's entry or the balances have a mistake. The message names the file and the line.",
+  NETWORK_NOT_REMEMBERED: 'The home remembers no network. Save one with `potoroo network use URL`.',
   PEERS_UNKNOWN: 'No node of the network announces an address that this machine can reach.',
   SERVICE_URL_UNKNOWN: 'The configuration of the node contains no address that other machines can reach.',
   PAYMENTS_INVALID: 'The file of `account send-many` has a bad row or an ambiguous amount. Nothing was signed.',

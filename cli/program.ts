@@ -1,5 +1,4 @@
-import { Command, Option } from 'commander';
-import { setTokenName } from '../actors/pocket/api/text/amounts.ts';
+import { Command, CommanderError, Option, type OutputConfiguration } from 'commander';
 import { versionWithCommit } from '../runtime/io/process/version.ts';
 import { groupOptions, HELP } from './help.ts';
 import { beginOutput, usageText } from './terminal/terminal.ts';
@@ -12,6 +11,7 @@ type Loaders = Readonly<Record<string, () => Promise<Command>>>;
 /** By heading, in the order of the help text. */
 const COMMANDS: Readonly<Record<string, Loaders>> = {
   'Hold and use tokens:': {
+    network: async () => (await import('./commands/network/command.ts')).networkCommand(),
     keys: async () => (await import('./commands/keys/command.ts')).keysCommand(),
     account: async () => (await import('./commands/account/command.ts')).accountCommand(),
     stake: async () => (await import('./commands/stake/command.ts')).stakeCommand(),
@@ -66,14 +66,13 @@ const COMMANDS: Readonly<Record<string, Loaders>> = {
  * Builds the command tree. It is used both to run commands and to generate the CLI reference.
  * @param asked the first argument; if it names a command, only that command is loaded
  */
-export async function program(asked = ''): Promise<Command> {
-  setTokenName(undefined);
+export async function program(asked = '', output: OutputConfiguration = {}): Promise<Command> {
   const potoroo = new Command('potoroo')
     .description('A blockchain node that restarts its own modules')
     .version(versionWithCommit())
     .configureHelp(HELP)
     .exitOverride()
-    .configureOutput({ outputError: (text, write) => write(usageText(text)) })
+    .configureOutput({ ...output, outputError: (text, write) => write(usageText(text)) })
     .showHelpAfterError('(run with --help for usage)')
     .addHelpText(
       'after',
@@ -102,6 +101,27 @@ Exit codes: 0 success, 1 failure, 2 usage error. Every error message begins with
   potoroo.commandsGroup('Other:').helpCommand('help [command]', 'Show the help of a command');
   potoroo.hook('preAction', (_, command) => beginOutput(command.optsWithGlobals<{ field?: string }>().field));
   return potoroo;
+}
+
+/** Runs a command line. Help is held back until the name of the token is known. Commander throws after any output. */
+export async function runProgram(args: readonly string[]): Promise<void> {
+  const held = { stdout: '', stderr: '' };
+  const hold = (stream: keyof typeof held) => (text: string) => {
+    held[stream] += text;
+  };
+  const potoroo = await program(args[0], { writeOut: hold('stdout'), writeErr: hold('stderr') });
+  try {
+    await potoroo.parseAsync(args, { from: 'user' });
+  } catch (error) {
+    const isHelp = error instanceof CommanderError && error.code.startsWith('commander.help');
+    for (const stream of ['stdout', 'stderr'] as const) {
+      let text = held[stream];
+      if (isHelp && /pokt/i.test(text))
+        text = await (await import('./client/network/help-text.ts')).withNetworkUnits(text, args);
+      if (text !== '') process[stream].write(text);
+    }
+    throw error;
+  }
 }
 
 /** Every command that has `--json` also gets `--field`. */

@@ -1,6 +1,6 @@
 import { CodedError } from '../runtime/errors.ts';
 import { refuseDebugSignal } from '../runtime/io/process/debugger.ts';
-import { program } from './program.ts';
+import { runProgram } from './program.ts';
 import { reportError } from './terminal/terminal.ts';
 
 /** Runs the command that this process's arguments name, and exits. */
@@ -11,8 +11,7 @@ export async function runCommandLine(): Promise<never> {
   // Errors outside the command's own promise chain also end in a coded line.
   process.on('uncaughtException', (error) => process.exit(reportError(error)));
   try {
-    const potoroo = await program(process.argv[2]);
-    await potoroo.parseAsync(process.argv);
+    await runProgram(process.argv.slice(2));
   } catch (error) {
     process.exitCode = reportError(await withSuggestion(error));
   }

@@ -58,7 +58,8 @@ export async function prefixFor(texts: readonly string[], flags: TargetFlags): P
 }
 
 export async function nodeAddressPrefix(flags: TargetFlags): Promise<string> {
-  const { url, home } = resolveNode(flags);
+  const { url, home, remembered } = resolveNode(flags);
+  if (remembered !== undefined) return remembered.address_prefix;
   try {
     return await withClient(url, (client) => client.addressPrefix());
   } catch (error) {

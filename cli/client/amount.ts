@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { parseTokens } from '../../actors/pocket/api/text/amounts.ts';
-import { DEFAULT_TOKEN, TOKEN_NAME, TOKEN_NAME_FIX } from '../../actors/pocket/chain/encoding/token-name.ts';
+import { TOKEN_NAME, TOKEN_NAME_FIX } from '../../actors/pocket/chain/encoding/token-name.ts';
 import { NATIVE_DENOM } from '../../actors/pocket/chain/ibc/packet.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { usageError } from '../terminal/terminal.ts';
@@ -19,7 +19,7 @@ export function parseAmountOrAll(text: string, denom?: string): bigint | 'all' {
 }
 
 /** --token, for a command that asks no node. */
-export function tokenOption(standard = `that of the home, else ${DEFAULT_TOKEN}`): Option {
+export function tokenOption(standard = 'that of the home'): Option {
   return new Option('--token <name>', `name of the network's token (default: ${standard})`).argParser((text) => {
     if (TOKEN_NAME.test(text)) return text;
     throw usageError(`--token is invalid: ${TOKEN_NAME_FIX}`);

@@ -1,5 +1,5 @@
 import type { DryRunResult } from '../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { formatTokens } from '../../actors/pocket/api/text/amounts.ts';
+import { formatTokens, tokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { messagesRunBy } from '../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
@@ -42,7 +42,8 @@ export async function showCost(
   const chain = RecentChain.of(client);
   const bytePrice = (await chain.health()).stateSize?.bytePrice ?? 0n;
   const cost = forecast?.result_code === 0 ? forecast.cost : null;
-  const growth = cost === null && bytePrice > 0n ? `, plus ${bytePrice} uPOKT for each byte of new state` : '';
+  const growth =
+    cost === null && bytePrice > 0n ? `, plus ${bytePrice} u${tokenName()} for each byte of new state` : '';
   const exceedsFee = cost !== null && cost.total !== cost.fee;
   if (!isReviewed && !exceedsFee && growth === '') return;
   const now = exceedsFee ? `the cost is ${formatCost(cost)}` : `the fee is ${formatTokens(fee)}${growth}`;

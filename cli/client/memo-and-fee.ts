@@ -1,8 +1,9 @@
 import { Option } from 'commander';
-import { parseTokens } from '../../actors/pocket/api/text/amounts.ts';
+import { parseTokens, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/encoding/memo.ts';
 import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
 import { usageError } from '../terminal/terminal.ts';
+import { TokenDependentOption } from './network/token.ts';
 
 export interface MemoAndFeeFlags {
   memo?: string | undefined;
@@ -23,11 +24,11 @@ export function memoOption(): Option {
 export function maxFeeOption(): Option {
   const description =
     'the most to pay in fees, state growth included, such as 0.02pokt, or `none` (default: twice the current cost, from protocol version 4 on)';
-  return new Option('--max-fee <amount>', description).argParser((text) => {
+  return new TokenDependentOption('--max-fee <amount>', description, (text) => {
     if (text === 'none') return text;
     const amount = parseTokens(text);
     if (amount > 0n && amount < 2n ** 64n) return amount;
-    throw usageError('--max-fee must be above 0 and below 2^64 uPOKT. For no limit, pass `none`');
+    throw usageError(withTokenName('--max-fee must be above 0 and below 2^64 uPOKT. For no limit, pass `none`'));
   });
 }
 

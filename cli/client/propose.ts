@@ -6,7 +6,7 @@ import { propose } from '../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { note, usageError } from '../terminal/terminal.ts';
 import type { Sender } from './sender.ts';
-import { noteWithDates } from './text/dates.ts';
+import { noteWithDates, readPeriods } from './text/dates.ts';
 
 /** A group in the place of the account that signs a message. */
 export function groupSender(address: string): Sender {
@@ -53,9 +53,8 @@ export async function toProposal(
     );
   }
   if (threshold > 1 || delayBlocks > 0n) {
-    note(
-      `this proposes the message. It needs ${threshold} approvals, including this one, and then ${delayBlocks} blocks`,
-    );
+    const delay = (await readPeriods(client))(delayBlocks);
+    note(`this proposes the message. It needs ${threshold} approvals, including this one, and then ${delay}`);
     if (activation !== 0n) await noteWithDates(client, `it must be executed before height ${activation}`);
     if (message.type === 'utility.MessageTransfer') {
       note(

@@ -1,6 +1,9 @@
-import { type NodeClient, withClient } from '../../sdk/node/node-client.ts';
+import { setTokenName } from '../../actors/pocket/api/text/amounts.ts';
+import type { NodeClient } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
-import { type CommonFlags, parseHeightArgument, resolveNodeUrl, withHeight, withNode } from './resolve-node.ts';
+import { connect } from './network/connect.ts';
+import { learnTokenFromNode } from './network/token.ts';
+import { type CommonFlags, parseHeightArgument, resolveNode, withHeight, withNode } from './resolve-node.ts';
 
 export interface QueryFlags extends CommonFlags {
   height?: string;
@@ -17,7 +20,21 @@ export async function queryNode<T>(
   query: (client: NodeClient, height: number) => Promise<T>,
 ): Promise<T> {
   const height = parseHeightArgument(flags.height);
-  return withClient(resolveNodeUrl(flags), (client) => query(client, height));
+  return withQueryClient(flags, (client) => query(client, height));
+}
+
+/** Connects to the selected node. Only text needs the token's name, which costs a request. */
+export function withQueryClient<T>(
+  flags: CommonFlags,
+  use: (client: NodeClient) => Promise<T>,
+  needsToken = !flags.json,
+): Promise<T> {
+  const node = resolveNode(flags);
+  return connect(node, async (client) => {
+    if (node.remembered !== undefined) setTokenName(node.remembered.token);
+    else if (needsToken) await learnTokenFromNode(client);
+    return use(client);
+  });
 }
 
 /** As `queryNode`, for several requests. Different nodes may answer them, so all name one height. */

@@ -8,6 +8,7 @@ import {
   ADDRESS_PREFIX_FIX,
   DEFAULT_ADDRESS_PREFIX,
 } from '../../actors/pocket/chain/encoding/address-text.ts';
+import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { loadConfig } from '../../config/load.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
 import { CodedError } from '../../runtime/errors.ts';
@@ -20,6 +21,7 @@ import { readPublishedUrl } from '../process/run-files.ts';
 import { parseHex32 } from '../terminal/arguments.ts';
 import { noteOnce, usageError } from '../terminal/terminal.ts';
 import { runningStatus, servesAll } from './local-target.ts';
+import { type RememberedNetwork, readRememberedNetwork, usesRememberedNetwork } from './network/remembered.ts';
 
 /** The default RPC URL. */
 const DEFAULT_NODE = 'http://127.0.0.1:50832';
@@ -33,6 +35,7 @@ export const USING_LOCALNET = `using the local network in ./${DEFAULT_LOCALNET}`
  * - `--node URL`: the node that answers there; `--node URL,URL`: the first that is up to date; `--node 2`: the second
  *   node of the local network in `--dir`.
  * - `--dir D` alone: the first running node of that local network.
+ * - A home without a node: the network that `potoroo network use` has saved in it.
  * - No option and no default home: the local network that runs in `./localnet`, else the default URL.
  *
  * A home is resolved to a URL for commands that query a node, and a URL to a home for commands that need its files.
@@ -46,6 +49,15 @@ export interface TargetFlags {
   passwordFile?: string;
   addressPrefix?: string;
   networkId?: string;
+  token?: string;
+}
+
+export interface SelectedNode {
+  /** One URL, or a list for NodeClient. */
+  readonly url: string;
+  /** The node's home, if it was found through one. */
+  readonly home: HomeLayout | null;
+  readonly remembered?: RememberedNetwork;
 }
 
 /** The options of a command that selects a node and has `--json`. */
@@ -85,6 +97,11 @@ function userHome(): string {
 /** True if the default home exists. */
 export function hasDefaultHome(): boolean {
   return isHome(homeLayout(defaultHome()));
+}
+
+/** True if the default home has a node, or remembers a network. */
+export function hasDefaultNetwork(): boolean {
+  return hasDefaultHome() || usesRememberedNetwork(homeLayout(defaultHome()));
 }
 
 /** Throws for a home that cannot be read, so that it is not reported as missing. */
@@ -136,8 +153,8 @@ export function resolveHomeToRead(flags: TargetFlags): HomeLayout {
   return resolveHome({ dir: DEFAULT_LOCALNET });
 }
 
-/** Like resolveNodeUrl, but also returns the home if the node was found through one. */
-export function resolveNode({ home, node, dir }: TargetFlags): { url: string; home: HomeLayout | null } {
+/** The node that the flags select, for `connect`. @throws as resolveNodeUrl */
+export function resolveNode({ home, node, dir }: TargetFlags): SelectedNode {
   if (node !== undefined) {
     return { url: isNumber(node) ? nodeInNetwork(node, dir).rpc_url : checkedUrl(node), home: null };
   }
@@ -145,6 +162,14 @@ export function resolveNode({ home, node, dir }: TargetFlags): { url: string; ho
   if (impliesLocalnet({ home })) {
     noteOnce(USING_LOCALNET);
     return { url: runningNode(DEFAULT_LOCALNET).rpc_url, home: null };
+  }
+  const remembered = readRememberedNetwork(homeLayout(home ?? defaultHome()));
+  if (remembered !== null) {
+    if (home === undefined && runningStatus(localnetLayout(DEFAULT_LOCALNET)) !== null)
+      noteOnce(
+        `using the remembered network ${remembered.network_id}. For the local one, pass --dir ${DEFAULT_LOCALNET}`,
+      );
+    return { url: remembered.url, home: null, remembered };
   }
   // A user without a home talks to a node that someone else runs on this machine.
   if (home === undefined && !hasDefaultHome()) return { url: DEFAULT_NODE, home: null };
@@ -155,7 +180,7 @@ export function resolveNode({ home, node, dir }: TargetFlags): { url: string; ho
 /** True if nothing selects a node, and a local network runs in the default directory. */
 function impliesLocalnet({ home, node, dir }: TargetFlags): boolean {
   const isSelected = (home ?? node ?? dir) !== undefined;
-  return !isSelected && runningStatus(localnetLayout(DEFAULT_LOCALNET)) !== null && !hasDefaultHome();
+  return !isSelected && runningStatus(localnetLayout(DEFAULT_LOCALNET)) !== null && !hasDefaultNetwork();
 }
 
 /** If the default node is absent while a local network runs here, adds the option that selects that network. */
@@ -243,14 +268,22 @@ export function addressPrefixOption(standard = `that of the home, else ${DEFAULT
   );
 }
 
-/** The prefix of Bech32 addresses, without asking a node: from the option, the genesis file or the default. */
+/** The prefix of Bech32 addresses, without asking a node: from the option, the home or the default. */
 export async function localAddressPrefix(flags: TargetFlags): Promise<string> {
-  const { addressPrefix, home, dir = impliesLocalnet(flags) ? DEFAULT_LOCALNET : undefined } = flags;
-  if (addressPrefix !== undefined) return addressPrefix;
-  const { genesis } = homeLayout(home ?? (dir === undefined ? defaultHome() : localnetLayout(dir).home(1)));
-  if (!existsSync(genesis)) return DEFAULT_ADDRESS_PREFIX;
+  return flags.addressPrefix ?? (await localNetwork(flags))?.addressPrefix ?? DEFAULT_ADDRESS_PREFIX;
+}
+
+/** What the selected home remembers, or has in its genesis file. Null if it has neither. */
+export async function localNetwork(
+  flags: TargetFlags,
+): Promise<Pick<Genesis, 'networkId' | 'addressPrefix' | 'token'> | null> {
+  const { home, dir = impliesLocalnet(flags) ? DEFAULT_LOCALNET : undefined } = flags;
+  const layout = homeLayout(home ?? (dir === undefined ? defaultHome() : localnetLayout(dir).home(1)));
+  const saved = readRememberedNetwork(layout);
+  if (saved !== null) return { networkId: saved.network_id, addressPrefix: saved.address_prefix, token: saved.token };
+  if (!existsSync(layout.genesis)) return null;
   const { pinGenesis } = await import('../../config/genesis-file.ts');
-  return pinGenesis(genesis).genesis.addressPrefix;
+  return pinGenesis(layout.genesis).genesis;
 }
 
 /** Adds --height. */

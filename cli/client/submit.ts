@@ -1,5 +1,7 @@
 import { Option } from 'commander';
 import type { DryRunResult } from '../../actors/pocket/api/routes/transactions/dry-run.ts';
+import { tokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { DEFAULT_TOKEN } from '../../actors/pocket/chain/encoding/token-name.ts';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import { paidRecipientsOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
 import {
@@ -25,20 +27,23 @@ import { RecentChain } from '../../sdk/client/transactions/recent-chain.ts';
 import { type SignedTransaction, signTransaction } from '../../sdk/client/transactions/sign.ts';
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
 import { isUnknownOutcome } from '../../sdk/client/transactions/unknown-outcome.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
+import type { NodeClient } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { keyWithoutBech32, openKey, withKeysDirectory } from './find-key.ts';
 import { readForecast, showCost, warnOfFailure, wouldFail } from './forecast.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
+import { connect } from './network/connect.ts';
+import { prepareAmounts, requireSameToken } from './network/token.ts';
 import { forecastParams } from './params/read-changes.ts';
 import { warnOfPowerChanges } from './power-warnings.ts';
 import { activationHeightOf, groupMemoError, groupSender, toProposal } from './propose.ts';
 import { printDryRun, printEffect, printReceipt, type Subject } from './receipt.ts';
-import { type CommonFlags, resolveNode, withNode } from './resolve-node.ts';
+import { type CommonFlags, resolveNode, type SelectedNode, withNode } from './resolve-node.ts';
 import { findSender, type Sender, signerOf } from './sender.ts';
 import { refuseFailure } from './sending/failure.ts';
+import { suggestOwningGroup } from './sending/owning-group.ts';
 import { slashWarning } from './slash-warning.ts';
 import { noteWithDates, withDates } from './text/dates.ts';
 import { unlessUnavailable } from './text/optional.ts';
@@ -71,6 +76,7 @@ export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {
 export function withBroadcast(command: Command): Command {
   const dryRun = 'show the result and the full cost on the latest state, and send nothing; needs no private key';
   return withNode(command)
+    .hook('preAction', prepareAmounts)
     .option('--wait', 'wait until the node is ready, and until the transaction is committed or expires', false)
     .addOption(new Option('--dry-run', dryRun).conflicts(['wait', 'generateOnly']))
     .option(
@@ -201,7 +207,11 @@ export async function withSender(
   const node = resolveNode(flags);
   const key = flags.generateOnly || flags.dryRun ? null : await openKey(wanted, flags);
   const sender = key ?? (await findSender(wanted, flags));
-  await withReadyNode(node, flags, (client) => use({ client, sender, signer: key && signerOf(key), group }));
+  await withReadyNode(node, flags, (client) =>
+    use({ client, sender, signer: key && signerOf(key), group }).catch(async (error: unknown) => {
+      throw await suggestOwningGroup(client, error, sender.address);
+    }),
+  );
 }
 
 /** An unsigned transaction or a proposal runs later, so today's state is no reason to refuse it. */
@@ -243,18 +253,27 @@ export function printTransactionFile(transaction: UnsignedTransaction, json: boo
 
 async function printUnsigned(client: NodeClient, transaction: UnsignedTransaction, json: boolean): Promise<void> {
   printTransactionFile(transaction, json);
+  const token = tokenName() === DEFAULT_TOKEN ? '' : ` --token ${tokenName()}`;
   await noteWithDates(
     client,
-    `Nothing was sent. Run \`potoroo tx sign\` and \`potoroo tx broadcast\` before height ${transaction.validUntilHeight}.`,
+    `Nothing was sent. Run \`potoroo tx sign${token}\` and \`potoroo tx broadcast\` before height ${transaction.validUntilHeight}.`,
   );
 }
 
-async function withReadyNode(
-  { url, home }: ReturnType<typeof resolveNode>,
+function withReadyNode(
+  node: SelectedNode,
+  flags: BroadcastFlags,
+  use: (client: NodeClient) => Promise<void>,
+): Promise<void> {
+  return connect(node, (client) => whenReady(client, node, flags, use), { connections: CONNECTIONS });
+}
+
+async function whenReady(
+  client: NodeClient,
+  { home }: SelectedNode,
   { wait }: BroadcastFlags,
   use: (client: NodeClient) => Promise<void>,
 ): Promise<void> {
-  const client = new NodeClient(url, { connections: CONNECTIONS });
   let notedAtMs = Number.NEGATIVE_INFINITY;
   try {
     await RecentChain.of(client).health({
@@ -266,11 +285,10 @@ async function withReadyNode(
         notedAtMs = performance.now();
       },
     });
+    await requireSameToken(client);
     await use(client);
   } catch (error) {
     throw await withDatesInError(client, withCommandAdvice(error, wait));
-  } finally {
-    client.close();
   }
 }
 

@@ -1,4 +1,5 @@
 import { getValidatorStake } from '../../actors/pocket/api/routes/holders/explorer.ts';
+import { tokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { VOTE_WEIGHT } from '../../actors/pocket/chain/consensus/voting-rules.ts';
 import { divideUp, max } from '../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
@@ -79,9 +80,11 @@ async function readStakeSums(client: NodeClient): Promise<StakeSums> {
 export function describeTakeover(cost: TakeoverCost | null, format: (pokt: string) => string = String): string[] {
   if (cost === null) return [];
   const { third_of_votes_pokt: third, unopposed_referendum_pokt: unopposed, opposed_referendum_pokt: opposed } = cost;
-  const against = opposed === null ? '' : `, and ${format(opposed)} POKT even if all others vote no`;
+  const against = opposed === null ? '' : `, and ${format(opposed)} ${tokenName()} even if all others vote no`;
   return [
-    ...(third === null ? [] : [`${format(third)} POKT of new stake buy a third of the votes`]),
-    ...(unopposed === null ? [] : [`${format(unopposed)} POKT of new stake pass a referendum alone${against}`]),
+    ...(third === null ? [] : [`${format(third)} ${tokenName()} of new stake buy a third of the votes`]),
+    ...(unopposed === null
+      ? []
+      : [`${format(unopposed)} ${tokenName()} of new stake pass a referendum alone${against}`]),
   ];
 }

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { tokenName, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { type Earning, type Earnings, earningsSchema, NO_EARNINGS } from '../../actors/pocket/miner/core/earnings.ts';
 import { hasCode } from '../../runtime/errors.ts';
+import { learnTokenOfHome } from '../client/network/token.ts';
 import { type CommonFlags, resolveHome, withNode } from '../client/resolve-node.ts';
 import { Command } from '../command.ts';
 import { formatColumns } from '../terminal/columns.ts';
@@ -18,14 +20,16 @@ A session is served, claimed, proved if required, and then paid or lost. The ser
 On a busy service only some relays count. "relays" are those, and "counting" is their expected share of all served relays.
 `)
     .examples('potoroo servicer earnings', 'potoroo servicer earnings --node 1')
-    .action((flags: CommonFlags) => {
-      const earnings = readEarnings(resolveHome(flags).relays);
+    .action(async (flags: CommonFlags) => {
+      const layout = resolveHome(flags);
+      const earnings = readEarnings(layout.relays);
       if (flags.json) return printJson(earnings);
+      await learnTokenOfHome(layout);
       const { sessions, settled } = earnings;
-      print(formatColumns([HEADINGS, ...sessions.map(rowOf)], [1, 2, 3, 6, 8]));
+      print(formatColumns([HEADINGS.map(withTokenName), ...sessions.map(rowOf)], [1, 2, 3, 6, 8]));
       const { relays, claimed, paid, lost } = settled;
       print(
-        `settled: ${relays} relays, ${claimed} uPOKT claimed, ${paid} uPOKT paid to the servicers, ${lost} relays lost`,
+        `settled: ${relays} relays, ${claimed} u${tokenName()} claimed, ${paid} u${tokenName()} paid to the servicers, ${lost} relays lost`,
       );
     });
 }

@@ -15,6 +15,8 @@ import { usageError } from '../terminal/terminal.ts';
 export interface SendRelayOptions {
   /** URL of the node to query for the session. */
   readonly url: string;
+  /** Refuses a node of any other network. */
+  readonly networkId?: string | undefined;
   /** Defaults to the key's address. */
   readonly application?: string;
   /** Defaults to the first servicer in the session. */
@@ -40,7 +42,7 @@ export interface SendRelayResult {
 export async function relayOnce(key: LoadedKey, service: string, options: SendRelayOptions): Promise<SendRelayResult> {
   const { url, method, path, data, allowPrivate = [] } = options;
   checkOptions(service, options);
-  const node = new NodeClient(url);
+  const node = new NodeClient(url, { networkId: options.networkId });
   try {
     const session = await node.session(options.application ?? key.address, service);
     const transport = guardedTransport(new TargetPolicy({ api: node, clock: systemClock, allowList: allowPrivate }));

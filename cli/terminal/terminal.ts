@@ -1,6 +1,7 @@
 import { basename, delimiter, dirname, relative } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { CommanderError } from 'commander';
+import { withTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { toJson } from '../../actors/pocket/rpc/core/json.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../runtime/errors.ts';
 import { shellWord } from '../../runtime/formats/shell.ts';
@@ -108,13 +109,16 @@ export function usageText(text: string): string {
   return text.replace(/^error: /, 'error USAGE: ').replace(/\n\(Did/, ' (Did');
 }
 
+/** The checks that commands share with nodes know no token name. A quoted amount is the user's own text. */
+const CHAIN_UNIT = /\d uPOKT\b(?!")/g;
+
 /** Prints an error and returns the exit code. */
 export function reportError(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_OK : EXIT_USAGE;
   const { code, message } = toErrorRecord(fileError(error));
   // A bug report needs the stack. It comes first, so that the last line is always the coded error.
   if (code === INTERNAL_ERROR && error instanceof Error && error.stack) note(stackFrames(error));
-  note(`error ${code}: ${message}`);
+  note(`error ${code}: ${message.replace(CHAIN_UNIT, withTokenName)}`);
   return USAGE_CODES.has(code) ? EXIT_USAGE : EXIT_FAILED;
 }
 

@@ -2,11 +2,13 @@
  * Runs `potoroo` in the test's process, which saves half a second for each command. A command that exits by itself,
  * or that must meet this process's locks, needs a real one: see test/support/command.ts.
  */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Readable } from 'node:stream';
 import { mock } from 'node:test';
+import { setTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import type { Outcome } from '../../test/support/command.ts';
-import { program } from '../program.ts';
+import { runProgram } from '../program.ts';
 import { reportError } from '../terminal/terminal.ts';
 
 interface RunOptions {
@@ -41,14 +43,15 @@ async function runAlone({ cwd = '.', input = '' }: RunOptions, parameters: reado
     return { code, ...output };
   } finally {
     for (const mocked of mocks) mocked.mock.restore();
+    setTokenName(undefined);
     process.exitCode = before.exitCode;
     process.chdir(before.cwd);
   }
 }
 
 async function execute(parameters: readonly string[]): Promise<number> {
-  const potoroo = await program(parameters[0]);
-  await potoroo.parseAsync(parameters, { from: 'user' });
+  setTokenName(undefined);
+  await runProgram(parameters);
   return Number(process.exitCode ?? 0);
 }
 

@@ -11,17 +11,21 @@ import { createHome } from '../../config/home.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { Client, messages, signerFromKey } from '../../sdk/client.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
+import { COUNCIL, checkRememberedNetwork, checkTokenName } from './own-token.ts';
 import { startHome } from './start-home.ts';
 
 const GENESIS = holderGenesis(
   {
     acl_owner: REFERENDUM.hex,
+    message_edit_stake_app_fee_owner: COUNCIL.hex,
     treasury_reward_ppm: '100000',
     referendum_blocks: '100',
     validator_unstaking_blocks: '500',
   },
   {
     protocol_version: 6,
+    token: 'ACME',
+    address_prefix: 'acme',
     tx_window_blocks: 1_000,
     block_interval_ms: 100,
     empty_block_interval_ms: 100,
@@ -42,7 +46,7 @@ before(async () => {
     await createKey(layout.keys, { name, seed, unencrypted: true });
   network = await startHome(layout);
   client = new Client(network.node(1).rpc_url);
-  await run(`stake delegate alice ${A.hex} 100pokt --wait`);
+  await run(`stake delegate alice ${A.hex} 100acme --wait`);
 });
 after(() => network?.stop());
 
@@ -66,7 +70,7 @@ test('one command sends both votes, and one executes two referenda on the rate i
 test('a delegator with seven entries leaves in full, with its rewards', async () => {
   const part = messages.undelegateStake({ signer: ALICE.hex, validator: A.hex, amount: POKT });
   await client.send(signerFromKey(ALICE.seed), messages.batch({ signer: ALICE.hex, messages: Array(6).fill(part) }));
-  assert.match(await run(`stake undelegate alice ${A.hex} 1pokt --wait`), /only as a whole/);
+  assert.match(await run(`stake undelegate alice ${A.hex} 1acme --wait`), /only as a whole/);
   await run(`stake undelegate alice ${A.hex} all --wait`);
   const { entries } = (await client.delegations({ delegator: ALICE.hex }).next()).value!;
   assert.ok(entries[7]!.amount > 93n * POKT);
@@ -80,3 +84,11 @@ test("a validator's history adds up to its balance", async () => {
     await client.balance(ALICE.hex, { height }),
   );
 });
+
+test("commands read and print the network's own token, and never POKT", async () => {
+  await client.send(signerFromKey(ALICE.seed), COUNCIL.creation);
+  await checkTokenName(layout, network.node(1).rpc_url);
+});
+
+test('a home without a node remembers a network, and refuses another at its URL', () =>
+  checkRememberedNetwork(layout, network.node(1).rpc_url));

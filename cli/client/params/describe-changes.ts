@@ -1,3 +1,4 @@
+import { withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { formatParam, formatRange, paramMeaning } from '../../../actors/pocket/api/text/params.ts';
 import { EVIDENCE_AGE, explainRule, findBrokenRules } from '../../../actors/pocket/chain/governance/param-rules.ts';
 import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
@@ -51,7 +52,7 @@ export function describeChanges(changes: readonly ParamChange[], current: Curren
     if (problem !== null) return `warning: ${problem}`;
     params.set(name, value);
     const broken = findBrokenRules(params).filter(({ names }) => names.includes(name));
-    const warnings = broken.map((rule) => `today this change would fail: ${explainRule(rule, params)}`);
+    const warnings = broken.map((rule) => `today this change would fail: ${withTokenName(explainRule(rule, params))}`);
     return [
       `${name} ${describeDifference({ name, value }, old, current)}`,
       `  ${paramMeaning(name)}`,

@@ -1,9 +1,9 @@
 import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { formatTokens, withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 
 /** The chain's errors count in uPOKT, and two of them leave out the unit. */
-const AMOUNT = /\b(\d+) uPOKT|(?<=minimum_delegation is )\d+|\b\d+(?= and one share)/g;
+const AMOUNT = /\b(\d+) u[A-Z]{3,8}\b|(?<=minimum_delegation is )\d+|\b\d+(?= and one share)/g;
 const FIXES: readonly (readonly [RegExp, string])[] = [
   [/^DELEGATION_EXCEEDED:/, 'To take everything, give `all` as the amount'],
   [/minimum_delegation is/, 'A bare number is uPOKT. For POKT, add the unit, as in 5pokt'],
@@ -14,7 +14,7 @@ export function notSentError({ result_code: code, error }: DryRunResult): CodedE
   const cause = error.replace(AMOUNT, (bare, upokt?: string) => formatTokens(upokt ?? bare)).replace(/\.$/, '');
   const sentences = [
     `nothing was sent (code ${code}: ${cause})`,
-    ...FIXES.filter(([pattern]) => pattern.test(error)).map(([, fix]) => fix),
+    ...FIXES.filter(([pattern]) => pattern.test(error)).map(([, fix]) => withTokenName(fix)),
     '--allow-failure sends it anyway, and pays its fee',
   ];
   return new CodedError('TX_REFUSED', sentences.join('. '), { code });

@@ -7,6 +7,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { feeOf, prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { note } from '../../terminal/terminal.ts';
+import { formatDenom } from '../denom.ts';
 import { tryDryRun } from '../forecast.ts';
 import { prepareOptionsOf, type SubmitFlags } from '../submit.ts';
 
@@ -29,7 +30,8 @@ export async function resolveAmount(
   const { address, denom = NATIVE_DENOM } = spending;
   const isNative = denom === NATIVE_DENOM;
   const amount = await (isNative ? readSpendable(client, spending, flags) : readVoucher(client, address, denom));
-  if (amount <= 0n) throw new CodedError('INSUFFICIENT_FUNDS', `${address} has no ${denom} to spare. Fund it first`);
+  if (amount <= 0n)
+    throw new CodedError('INSUFFICIENT_FUNDS', `${address} has no ${formatDenom(denom)} to spare. Fund it first`);
   note(`all is ${isNative ? formatTokens(amount) : `${amount} ${denom}`}`);
   return amount;
 }

@@ -9,6 +9,7 @@ import {
   measurePace,
   paceHeights,
 } from '../../../actors/pocket/api/text/height-dates.ts';
+import { formatPeriod } from '../../../actors/pocket/api/text/params.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { note } from '../../terminal/terminal.ts';
 import { unlessUnavailable } from './optional.ts';
@@ -32,6 +33,13 @@ export async function readDeadlines(client: Pick<NodeClient, 'call'>): Promise<F
     unlessUnavailable(client.call(getGovernance, {}, LIMITS)),
   ]);
   return datesAt(pace, governance?.block_interval_ms);
+}
+
+/** Writes a number of blocks with the least time that they take, if the node tells: `345600 blocks (2 days)`. */
+export async function readPeriods(client: Pick<NodeClient, 'call'>): Promise<(blocks: bigint) => string> {
+  const intervalMs = (await unlessUnavailable(client.call(getGovernance, {}, LIMITS)))?.block_interval_ms;
+  return (blocks) =>
+    `${blocks} blocks${intervalMs && blocks > 0n ? ` (${formatPeriod(Number(blocks) * intervalMs)})` : ''}`;
 }
 
 function datesAt(pace: ChainPace | null, fastestMs?: number): FormatHeight {

@@ -1,7 +1,8 @@
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { HEX_ADDRESS, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
-import { resolveNodeUrl, type TargetFlags } from '../resolve-node.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { connect } from '../network/connect.ts';
+import { resolveNode, type TargetFlags } from '../resolve-node.ts';
 import { type FormatHeight, readDates } from './dates.ts';
 import { unlessUnavailable } from './optional.ts';
 
@@ -25,11 +26,11 @@ export async function readAddressFormat(client: NodeClient): Promise<FormatAddre
 }
 
 export function addressFormatOf(flags: TargetFlags): Promise<FormatAddress> {
-  return withClient(resolveNodeUrl(flags), readAddressFormat);
+  return connect(resolveNode(flags), readAddressFormat);
 }
 
 export async function displayOf(flags: TargetFlags): Promise<Display> {
-  return withClient(resolveNodeUrl(flags), async (client) => {
+  return connect(resolveNode(flags), async (client) => {
     const [address, height] = await Promise.all([readAddressFormat(client), readDates(client)]);
     return { address, height };
   });

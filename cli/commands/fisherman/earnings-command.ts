@@ -1,5 +1,7 @@
+import { tokenName, withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import type { ReportEntry } from '../../../actors/pocket/fisherman/core/history.ts';
 import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
+import { learnTokenOfHome } from '../../client/network/token.ts';
 import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
@@ -26,13 +28,20 @@ export function earningsCommand(): Command {
 A report is sampling, reported, proved if required, and then paid, missed or fined. The fisherman does not have to be running.
 `)
     .examples('potoroo fisherman earnings --home ./fisherman', 'potoroo fisherman earnings --node 1')
-    .action((flags: CommonFlags) => {
-      const history = readHistory(resolveHome(flags).reports);
+    .action(async (flags: CommonFlags) => {
+      const layout = resolveHome(flags);
+      const history = readHistory(layout.reports);
       if (flags.json) return printJson(history);
+      await learnTokenOfHome(layout);
       const { reports, samples, correct, paid, fined } = history.totals;
-      print(formatColumns([HEADINGS, ...[...history.finished, ...history.open].map(rowOf)], [1, 2, 3, 7, 9]));
       print(
-        `finished: ${reports} reports, ${samples} samples, ${correct} correct, ${paid} uPOKT paid, ${fined} uPOKT fined`,
+        formatColumns(
+          [HEADINGS.map(withTokenName), ...[...history.finished, ...history.open].map(rowOf)],
+          [1, 2, 3, 7, 9],
+        ),
+      );
+      print(
+        `finished: ${reports} reports, ${samples} samples, ${correct} correct, ${paid} u${tokenName()} paid, ${fined} u${tokenName()} fined`,
       );
     });
 }

@@ -3,6 +3,7 @@ import { NATIVE_DENOM, voucherDenom } from '../../../actors/pocket/chain/ibc/pac
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { AMOUNT_FORMS, parseAmountOf } from '../../client/amount.ts';
 import { parseDenom } from '../../client/denom.ts';
+import { TokenDependentOption } from '../../client/network/token.ts';
 import type { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { parseChannelId } from '../ibc/options.ts';
@@ -61,9 +62,10 @@ export function removeRateLimitCommand(): Command {
 }
 
 function withToken(command: Command): Command {
+  const description = "uPOKT, a voucher's name ibc/…, or its path on this chain";
   return command
     .argument('<channel>', 'channel on this chain; `potoroo ibc status` lists them', parseChannelId)
-    .option('--denom <token>', "upokt, a voucher's name ibc/…, or its path on this chain", parseToken, NATIVE_DENOM);
+    .addOption(new TokenDependentOption('--denom <token>', description, parseToken).default(NATIVE_DENOM, 'uPOKT'));
 }
 
 /** A path can name a voucher before the first one has arrived. */

@@ -1,4 +1,5 @@
 import { type Governance, getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
+import { withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { formatParam, formatPeriod, formatRange, paramMeaning } from '../../../actors/pocket/api/text/params.ts';
 import { PARAM_RULES } from '../../../actors/pocket/chain/governance/param-rules.ts';
 import { UNIT_SUFFIXES } from '../../../actors/pocket/chain/governance/param-spec.ts';
@@ -39,7 +40,7 @@ function withUnit(name: string, value: string, blockIntervalMs: number | undefin
   const spec = PARAM_SPECS.get(name);
   if (spec === undefined) return value;
   const { unit, isUnused } = spec;
-  const stored = value + UNIT_SUFFIXES[unit];
+  const stored = value + withTokenName(UNIT_SUFFIXES[unit]);
   if (isUnused) return `${stored} (has no effect)`;
   if (unit === 'blocks' && blockIntervalMs) return `${stored} (${formatPeriod(Number(value) * blockIntervalMs)})`;
   return ['upokt', 'bytes', 'ppm'].includes(unit) ? `${stored} (${formatParam(name, value)})` : stored;

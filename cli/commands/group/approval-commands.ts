@@ -14,8 +14,10 @@ import { randomNonce } from '../../../sdk/client/transactions/prepare.ts';
 import { signTransaction } from '../../../sdk/client/transactions/sign.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { addressText, resolveAddress } from '../../client/address.ts';
+import { tokenOption } from '../../client/amount.ts';
 import { openKey } from '../../client/find-key.ts';
 import { memoAndFeeOf } from '../../client/memo-and-fee.ts';
+import { learnTokenOffline } from '../../client/network/token.ts';
 import { requireHeight } from '../../client/require-height.ts';
 import { addressPrefixOption, localAddressPrefix } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
@@ -62,6 +64,7 @@ export function approveCommand(): Command {
       offline.conflicts(['wait', 'generateOnly', 'dryRun']).implies({ validFor: String(OFFLINE_VALID_BLOCKS) }),
     )
     .addOption(addressPrefixOption(`with --offline, that of the home, else ${DEFAULT_ADDRESS_PREFIX}`))
+    .addOption(tokenOption('with --offline, that of the home'))
     .option('--yes', 'do not ask for confirmation', false)
     .notes('The approval signs the message that is shown, so it cannot count for another one.')
     .examples(
@@ -147,6 +150,7 @@ async function approveOffline(wanted: string, named: Named, file: string, flags:
     ...(memo && { memo }),
     ...(maxFee && { maxFee }),
   };
+  await learnTokenOffline(flags, networkId);
   note(describeTransaction(transaction));
   await confirmSigning('Approve this message?', flags);
   printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);

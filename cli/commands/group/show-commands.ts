@@ -3,10 +3,12 @@ import type { Group, Proposal } from '../../../sdk/client/queries/types.ts';
 import { approve } from '../../../sdk/client/transactions/messages.ts';
 import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { connect } from '../../client/network/connect.ts';
 import { forecastParams } from '../../client/params/read-changes.ts';
 import { readGroup } from '../../client/propose.ts';
 import { type QueryFlags, queryAtOneHeight, queryNode, withQuery } from '../../client/query-node.ts';
-import { addDates } from '../../client/text/dates.ts';
+import { resolveNode } from '../../client/resolve-node.ts';
+import { addDates, readPeriods } from '../../client/text/dates.ts';
 import { addressFormatOf, displayOf, withBech32 } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
@@ -57,12 +59,13 @@ async function showGroup(address: string, flags: QueryFlags): Promise<void> {
   if (flags.json)
     return printJson({ ...groupJson(group), balance: String(balance), proposals: proposals.map(proposalJson) });
   const display = await displayOf(flags);
+  const period = await connect(resolveNode(flags), readPeriods);
   const rows = [
     ['address', withBech32(address, display.address)],
     ['balance', formatTokens(balance)],
     ['threshold', `${group.threshold} of ${group.members.length}`],
-    ['delay', `${group.delayBlocks} blocks`],
-    ['voting period', `${group.votingBlocks} blocks`],
+    ['delay', period(group.delayBlocks)],
+    ['voting period', period(group.votingBlocks)],
     ...group.members.map((member) => ['member', withBech32(member, display.address)]),
     ...proposals.map((one) => [
       `proposal ${one.id}`,

@@ -3,6 +3,7 @@ import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { formatDuration } from '../../../runtime/logging/duration.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { formatDenom } from '../../client/denom.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
@@ -53,7 +54,7 @@ export async function requireWithinLimit(
   });
   const wait = release ? `about ${formatDuration(release.time_ms - page.time_ms)}` : 'until open packets have settled';
   const fix = transfer.amount > BigInt(max) ? `One transfer can never exceed ${max}` : `Send less, or wait ${wait}`;
-  const text = `The rate limit of ${channel} lets only ${available} ${denom} leave now. ${fix}. Nothing was sent.`;
+  const text = `The rate limit of ${channel} lets only ${available} ${formatDenom(denom)} leave now. ${fix}. Nothing was sent.`;
   throw new CodedError('IBC_RATE_LIMITED', text, { channel, denom, available });
 }
 

@@ -7,6 +7,7 @@ import { print, printJson } from '../../terminal/terminal.ts';
 
 export interface ShowFlags extends CommonFlags {
   bech32?: boolean;
+  field?: string;
 }
 
 /** The JSON form of a key's public information. With a prefix, it also has the address in Bech32. */
@@ -33,7 +34,7 @@ export async function showKey(key: KeyInfo, flags: ShowFlags): Promise<void> {
 
 /** Finding the prefix may read a large genesis file, so JSON has Bech32 only on request. */
 export async function shownPrefix(flags: ShowFlags): Promise<string | undefined> {
-  if (flags.bech32) return localAddressPrefix(flags);
+  if (flags.bech32 || flags.field?.endsWith('bech32')) return localAddressPrefix(flags);
   // The key may just have been created, so an unusable genesis file must not fail the command.
   return flags.json ? undefined : localAddressPrefix(flags).catch(() => undefined);
 }

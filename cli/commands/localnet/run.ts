@@ -13,6 +13,7 @@ import { brokenGuarantees, buildReport, type LocalnetReport, type RunResults } f
 import type { NetworkOptions } from '../../../local-network/setup/network.ts';
 import { formatTopology, withRole } from '../../../local-network/setup/topology.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { learnTokenOffline } from '../../client/network/token.ts';
 import { type InterruptSignal, watchInterrupt } from '../../process/signals.ts';
 import { EXIT_FAILED, EXIT_OK, printJson } from '../../terminal/terminal.ts';
 import { Screen } from './display/screen.ts';
@@ -71,6 +72,7 @@ async function run(
 ): Promise<number> {
   screen.print(`potoroo: starting ${formatTopology(network.status.nodes)} in ${layout.directory}`);
   if ((await Promise.race([network.start(), interrupt.interrupted])) === 'interrupted') return EXIT_OK;
+  await learnTokenOffline({ home: layout.home(1) });
   screen.introduce(layout, network.status);
   const from = await network.topHeight();
   const load = options.load === undefined ? undefined : startLoad(options, layout, network);

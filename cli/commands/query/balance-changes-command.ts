@@ -4,9 +4,10 @@ import { CSV_HEADER, toCsvLine } from '../../../actors/pocket/api/client/balance
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
 import { type BalanceEntry, CHANGE_REASONS } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
-import { type CommonFlags, parseHeightArgument, resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
+import { withQueryClient } from '../../client/query-node.ts';
+import { type CommonFlags, parseHeightArgument, withNode } from '../../client/resolve-node.ts';
 import { readAddressFormat } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatFixedRow, quoted } from '../../terminal/columns.ts';
@@ -76,7 +77,7 @@ export function balanceChangesCommand(): Command {
     .action(async (text: string | undefined, flags: Flags) => {
       const address = text === undefined ? undefined : await resolveAddress(text, flags);
       if (flags.excel) process.stdout.write('\ufeff');
-      await withClient(resolveNodeUrl(flags), (client) => list(client, address, flags));
+      await withQueryClient(flags, (client) => list(client, address, flags));
     });
 }
 

@@ -2,6 +2,7 @@ import { followCursor } from '../../../actors/pocket/api/client/paging.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
 import { listTokenBalances, type TokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
+import { formatDenom } from '../../client/denom.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
@@ -31,7 +32,7 @@ export function balancesCommand(): Command {
         return height;
       });
       if (flags.json) return printJson({ address, height, balances });
-      const rows = balances.map(({ denom, path, amount }) => [amount, denom, path]);
+      const rows = balances.map(({ denom, path, amount }) => [amount, formatDenom(denom), path]);
       print(formatColumns([['amount', 'denom', 'path'], ...rows], [1, 2]));
     });
 }

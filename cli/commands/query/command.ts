@@ -8,7 +8,8 @@ import { type CommittedTx, getTx } from '../../../actors/pocket/api/routes/trans
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
-import { type QueryFlags, queryNode } from '../../client/query-node.ts';
+import { formatDenom } from '../../client/denom.ts';
+import { type QueryFlags, withQueryClient } from '../../client/query-node.ts';
 import { parseHashArgument, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { withDates } from '../../client/text/dates.ts';
 import { readAddressFormat, withBech32, withPokt } from '../../client/text/display.ts';
@@ -35,6 +36,7 @@ interface Query<R extends Route> {
     read(text: string, flags: QueryFlags): string | Promise<string>;
   };
   readonly atHeight?: boolean;
+  readonly hasNoAmounts?: boolean;
   readonly example: string;
   /** A function, so that only the query that runs builds its schemas. */
   readonly route: () => R;
@@ -52,6 +54,7 @@ const queryCommands = (): Command[] => [
   commandOf({
     name: 'height',
     description: 'Show the latest committed height',
+    hasNoAmounts: true,
     example: 'height',
     route: () => getHeight,
     request: () => undefined,
@@ -66,6 +69,7 @@ const queryCommands = (): Command[] => [
       optional: true,
       read: (text) => String(parseHeightArgument(text)),
     },
+    hasNoAmounts: true,
     example: 'block 12',
     route: () => getBlock,
     request: (argument) => ({ height: parseHeightArgument(argument || undefined) }),
@@ -90,7 +94,7 @@ const queryCommands = (): Command[] => [
     request: (text, height) => ({ address: text, height }),
     show: async ({ address, coins }, client) => [
       ['address', withBech32(address, await readAddressFormat(client))],
-      ...coins.map(({ amount, denom }): [string, string] => [denom, withPokt(amount)]),
+      ...coins.map(({ amount, denom }): [string, string] => [formatDenom(denom), withPokt(amount)]),
     ],
   }),
   commandOf({
@@ -176,7 +180,8 @@ function commandOf<R extends Route>(query: Query<R>): Command {
 }
 
 function run<R extends Route>(query: Query<R>, argument: string, flags: QueryFlags): Promise<void> {
-  return queryNode(flags, async (client, height) => {
+  const height = parseHeightArgument(flags.height);
+  const ask = async (client: NodeClient): Promise<void> => {
     const request = query.request(argument, height);
     if (flags.json) {
       const { method, path } = (query.jsonRoute ?? query.route)();
@@ -192,7 +197,8 @@ function run<R extends Route>(query: Query<R>, argument: string, flags: QueryFla
     const width = Math.max(14, ...rows.map(([name]) => name.length));
     print(rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`));
     if (query.aside) note(`${''.padEnd(width)}  ${query.aside(rows[0]![1])}`);
-  });
+  };
+  return withQueryClient(flags, ask, !flags.json && !query.hasNoAmounts);
 }
 
 function showBlock({ block: { block_header: header, transactions } }: Block): Rows {

@@ -4,9 +4,10 @@ import { listBalances } from '../../../actors/pocket/api/routes/holders/accounts
 import { type CommittedTx, listAccountTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
-import { type CommonFlags, resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
+import { withQueryClient } from '../../client/query-node.ts';
+import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { type FormatAddress, readAddressFormat } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
 import { formatFixedRow } from '../../terminal/columns.ts';
@@ -122,7 +123,7 @@ export function historyCommands(): Command[] {
       .examples(`potoroo query ${history.name} alice`, `potoroo query ${history.name} alice --all --json`)
       .action(async (address: string, flags: Flags) => {
         const hex = await resolveAddress(address, flags);
-        await withClient(resolveNodeUrl(flags), (client) => list(client, history, hex, flags));
+        await withQueryClient(flags, (client) => list(client, history, hex, flags));
       }),
   );
 }

@@ -5,6 +5,7 @@ import type { Message } from '../../../actors/pocket/chain/transactions/messages
 import { CodedError } from '../../../runtime/errors.ts';
 import { submitReferendum } from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { TokenDependentOption } from '../../client/network/token.ts';
 import { activationHeightOf } from '../../client/propose.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import type { Made, SubmitFlags } from '../../client/submit.ts';
@@ -20,7 +21,7 @@ const MISTAKES = /^(?:NOT_OWNER|ACTIVATION_HEIGHT_INVALID(?=.*session start)):/;
 
 export function maxDepositOption(): Option {
   const description = 'the most to deposit for the referendum, such as 1000pokt (default: the current deposit)';
-  return new Option('--max-deposit <amount>', description).argParser(parseTokens);
+  return new TokenDependentOption('--max-deposit <amount>', description, parseTokens);
 }
 
 export function forceOption(): Option {

@@ -7,6 +7,7 @@ import { readAddressFormat } from '../../client/text/display.ts';
 import { unlessUnavailable } from '../../client/text/optional.ts';
 import { note } from '../../terminal/terminal.ts';
 import { VALIDATOR } from '../staking/actor-types.ts';
+import { validatorsOwnedBy } from '../staking/owned-validators.ts';
 import { defaultActor } from '../staking/select-actor.ts';
 
 const MAX_SUGGESTIONS = 5;
@@ -48,9 +49,7 @@ async function impliedValidator(ballot: Ballot): Promise<string | undefined> {
 }
 
 async function validatorsOf(client: NodeClient, output: string): Promise<string[]> {
-  return (await client.actors('validator'))
-    .filter(({ outputAddr }) => outputAddr === output)
-    .map(({ address }) => address);
+  return (await validatorsOwnedBy(client, output)).map(({ address }) => address);
 }
 
 async function onlyOne(ballot: Ballot, validators: readonly string[]): Promise<string> {

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import { nodeAddressPrefix, resolveOptionalAddress } from '../../client/address.ts';
 import { keyWithoutBech32, openKey, withKeysDirectory } from '../../client/find-key.ts';
-import { type CommonFlags, resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, resolveNode, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
@@ -49,11 +49,13 @@ function sendCommand(): Command {
       const key = await openKey(await keyWithoutBech32(wanted, flags, nodeAddressPrefix), flags);
       // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
       const { relayOnce } = await import('../../relays/send.ts');
+      const { url, remembered } = resolveNode(flags);
       const { body, ...about } = await relayOnce(key, service, {
         ...flags,
         application,
         servicer,
-        url: resolveNodeUrl(flags),
+        url,
+        networkId: remembered?.network_id,
       });
       if (flags.json) return printJson({ ...about, body });
       note(`status ${about.status} from ${about.servicer} in ${about.took_ms} ms`);

@@ -1,3 +1,4 @@
+import { tokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import type { ServiceJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
@@ -67,7 +68,7 @@ function detailsOf(service: ServiceJson): string[][] {
     ...methods.map((method) => [`  ${method.name}`, `${method.units} per call`]),
     ['probability', formatProbability(probability)],
     ['average relays', `${average_relays} per session`],
-    ['paid', `${paid} uPOKT in this session`],
+    ['paid', `${paid} u${tokenName()} in this session`],
   ];
 }
 

@@ -45,10 +45,11 @@ function positionCommand(name: string, description: string): Command {
 
 function delegateCommand(): Command {
   return positionCommand('delegate', 'Delegate tokens to a validator. They share its rewards and its slashes')
-    .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
+    .argument('<amount>', AMOUNT_OR_ALL)
     .notes('`all` keeps the fees to undelegate and to withdraw.')
     .examples('potoroo stake delegate alice VALIDATOR 1000pokt --wait')
-    .action(async (wanted: string, given: string, asked: bigint | 'all', flags: SubmitFlags) => {
+    .action(async (wanted: string, given: string, text: string, flags: SubmitFlags) => {
+      const asked = parseAmountOrAll(text);
       const validator = await resolveAddress(given, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         await reviewValidator(client, validator, flags);
@@ -66,14 +67,15 @@ function delegateCommand(): Command {
 
 function undelegateCommand(): Command {
   return positionCommand('undelegate', 'Start to unbond delegated tokens. `stake withdraw` pays them out later')
-    .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
+    .argument('<amount>', AMOUNT_OR_ALL)
     .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
     .notes(`They are released validator_unstaking_blocks after the end of the epoch.
 You can have 7 unbonding amounts with a validator. The command warns at the sixth.
 An eighth must take all that is left, and needs protocol version 6.
 Rounding can make a delegation worth 1 uPOKT less than you paid. If you ask for what you paid, all of it is taken.`)
     .examples('potoroo stake undelegate alice VALIDATOR all --wait')
-    .action(async (wanted: string, given: string, asked: bigint | 'all', flags: LeavingFlags) => {
+    .action(async (wanted: string, given: string, text: string, flags: LeavingFlags) => {
+      const asked = parseAmountOrAll(text);
       const validator = await resolveAddress(given, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         const amount = await reviewAmount(client, { delegator: signer, validator }, asked, flags);
@@ -90,11 +92,12 @@ Rounding can make a delegation worth 1 uPOKT less than you paid. If you ask for 
 function redelegateCommand(): Command {
   return positionCommand('redelegate', 'Move delegated tokens to another validator')
     .argument('<destination>', 'address of the new validator')
-    .argument('<amount>', AMOUNT_OR_ALL, (text) => parseAmountOrAll(text))
+    .argument('<amount>', AMOUNT_OR_ALL)
     .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
     .notes('What a slash could take (double_sign_burn_percentage) stays behind and unbonds. Withdraw it later.')
     .examples('potoroo stake redelegate alice OLD_VALIDATOR NEW_VALIDATOR all --wait')
-    .action(async (wanted: string, from: string, to: string, asked: bigint | 'all', flags: LeavingFlags) => {
+    .action(async (wanted: string, from: string, to: string, text: string, flags: LeavingFlags) => {
+      const asked = parseAmountOrAll(text);
       const [validator, destination] = [await resolveAddress(from, flags), await resolveAddress(to, flags)];
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         await reviewValidator(client, destination, flags);

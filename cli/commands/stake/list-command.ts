@@ -7,9 +7,11 @@ import { keyWithoutBech32, withKeysDirectory } from '../../client/find-key.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
 import { findSender } from '../../client/sender.ts';
 import { type Display, displayOf } from '../../client/text/display.ts';
+import { unlessUnavailable } from '../../client/text/optional.ts';
 import { Command } from '../../command.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
-import { print, printJson, usageError } from '../../terminal/terminal.ts';
+import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
+import { validatorsOwnedBy } from '../staking/owned-validators.ts';
 
 export function listCommand(): Command {
   return withKeysDirectory(withQuery(new Command('list')))
@@ -25,13 +27,20 @@ async function list(given: string | undefined, flags: QueryFlags & { validator?:
   const validator = await resolveOptionalAddress(flags.validator, flags);
   const sender = given ? await findSender(await keyWithoutBech32(given, flags, nodeAddressPrefix), flags) : null;
   const positions: Delegation[] = [];
-  await queryAtOneHeight(flags, async (client, height) => {
+  const owned = await queryAtOneHeight(flags, async (client, height) => {
     const request = { delegator: sender?.address, validator, height, per_page: MAX_PER_PAGE };
     for await (const one of followCursor(client, listDelegations, request, (page) => page.delegations))
       positions.push(one);
+    return sender === null || flags.json ? null : unlessUnavailable(validatorsOwnedBy(client, sender.address, height));
   });
-  if (flags.json) printJson(positions);
-  else print(formatPositions(positions, sender === null ? 'delegator' : 'validator', await displayOf(flags)));
+  if (flags.json) return printJson(positions);
+  const display = await displayOf(flags);
+  print(formatPositions(positions, sender === null ? 'delegator' : 'validator', display));
+  // Not rows, because scripts take each row for a delegation.
+  for (const { address, stakedAmount } of owned ?? []) {
+    if (address === (validator ?? address))
+      note(`This account owns the stake of validator ${display.address(address)}: ${formatTokens(stakedAmount)}`);
+  }
 }
 
 function formatPositions(

@@ -1,14 +1,14 @@
 import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { fetchNetworkId } from '../../../sdk/client/transactions/prepare.ts';
 import { proveKey } from '../../../sdk/client/transactions/prove-key.ts';
-import { withClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, addressText, resolveAddress } from '../../client/address.ts';
 import { openKey, withKeysDirectory } from '../../client/find-key.ts';
+import { connect } from '../../client/network/connect.ts';
 import {
   addressPrefixOption,
   type CommonFlags,
   localAddressPrefix,
-  resolveNodeUrl,
+  resolveNode,
   withNode,
 } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
@@ -76,7 +76,7 @@ async function resolveTerms(
       height: BigInt(validUntil),
     };
   }
-  return withClient(resolveNodeUrl(flags), async (client) => ({
+  return connect(resolveNode(flags), async (client) => ({
     output: await resolveAddress(output, flags),
     networkId: networkId ?? (await fetchNetworkId(client)),
     height: BigInt(validUntil ?? (await client.height()) + VALID_BLOCKS),

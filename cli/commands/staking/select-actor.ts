@@ -1,21 +1,29 @@
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { Actor } from '../../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { resolveOptionalAddress } from '../../client/address.ts';
+import { usesRememberedNetwork } from '../../client/network/remembered.ts';
 import { hasDefaultHome } from '../../client/resolve-node.ts';
 import type { Sender } from '../../client/sender.ts';
-import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { runsAtOnce, type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { readAddressFormat } from '../../client/text/display.ts';
 import type { Command } from '../../command.ts';
+import { note } from '../../terminal/terminal.ts';
 import { type ActorType, VALIDATOR } from './actor-types.ts';
 import { formatCommission } from './commission.ts';
 import { readHomeValidatorKey } from './home.ts';
+import { validatorsOwnedBy } from './owned-validators.ts';
 
 export type ActorFlags = SubmitFlags & Partial<Record<ActorType['name'], string>>;
 
 export function withActor({ name }: ActorType, command: Command): Command {
-  const standard = name === VALIDATOR.name ? '<key> if it is a validator, else the validator of the home' : '<key>';
+  const standard =
+    name === VALIDATOR.name
+      ? '<key> if it is a validator, else the validator of the home, else the one that <key> owns'
+      : '<key>';
   return withSubmit(command).option(`--${name} <address>`, `address of the ${name} (default: ${standard})`);
 }
 
@@ -27,9 +35,27 @@ export async function defaultActor(
   client: NodeClient,
 ): Promise<Uint8Array> {
   const isOwn =
-    flags.home === undefined && (!hasDefaultHome() || (await client.actor('validator', key.address)) !== null);
+    flags.home === undefined
+      ? !hasDefaultHome() || (await client.actor('validator', key.address)) !== null
+      : usesRememberedNetwork(homeLayout(flags.home));
   const isKey = name !== VALIDATOR.name || isOwn;
   return fromHex(isKey ? key.address : (await readHomeValidatorKey(flags.home)).address);
+}
+
+/** As `defaultActor`. An output key that is not staked itself stands for its validator, if it has only one. */
+async function impliedActor(kind: ActorType, flags: SubmitFlags, key: Sender, client: NodeClient): Promise<Uint8Array> {
+  const standard = await defaultActor(kind, flags, key, client);
+  if (kind.name !== VALIDATOR.name || (await client.actor('validator', standard)) !== null) return standard;
+  const [first, ...others] = await validatorsOwnedBy(client, key.address);
+  if (first === undefined) return standard;
+  const address = (await readAddressFormat(client))(first.address);
+  // The home's validator was meant, or the key may be staked before the transaction runs. Unstaking cannot be undone.
+  if (others.length > 0 || toHex(standard) !== key.address || !runsAtOnce(flags)) {
+    note(`warning: ${toHex(standard)} is not a validator. Select one that the key owns, as in --validator ${address}`);
+    return standard;
+  }
+  note(`using validator ${address}, whose output address is this key`);
+  return fromHex(first.address);
 }
 
 export async function submitForActor(
@@ -41,7 +67,7 @@ export async function submitForActor(
   const named = await resolveOptionalAddress(flags[kind.name], flags);
   await submitMessage(wanted, flags, async (key, client) => {
     const signer = fromHex(key.address);
-    const address = named === undefined ? await defaultActor(kind, flags, key, client) : fromHex(named);
+    const address = named === undefined ? await impliedActor(kind, flags, key, client) : fromHex(named);
     return {
       message: await make(address, signer, client),
       shown: { [kind.name]: toHex(address), signer: key.address },

@@ -1,4 +1,6 @@
+import { setTokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { probeRelayRoles } from '../../../actors/pocket/relay/status/probe.ts';
+import { learnTokenOfHome } from '../../client/network/token.ts';
 import { type CommonFlags, resolveHomeToRead, withNode } from '../../client/resolve-node.ts';
 import { addDates } from '../../client/text/dates.ts';
 import { displayOf } from '../../client/text/display.ts';
@@ -35,7 +37,11 @@ Exit codes: 0 everything in the home is healthy and in sync; 1 something is not 
     .action(async (flags: Flags) => {
       const layout = resolveHomeToRead(flags);
       const table = new LiveTable(process.stdout);
+      let knowsToken = false;
       for await (const view of flags.watch ? watch(layout) : [await probeNode(layout)]) {
+        if (view.health !== null) setTokenName(view.health.token);
+        else if (!knowsToken && !flags.json) await learnTokenOfHome(layout);
+        knowsToken = true;
         const node = view.hasNode ? { actors: view.actors.map(({ name }) => name) } : null;
         const report = buildStatusReport(view, Date.now(), await probeRelayRoles(layout, node));
         process.exitCode = report.exit;

@@ -5,6 +5,7 @@ import type {
   RoleState,
   ServicerStatus,
 } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
+import { tokenName } from '../../../actors/pocket/api/text/amounts.ts';
 
 const STATE_TEXTS: Readonly<Record<RoleState, string>> = {
   stopped: 'stopped',
@@ -32,7 +33,7 @@ function servicerLines(servicer: ServicerStatus): string[] {
   }
   if (earnings !== null) {
     const { paid, relays, lost } = earnings.settled;
-    lines.push(`  earned ${paid} uPOKT; relays settled: ${relays}, lost: ${lost}`);
+    lines.push(`  earned ${paid} u${tokenName()}; relays settled: ${relays}, lost: ${lost}`);
   }
   return lines;
 }

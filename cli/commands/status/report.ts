@@ -1,6 +1,7 @@
 import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
 import type { StandbyStatus } from '../../../actors/pocket/api/routes/node.ts';
 import type { RelayStatus } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
+import { tokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { known } from '../../../local-network/node-observer.ts';
 import { formatDuration } from '../../../runtime/logging/duration.ts';
@@ -180,7 +181,7 @@ function stateText(report: StatusReport): string {
 
 function stateSizeLine({ bytes, max_bytes, byte_price }: StateSize): string {
   const share = `${Math.floor((100 * bytes) / max_bytes)} % of max_state_bytes`;
-  return `size     ${formatMegabytes(bytes)} of state, ${share}; growth ${byte_price === '0' ? 'is free' : `costs ${byte_price} uPOKT per byte`}`;
+  return `size     ${formatMegabytes(bytes)} of state, ${share}; growth ${byte_price === '0' ? 'is free' : `costs ${byte_price} u${tokenName()} per byte`}`;
 }
 
 function standbyLine({ address, state, lag_blocks, lag_seconds, error }: StandbyStatus): string {

@@ -1,7 +1,9 @@
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client/transactions/sign.ts';
 import { isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
+import { tokenOption } from '../../client/amount.ts';
 import { openKey, withKeys } from '../../client/find-key.ts';
+import { learnTokenOffline } from '../../client/network/token.ts';
 import { type CommonFlags, localAddressPrefix } from '../../client/resolve-node.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
 import {
@@ -44,6 +46,7 @@ function signCommand(): Command {
     .option('--dir <directory>', 'use the account keys of this local network')
     .option('--password-file <file>', 'file with the key password on its first line')
     .option('--network-id <id>', 'refuse a transaction for any other network')
+    .addOption(tokenOption())
     .option('--bech32', 'also show the addresses in Bech32', false)
     .option('--yes', 'do not ask for confirmation', false)
     .jsonOption('print the signed file on one line')
@@ -78,6 +81,7 @@ async function sign(file: string, given: string | undefined, flags: SignFlags): 
     );
   const wanted = given ?? signerAddress(transaction);
   checkSigner(transaction, (await findSender(wanted, flags)).address);
+  await learnTokenOffline(flags, networkId);
   const lines = describeTransaction(transaction);
   note(flags.bech32 ? withBech32(lines, await localAddressPrefix(flags)) : lines);
   const key = await openKey(wanted, flags);

@@ -1,7 +1,9 @@
+import { withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { escapeCodeUnit } from '../../../runtime/logging/printable.ts';
 import { type Json, messageFields, toTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
+import { formatDenom } from '../../client/denom.ts';
 import { mayAddService } from '../../client/forecast.ts';
 import { describeNewValues, paramChangesIn } from '../../client/params/describe-changes.ts';
 
@@ -21,7 +23,7 @@ export function describeTransaction(transaction: UnsignedTransaction): string[] 
   const optional = { ...(memo && { transaction_memo: memo }), ...(max_fee && { max_fee }) };
   return [
     ...formatFields({ network_id, valid_until_height, nonce, ...optional, signer, ...message }),
-    `${UNITS} The signer also pays the network's fee, ${max_fee ? 'up to max_fee' : 'without a limit'}.`,
+    `${withTokenName(UNITS)} The signer also pays the network's fee, ${max_fee ? 'up to max_fee' : 'without a limit'}.`,
     ...describeNewValues(paramChangesIn(transaction.message)),
     ...(mayAddService(transaction.message)
       ? ['A new service also costs add_service_fee, which max_fee does not limit.']
@@ -31,7 +33,7 @@ export function describeTransaction(transaction: UnsignedTransaction): string[] 
 
 /** Every field of a message, as `describeTransaction` shows it. */
 export function describeMessage(message: Message): string[] {
-  return [...formatFields(messageFields(message)), UNITS];
+  return [...formatFields(messageFields(message)), withTokenName(UNITS)];
 }
 
 /** Inner messages and a group's policy get a row for each field, such as `message.amount` or `messages.0.to`. */
@@ -46,7 +48,7 @@ function flatten(fields: Fields, prefix = ''): [string, Json][] {
 
 function formatFields(fields: Fields): string[] {
   const rows = flatten(fields)
-    .map(([name, value]) => ({ name, text: valueText(value) }))
+    .map(([name, value]) => ({ name, text: /\bdenom$/.test(name) ? formatDenom(valueText(value)) : valueText(value) }))
     .sort((a, b) => Number(b.text.length > LONG_VALUE) - Number(a.text.length > LONG_VALUE));
   const width = Math.max(...rows.map(({ name }) => name.length));
   return rows.map(({ name, text }) => `${name.padEnd(width)}  ${text}`);

@@ -53,8 +53,13 @@ export class QueryClient extends Connection {
 
   /** Whether the node is ready, and why not. */
   async health(options?: RequestOptions): Promise<Health> {
-    const { getHealth, toHealth } = await loadApi();
-    return toHealth(await this.call(getHealth, undefined, options));
+    const { getHealth, toHealth, DEFAULT_ADDRESS_PREFIX, DEFAULT_TOKEN } = await loadApi();
+    const health = await this.call(getHealth, undefined, options);
+    this.#notation ??= {
+      addressPrefix: health.address_prefix ?? DEFAULT_ADDRESS_PREFIX,
+      token: health.token ?? DEFAULT_TOKEN,
+    };
+    return toHealth(health);
   }
 
   /** The prefix of the network's Bech32 addresses. A node that reports none predates the setting. */
@@ -64,11 +69,8 @@ export class QueryClient extends Connection {
 
   /** The network's address prefix and the name of its token, which the text of a transaction needs. */
   async notation(options?: RequestOptions): Promise<Notation> {
-    if (this.#notation !== undefined) return this.#notation;
-    const { getHealth, DEFAULT_ADDRESS_PREFIX, DEFAULT_TOKEN } = await loadApi();
-    const { address_prefix, token } = await this.call(getHealth, undefined, options);
-    this.#notation = { addressPrefix: address_prefix ?? DEFAULT_ADDRESS_PREFIX, token: token ?? DEFAULT_TOKEN };
-    return this.#notation;
+    if (this.#notation === undefined) await this.health(options);
+    return this.#notation!;
   }
 
   /** An address of this network as 40 lower-case hex digits. Only Bech32 may need a request. @throws ADDRESS_INVALID */

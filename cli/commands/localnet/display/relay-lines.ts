@@ -1,4 +1,5 @@
 import { homeLayout } from '../../../../actors/home-layout.ts';
+import { tokenName } from '../../../../actors/pocket/api/text/amounts.ts';
 import { readHistory } from '../../../../actors/pocket/fisherman/io/history-file.ts';
 import type { LocalRelays } from '../../../../local-network/files.ts';
 import { readEarnings } from '../../../relays/earnings-command.ts';
@@ -15,13 +16,13 @@ export function formatEarnings({ servicers }: LocalRelays, home: (node: number) 
   const paid = all.reduce((sum, one) => sum + BigInt(one.settled.paid), 0n);
   const served = settled + count(['served', 'claimed', 'proved']);
   const parts = [`${served} served`, `${count(['claimed', 'proved'])} claimed`, `${settled - lost} paid`];
-  return `relays ${parts.join(', ')}${lost > 0 ? `, ${lost} lost` : ''}  earned ${paid} uPOKT`;
+  return `relays ${parts.join(', ')}${lost > 0 ? `, ${lost} lost` : ''}  earned ${paid} u${tokenName()}`;
 }
 
 /** Summarises the work of the fisherman of a home in one line. */
 export function formatSamples(home: string): string {
   const { open, totals } = readHistory(homeLayout(home).reports);
   const sum = (field: 'samples' | 'correct'): number => open.reduce((total, one) => total + one[field], totals[field]);
-  const fined = totals.fined === '0' ? '' : `, fined ${totals.fined} uPOKT`;
-  return `fisherman ${sum('samples')} samples, ${sum('correct')} correct, ${totals.reports} reports  pay ${totals.paid} uPOKT${fined}`;
+  const fined = totals.fined === '0' ? '' : `, fined ${totals.fined} u${tokenName()}`;
+  return `fisherman ${sum('samples')} samples, ${sum('correct')} correct, ${totals.reports} reports  pay ${totals.paid} u${tokenName()}${fined}`;
 }

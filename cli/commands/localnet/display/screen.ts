@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { tokenName } from '../../../../actors/pocket/api/text/amounts.ts';
 import type { ChaosStats } from '../../../../local-network/chaos/recorder.ts';
 import type { LocalnetLayout, LocalnetStatus } from '../../../../local-network/files.ts';
 import type { Load } from '../../../../local-network/load/load.ts';
@@ -8,7 +9,7 @@ import { exampleCall } from '../../../../local-network/setup/relays.ts';
 import { formatTopology, withRole } from '../../../../local-network/setup/topology.ts';
 import { shellWord } from '../../../../runtime/formats/shell.ts';
 import { formatDuration } from '../../../../runtime/logging/duration.ts';
-import { hasDefaultHome } from '../../../client/resolve-node.ts';
+import { hasDefaultNetwork } from '../../../client/resolve-node.ts';
 import { displayPath, programName } from '../../../terminal/terminal.ts';
 import { formatEarnings, formatSamples } from './relay-lines.ts';
 import { formatSummary, formatTable, LiveTable } from './table.ts';
@@ -36,9 +37,9 @@ export class Screen {
     const program = programName();
     // `localnet` is the default directory, so commands need no --dir for it.
     const there = here === 'localnet' ? '' : ` --dir ${shellWord(here)}`;
-    const selected = there === '' && !hasDefaultHome() ? '' : ` --dir ${shellWord(here)}`;
+    const selected = there === '' && !hasDefaultNetwork() ? '' : ` --dir ${shellWord(here)}`;
     const [from, to = from] = status.rehearsal?.keys ?? ['alice', 'bob'];
-    const example = [`account send ${from} ${to} 1.5pokt --wait`, `query balance ${to}`];
+    const example = [`account send ${from} ${to} 1.5${tokenName().toLowerCase()} --wait`, `query balance ${to}`];
     const { nodes } = status;
     // The network tolerates the loss of one sentry, as it does that of the last of four validators.
     const victim = withRole(nodes, 'sentry')[0]?.number ?? nodes.length;

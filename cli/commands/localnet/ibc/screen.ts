@@ -47,10 +47,10 @@ async function formatExample(layout: IbcLocalnetLayout, link: CompleteLink): Pro
   const { token } = pinGenesis(homeLayout(layout.a.home(1)).genesis).genesis;
   const voucher = voucherDenom(pathPrefix({ portId: TRANSFER_PORT, channelId: link.b.channel }) + nativePath(token));
   return [
-    `Send 1000 uPOKT from ${USERS.a} on a to ${USERS.b} on b, in another terminal in this directory:`,
+    `Send 1000 u${token} from ${USERS.a} on a to ${USERS.b} on b, in another terminal in this directory:`,
     `  ${program} ibc transfer ${USERS.a} ${link.a.channel} ${bob} 1000 \\`,
     `    --wait ${onA}`,
-    `A few seconds later, ${USERS.b} has a voucher and the uPOKT are in escrow:`,
+    `A few seconds later, ${USERS.b} has a voucher and the u${token} are in escrow:`,
     `  ${program} query balances ${bob} ${onB}`,
     `  ${program} ibc status ${onA}`,
     'Send the voucher home:',
