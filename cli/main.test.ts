@@ -1,3 +1,4 @@
+import { refusingPort } from '../runtime/testing/refusing-port.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { potoroo } from '../test/support/command.ts';
@@ -7,7 +8,8 @@ test('the built command loads every command group, and exits with the code of it
   const help = await potoroo('--help');
   assert.equal(help.code, 0, help.stderr);
   assert.match(help.stdout, /^Usage: potoroo /);
-  const wrong = await potoroo('application', 'delegate', 'alice', '1234');
+  const node = `http://127.0.0.1:${await refusingPort()}`;
+  const wrong = await potoroo('application', 'delegate', 'alice', '1234', '--node', node);
   assert.deepEqual([wrong.code, wrong.stdout], [2, '']);
   assert.match(wrong.stderr, /^error [A-Z_]+: /);
 });

@@ -24,6 +24,7 @@ const GENESIS = holderGenesis(
   },
   {
     protocol_version: 6,
+    groups: [COUNCIL.entry],
     token: 'ACME',
     address_prefix: 'acme',
     tx_window_blocks: 1_000,
@@ -85,10 +86,8 @@ test("a validator's history adds up to its balance", async () => {
   );
 });
 
-test("commands read and print the network's own token, and never POKT", async () => {
-  await client.send(signerFromKey(ALICE.seed), COUNCIL.creation);
-  await checkTokenName(layout, network.node(1).rpc_url);
-});
+test("commands read and print the network's own token, and never POKT", () =>
+  checkTokenName(layout, network.node(1).rpc_url));
 
 test('a home without a node remembers a network, and refuses another at its URL', () =>
   checkRememberedNetwork(layout, network.node(1).rpc_url));
