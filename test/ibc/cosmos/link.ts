@@ -135,8 +135,8 @@ export interface Token {
   readonly denom: string;
 }
 
-export function ownToken({ token }: User): Token {
-  return { path: token, denom: token };
+export function ownToken({ kind, token }: User): Token {
+  return { path: kind === 'potoroo' ? 'uacme' : token, denom: token };
 }
 
 /** The voucher that the route's destination mints for a token. */

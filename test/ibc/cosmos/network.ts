@@ -9,7 +9,7 @@ import { cli } from './cli.ts';
 
 /** The blocks of a day, as the relayer counts them. */
 export const DAY_BLOCKS = 86_400_000 / ON_DEMAND.block_interval_ms;
-const GENESIS = { params: { validator_unstaking_blocks: String(4 * DAY_BLOCKS) } };
+const GENESIS = { token: 'ACME', params: { validator_unstaking_blocks: String(4 * DAY_BLOCKS) } };
 
 /** A running Potoroo network that begins without IBC. All requests go to its last node. */
 export class Network {

@@ -31,10 +31,11 @@ export async function auditWorld(world: World, checker: string): Promise<void> {
     }
   });
 
-  await stepWithEach(world, 'the escrow of uPOKT equals the vouchers for it', async ({ links, potoroo }) => {
+  await stepWithEach(world, 'the escrow of uACME equals the vouchers for it', async ({ links, potoroo }) => {
     for (const link of links) {
       const { from, to, sent, received } = outbound(link.from(potoroo.user));
       const escrow = summary.escrows.find((one) => one.channel_id === from.channel && one.denom === sent.denom);
+      assert.equal(escrow?.path ?? sent.path, sent.path);
       assert.equal(BigInt(escrow?.amount ?? 0), await to.user.balance(received.denom));
     }
   });

@@ -13,7 +13,7 @@ export async function testThirdChain({ pairs, openLink }: World): Promise<void> 
       travel([toPotoroo(origin), fromPotoroo(target, origin)]),
     );
   }
-  await step('uPOKT travels through both Cosmos chains, reaches Potoroo as a voucher, and returns home', async () => {
+  await step('uACME travels through both Cosmos chains, reaches Potoroo as a voucher, and returns home', async () => {
     const between = await openLink(first.cosmos, second.cosmos);
     await travel([fromPotoroo(first, first), between.from(first.cosmos.user), toPotoroo(second)]);
   });
