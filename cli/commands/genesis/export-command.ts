@@ -56,7 +56,7 @@ export function exportCommand(): Command {
     .jsonOption()
     .notes(`
 Open claims return to their applications, and deposits to their submitters. Unstaking actors and unbonding
-delegations are paid out. The supply of uPOKT stays the same, apart from unbonding tokens that were slashed.
+delegations are paid out. The supply stays the same, apart from unbonding tokens that were slashed.
 Delegations, groups, IBC channels and vouchers are kept, and the command lists what it drops. A state above 16 MiB
 goes into a second file, NAME.state.jsonl, which must stay beside NAME.json. Every node writes the same files for
 the same height. See docs/network/restart.md.
