@@ -1,6 +1,6 @@
-import { refusingPort } from '../runtime/testing/refusing-port.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { refusingPort } from '../runtime/testing/refusing-port.ts';
 import { potoroo } from '../test/support/command.ts';
 
 /** This is not named as an integration test, so that `npm test` notices a broken bundle. */
