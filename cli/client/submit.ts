@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { offlineLifetime, VALID_BLOCKS } from '../../actors/pocket/api/client/lifetime.ts';
 import type { DryRunResult } from '../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import { paidRecipientsOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
@@ -15,12 +16,7 @@ import type { Signer } from '../../sdk/client/signer.ts';
 import { checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
 import { broadcastTransaction, commitTransaction } from '../../sdk/client/transactions/broadcast.ts';
 import { requestDryRun } from '../../sdk/client/transactions/dry-run.ts';
-import {
-  numericParams,
-  type PrepareOptions,
-  prepareTransaction,
-  VALID_BLOCKS,
-} from '../../sdk/client/transactions/prepare.ts';
+import { numericParams, type PrepareOptions, prepareTransaction } from '../../sdk/client/transactions/prepare.ts';
 import { RecentChain } from '../../sdk/client/transactions/recent-chain.ts';
 import { type SignedTransaction, signTransaction } from '../../sdk/client/transactions/sign.ts';
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
@@ -43,8 +39,6 @@ import { slashWarning } from './slash-warning.ts';
 import { noteWithDates, withDates } from './text/dates.ts';
 import { unlessUnavailable } from './text/optional.ts';
 
-/** Signing elsewhere takes minutes. This is the longest lifetime that the default `tx_window_blocks` accepts. */
-export const OFFLINE_VALID_BLOCKS = 1_000;
 /** The home's node may have just been started. Time allowed for its first response on a busy machine. */
 const START_MS = 60_000;
 /** With --wait, give up on a syncing node that makes no progress for this long. */
@@ -59,7 +53,7 @@ export interface BroadcastFlags extends CommonFlags {
 }
 
 export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {
-  validFor: string;
+  validFor?: string;
   networkId?: string;
   generateOnly?: boolean;
   group?: string;
@@ -90,15 +84,16 @@ export function withSubmit(command: Command): Command {
 
 /** Adds the options of a command that builds, signs and broadcasts a transaction. It may have a `--memo` of its own. */
 export function withSigning(command: Command): Command {
-  const offline = `print the unsigned transaction for \`potoroo tx sign\`, valid for ${OFFLINE_VALID_BLOCKS} blocks by default; an address can replace the key`;
+  const offline = `print the unsigned transaction for \`potoroo tx sign\`, valid for ${offlineLifetime({})} blocks on most networks; an address can replace the key`;
   if (!command.options.some(({ long }) => long === '--memo')) command.addOption(memoOption());
   return withKeysDirectory(withBroadcast(command.addOption(maxFeeOption())))
     .option('--password-file <file>', 'file with the key password on its first line')
-    .option('--valid-for <blocks>', 'number of blocks until the transaction expires', String(VALID_BLOCKS))
+    .option(
+      '--valid-for <blocks>',
+      `number of blocks until the transaction expires (default: ${VALID_BLOCKS}, within the network's window)`,
+    )
     .option('--network-id <id>', 'network ID to sign for (default: the network of the node)')
-    .addOption(
-      new Option('--generate-only', offline).conflicts('wait').implies({ validFor: String(OFFLINE_VALID_BLOCKS) }),
-    );
+    .addOption(new Option('--generate-only', offline).conflicts('wait'));
 }
 
 /** Who sends, and through which node. */
@@ -195,7 +190,8 @@ export async function withSender(
   flags: SubmitFlags,
   use: (sending: Sending) => Promise<void>,
 ): Promise<void> {
-  if (!/^[1-9]\d{0,5}$/.test(flags.validFor)) throw usageError('--valid-for must be a whole number of blocks');
+  if (flags.validFor !== undefined && !/^[1-9]\d{0,5}$/.test(flags.validFor))
+    throw usageError('--valid-for must be a whole number of blocks');
   const group = flags.group === undefined ? null : await resolveAddress(flags.group, flags);
   const wanted = await keyWithoutBech32(given, flags, nodeAddressPrefix);
   const node = resolveNode(flags);
@@ -210,7 +206,8 @@ export function runsAtOnce({ generateOnly, group }: SubmitFlags): boolean {
 }
 
 export function prepareOptionsOf(flags: SubmitFlags): PrepareOptions {
-  return { validForBlocks: Number(flags.validFor), networkId: flags.networkId, ...memoAndFeeOf(flags) };
+  const validForBlocks = flags.validFor === undefined ? undefined : Number(flags.validFor);
+  return { validForBlocks, signsLater: flags.generateOnly, networkId: flags.networkId, ...memoAndFeeOf(flags) };
 }
 
 /** Submits a transaction that was signed elsewhere. @throws as submitMessage */
@@ -282,6 +279,8 @@ async function withDatesInError(client: NodeClient, error: unknown): Promise<unk
 
 /** Replaces the library's advice with commands and options. */
 function withCommandAdvice(error: unknown, wait: boolean): unknown {
+  if (error instanceof CodedError && error.message.includes('TX_TOO_FAR'))
+    return new CodedError(error.code, `${error.message} Send it later, or lower --valid-for.`, error.data);
   if (!(error instanceof CodedError) || error.data.problem === undefined) return error;
   const fixes: Record<string, string> = {
     NODE_SYNCING: `Send this to another node with --node <url>${wait ? '' : ', or repeat it with --wait'}`,

@@ -19,14 +19,7 @@ import { memoAndFeeOf } from '../../client/memo-and-fee.ts';
 import { requireHeight } from '../../client/require-height.ts';
 import { addressPrefixOption, localAddressPrefix } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
-import {
-  type Made,
-  OFFLINE_VALID_BLOCKS,
-  printTransactionFile,
-  type SubmitFlags,
-  submitMessage,
-  withSigning,
-} from '../../client/submit.ts';
+import { type Made, printTransactionFile, type SubmitFlags, submitMessage, withSigning } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { confirmSigning, note } from '../../terminal/terminal.ts';
 import { describeMessage, describeTransaction } from '../tx/describe.ts';
@@ -58,9 +51,7 @@ export function approveCommand(): Command {
     'use no node: read the proposal from the output of `group show GROUP ID --json`, and print the signed transaction',
   );
   return proposalCommand('approve', 'Show the message of a proposal, and approve it after confirmation')
-    .addOption(
-      offline.conflicts(['wait', 'generateOnly', 'dryRun']).implies({ validFor: String(OFFLINE_VALID_BLOCKS) }),
-    )
+    .addOption(offline.conflicts(['wait', 'generateOnly', 'dryRun']))
     .addOption(addressPrefixOption(`with --offline, that of the home, else ${DEFAULT_ADDRESS_PREFIX}`))
     .option('--yes', 'do not ask for confirmation', false)
     .notes('The approval signs the message that is shown, so it cannot count for another one.')
@@ -128,14 +119,14 @@ async function submit(
 }
 
 async function approveOffline(wanted: string, named: Named, file: string, flags: ApproveFlags): Promise<void> {
-  const { proposal, networkId, height, maxFee: defaultMaxFee } = readProposalFile(file);
+  const { proposal, networkId, height, validForBlocks, maxFee: defaultMaxFee } = readProposalFile(file);
   const group = await addressText(named.group, { ...flags, networkId });
   const prefix = looksLikeBech32(group) ? await localAddressPrefix(flags) : DEFAULT_ADDRESS_PREFIX;
   requireNamed(proposal, { ...named, group: normalizeAddress(group, prefix) });
   if (networkId !== (flags.networkId ?? networkId)) {
     throw new CodedError('TX_FILE_INVALID', `${file} is for the network ${networkId}, not ${flags.networkId}`);
   }
-  const validUntilHeight = height + parseWhole('--valid-for', flags.validFor);
+  const validUntilHeight = height + parseWhole('--valid-for', flags.validFor ?? String(validForBlocks));
   const key = await openKey(wanted, flags);
   const message = messages.approve({ proposal, signer: key.address });
   const { memo, maxFee = defaultMaxFee } = memoAndFeeOf(flags);

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { MAX_TX_WINDOW_BLOCKS, offlineLifetime } from '../../../actors/pocket/api/client/lifetime.ts';
 import { getProposal } from '../../../actors/pocket/api/routes/governance/groups.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { encodeMessage, messageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
@@ -18,6 +19,8 @@ interface ProposalFile {
   readonly networkId: string;
   /** The latest height when it was written. */
   readonly height: bigint;
+  /** The default lifetime of an approval. */
+  readonly validForBlocks: number;
   /** The default maximum fee of an approval at that height. */
   readonly maxFee: bigint | undefined;
 }
@@ -25,6 +28,7 @@ interface ProposalFile {
 const chainSchema = z.object({
   network_id: z.string().min(1),
   height: z.int().min(0),
+  valid_for_blocks: z.int().min(1).max(MAX_TX_WINDOW_BLOCKS).default(offlineLifetime({})),
   max_fee: z
     .string()
     .regex(/^[1-9]\d{0,19}$/)
@@ -56,8 +60,9 @@ export function proposalJson(proposal: Proposal): object {
   };
 }
 
-export function proposalFileJson({ proposal, networkId, height, maxFee }: ProposalFile): object {
-  return { ...proposalJson(proposal), network_id: networkId, height, max_fee: maxFee?.toString() };
+export function proposalFileJson({ proposal, networkId, height, validForBlocks, maxFee }: ProposalFile): object {
+  const lifetime = validForBlocks !== offlineLifetime({}) && { valid_for_blocks: validForBlocks };
+  return { ...proposalJson(proposal), network_id: networkId, height, ...lifetime, max_fee: maxFee?.toString() };
 }
 
 /** It decodes `message_bytes`, and ignores the readable `message`. @throws TX_*, FILE_UNUSABLE */
@@ -71,6 +76,7 @@ export function readProposalFile(name: string): ProposalFile {
       proposal: toProposal(proposal),
       networkId: chain.network_id,
       height: BigInt(chain.height),
+      validForBlocks: chain.valid_for_blocks,
       maxFee: chain.max_fee,
     };
   }

@@ -1,3 +1,4 @@
+import { offlineLifetime } from '../../../actors/pocket/api/client/lifetime.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import type { Group, Proposal } from '../../../sdk/client/queries/types.ts';
 import { approve } from '../../../sdk/client/transactions/messages.ts';
@@ -76,7 +77,8 @@ async function showProposal(group: string, id: bigint, flags: QueryFlags): Promi
   const file = await queryNode(flags, async (client, at) => {
     const proposal = await readProposal(client, group, id, at);
     const { networkId, maxFee } = await prepareTransaction(client, approve({ proposal, signer: proposal.proposer }));
-    return { proposal, networkId, height: await client.height(), maxFee };
+    const validForBlocks = offlineLifetime(await client.health());
+    return { proposal, networkId, height: await client.height(), validForBlocks, maxFee };
   });
   if (flags.json) return printJson(proposalFileJson(file));
   const { proposal } = file;

@@ -1,3 +1,4 @@
+import { offlineLifetime, VALID_BLOCKS } from '../../../actors/pocket/api/client/lifetime.ts';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { needsKeyProof, requireKeyProof, signKeyProof } from '../../../actors/pocket/chain/transactions/key-proof.ts';
@@ -45,7 +46,8 @@ export async function withKeyProof(stake: Message, client: NodeClient, flags: Su
     await noteWithDates(client, `the key proof is valid up to height ${stake.keyProof!.height}`);
     return stake;
   }
-  const height = earliest + votingBlocks + BigInt(flags.validFor) + MARGIN_BLOCKS;
+  const lifetime = flags.validFor ?? (flags.generateOnly ? offlineLifetime(await client.health()) : VALID_BLOCKS);
+  const height = earliest + votingBlocks + BigInt(lifetime) + MARGIN_BLOCKS;
   return { ...stake, keyProof: signKeyProof(key.seed, { networkId, output: stake.output, height }) };
 }
 

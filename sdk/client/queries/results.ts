@@ -1,3 +1,4 @@
+import { timingOf } from '../../../actors/pocket/api/client/lifetime.ts';
 import type { Event } from '../../../actors/pocket/api/client/subscriber.ts';
 import type { getEpoch, StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import type { Block } from '../../../actors/pocket/api/routes/blocks.ts';
@@ -64,7 +65,7 @@ function withStateSize({ state_size: size }: { state_size?: StateSize | undefine
 }
 
 export function toHealth(json: Health): types.Health {
-  return { ...pick(json, 'ready', 'reasons'), ...bigints(json, 'height'), ...withStateSize(json) };
+  return { ...pick(json, 'ready', 'reasons'), ...bigints(json, 'height'), ...withStateSize(json), ...timingOf(json) };
 }
 
 export function toRetention(json: ResponseOf<typeof getRetention>): types.Retention {

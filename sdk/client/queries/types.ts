@@ -14,6 +14,10 @@ export interface Health {
   readonly reasons: readonly string[];
   /** -1 while the node's database is unavailable. */
   readonly height: bigint;
+  /** How far ahead the last valid height of a transaction may be. Absent if that is 1,000 blocks. */
+  readonly txWindowBlocks?: number | undefined;
+  /** The shortest time between blocks. Absent if that is 500 ms. */
+  readonly blockIntervalMs?: number | undefined;
   /** From protocol version 4 on. */
   readonly stateSize?: StateSize | undefined;
 }

@@ -1,8 +1,10 @@
 import { sleep } from '../../../actors/pocket/api/client/abort.ts';
 import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { checkTimeout, isOutage } from '../../../actors/pocket/api/client/errors.ts';
+import { commitWaitMs, timingOf } from '../../../actors/pocket/api/client/lifetime.ts';
 import { scanBlocks, searchedIn } from '../../../actors/pocket/api/client/transaction-search.ts';
 import type { SearchedHeights } from '../../../actors/pocket/api/routes/fields.ts';
+import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
 import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { getTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -67,6 +69,11 @@ async function followPending(
   let refusal: SubmitResult | null = null;
   let shouldWait = true;
   let failedPolls = 0;
+  let extraMs: Promise<number> | undefined;
+  const isSlowBlockDue = async (): Promise<boolean> => {
+    extraMs ??= readExtraWaitMs(node, options);
+    return performance.now() < deadline + (await extraMs);
+  };
   const record = (result: SubmitResult): void => {
     isCommitted = result.code === RESULT_COMMITTED;
     shouldWait = isAccepted(result.code);
@@ -108,8 +115,15 @@ async function followPending(
       if (!canPollAgain(error, ++failedPolls)) throw error;
     }
     await sleep(POLL_MS, options.signal);
-  } while (performance.now() < deadline);
+  } while (performance.now() < deadline || (await isSlowBlockDue()));
   throw unknownOutcome(pending, `${node.url} reported no new block for ${stallMs / 1_000} s`, isCommitted);
+}
+
+/** What a network with slow blocks adds to the default `stallMs`. */
+async function readExtraWaitMs(node: Connection, { stallMs, signal, timeoutMs }: CommitOptions): Promise<number> {
+  if (stallMs !== undefined) return 0;
+  const timing = await node.call(getHealth, undefined, { signal, timeoutMs, retries: 0 }).then(timingOf, () => ({}));
+  return commitWaitMs(STALL_MS, timing) - STALL_MS;
 }
 
 /**

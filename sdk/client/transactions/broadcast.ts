@@ -1,4 +1,5 @@
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import { MAX_TX_WINDOW_BLOCKS } from '../../../actors/pocket/api/client/lifetime.ts';
 import type { NodePosition } from '../../../actors/pocket/api/client/transport.ts';
 import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -21,8 +22,6 @@ import { RecentChain } from './recent-chain.ts';
 import type { SignedTransaction } from './sign.ts';
 import { orUnknownOutcome, unknownOutcome } from './unknown-outcome.ts';
 
-/** The largest `tx_window_blocks` of a genesis file: the most blocks between a transaction's block and its expiry. */
-const MAX_WINDOW_BLOCKS = 100_000;
 /** A node's mempool learns of a commit just after its API, and may still hold a transaction of the latest blocks. */
 const MEMPOOL_LAG_BLOCKS = 8;
 /** A submission without a result is looked for until the chain seems to stand still for this many request timeouts. */
@@ -97,7 +96,7 @@ async function beginSubmission(
   // The height of any node is a lower limit only for a transaction that no node has seen.
   const firstHeight = isNew
     ? (await RecentChain.of(node).height(options)) + 1n
-    : BigInt(Math.max(1, Number(lastHeight) - MAX_WINDOW_BLOCKS));
+    : BigInt(Math.max(1, Number(lastHeight) - MAX_TX_WINDOW_BLOCKS));
   const pending = { hash, firstHeight, lastHeight, bytes, ...(networkId !== '' && { networkId }) };
   return { node, pending, options, isNew, tries: new Map() };
 }

@@ -27,7 +27,7 @@ export interface CommitOptions extends RequestOptions {
   /**
    * The wait ends when the node commits no block, or does not respond, for this long. For a hash alone, it is the whole
    * wait.
-   * Default: 60 s.
+   * Default: 60 s, or three block intervals if a transaction is followed to its expiry and they take longer.
    */
   readonly stallMs?: number | undefined;
   /**

@@ -100,3 +100,14 @@ test('signing refuses a height only where it would choose the prices', async () 
   await node.sign(signer, message, at(3, 9n));
   await assert.rejects(node.sign(signer, message, at(3)), { code: 'ARGUMENT_INVALID' });
 });
+
+test("the default lifetime fits the network's window, and gives a person minutes to sign", async () => {
+  const lifetimes = (timing: object) => {
+    const node = scriptedNode((path) => (path === '/v1/health' ? healthJson(timing) : { height: 1 }));
+    const choices = [{}, { signsLater: true }, { validForBlocks: 7_000 }];
+    return Promise.all(choices.map(async (options) => (await prepare(node, options)).validUntilHeight - 1n));
+  };
+  assert.deepEqual(await lifetimes({}), [100n, 1_000n, 7_000n]);
+  assert.deepEqual(await lifetimes({ tx_window_blocks: 50 }), [50n, 50n, 7_000n]);
+  assert.deepEqual(await lifetimes({ tx_window_blocks: 9_000, block_interval_ms: 100 }), [100n, 5_000n, 7_000n]);
+});

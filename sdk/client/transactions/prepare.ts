@@ -1,5 +1,6 @@
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
+import { durationMs, offlineLifetime, VALID_BLOCKS, withinWindow } from '../../../actors/pocket/api/client/lifetime.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { transactionFee } from '../../../actors/pocket/chain/transactions/fees.ts';
@@ -16,16 +17,18 @@ import { checkMemos } from './check-memos.ts';
 import { estimateGrowth } from './growth-estimate.ts';
 import { RecentChain } from './recent-chain.ts';
 
-/** Default lifetime of a transaction: about a minute, which fits any reasonable `tx_window_blocks`. */
-export const VALID_BLOCKS = 100;
+/** A remembered height can be two seconds old. */
+const SHORT_LIFETIME_MS = 5_000;
 const NONCE_BYTES = 12;
 /** The price of state growth rises by doubling, so the default maximum fee survives one step. */
 const FEE_MARGIN = 2n;
 const LARGEST_MAX_FEE = 2n ** 64n - 1n;
 
 export interface PrepareOptions extends RequestOptions {
-  /** The number of blocks until the transaction expires. Default: 100. */
+  /** The number of blocks until the transaction expires. Default: 100, or the network's window if that is less. */
   readonly validForBlocks?: number | undefined;
+  /** True if a person must still sign it. The default lifetime is then at least eight minutes, within the window. */
+  readonly signsLater?: boolean | undefined;
   /** The network to sign for. Default: that of the client, else that of the node. */
   readonly networkId?: string | undefined;
   /** Public text for the recipient: at most 256 bytes of UTF-8, no control characters, no mnemonic. It needs protocol version 4. */
@@ -48,8 +51,12 @@ export async function prepareTransaction(
   options: PrepareOptions = {},
   chain: Pick<RecentChain, 'height' | 'health' | 'params'> = node,
 ): Promise<UnsignedTransaction> {
-  const { validForBlocks = VALID_BLOCKS, memo = '', maxFee } = options;
-  checkArgument(Number.isSafeInteger(validForBlocks) && validForBlocks > 0, 'validForBlocks', 'a whole number above 0');
+  const { validForBlocks: asked, memo = '', maxFee } = options;
+  checkArgument(
+    asked === undefined || (Number.isSafeInteger(asked) && asked > 0),
+    'validForBlocks',
+    'a whole number above 0',
+  );
   checkArgument(typeof memo === 'string', 'memo', 'a string');
   checkMemos(message, memo);
   checkArgument(
@@ -59,8 +66,10 @@ export async function prepareTransaction(
   );
   // First, because its response also names the network and the height.
   const health = await chain.health(options);
+  const validForBlocks = asked ?? (options.signsLater ? offlineLifetime(health) : withinWindow(VALID_BLOCKS, health));
   // A short lifetime has no blocks to spare.
-  const height = await (validForBlocks < VALID_BLOCKS ? node : chain).height(options);
+  const isShort = validForBlocks < VALID_BLOCKS || durationMs(validForBlocks, health) < SHORT_LIFETIME_MS;
+  const height = await (isShort ? node : chain).height(options);
   const transaction = {
     message,
     nonce: randomNonce(),

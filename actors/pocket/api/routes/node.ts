@@ -65,6 +65,18 @@ const health = z
     network_id: z.string().optional().describe('The ID of the network.'),
     address_prefix: z.string().optional().describe('The prefix of its Bech32 addresses.'),
     token: z.string().optional().describe('The name of its token; absent if that is POKT.'),
+    tx_window_blocks: z
+      .int()
+      .min(1)
+      .max(100_000)
+      .optional()
+      .describe('As in its genesis file; absent if that is 1000.'),
+    block_interval_ms: z
+      .int()
+      .min(1)
+      .max(3_600_000)
+      .optional()
+      .describe('As in its genesis file; absent if that is 500.'),
     params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
     state_size: stateSize,
     diagnostics: z.boolean().optional().describe('Present and false if `rpc.diagnostics` is off.'),

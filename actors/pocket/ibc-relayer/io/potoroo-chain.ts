@@ -3,6 +3,7 @@ import { toBinary } from '@bufbuild/protobuf';
 import { CodedError, hasCode, orNull, toErrorRecord } from '../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import type { CallOptions } from '../../api/client/connection.ts';
+import { commitWaitMs, durationMs, type NetworkTiming, timingOf, withinWindow } from '../../api/client/lifetime.ts';
 import { printable } from '../../api/client/node-error.ts';
 import { followCursor } from '../../api/client/paging.ts';
 import { type Block, getBlock, listBlocks } from '../../api/routes/blocks.ts';
@@ -63,8 +64,9 @@ import { requireHeight, SeenHeight } from './seen-height.ts';
 
 /** A transaction's signature, key, nonce and network ID. */
 const ENVELOPE_BYTES = 512;
-/** About half a minute. A repeat after that is harmless. */
-const VALID_BLOCKS = 60n;
+/** About half a minute, and never less than a few seconds. A repeat after that is harmless. */
+const VALID_BLOCKS = 60;
+const SHORTEST_LIFETIME_MS = 3_000;
 const COMMIT_TIMEOUT_MS = 120_000;
 /** A transaction that is still missing is sent again, in case the endpoint has lost it. */
 const RESEND_MS = 2_000;
@@ -77,6 +79,11 @@ const LARGE_RESPONSE_BYTES = 256 * 2 ** 20;
 const ACKNOWLEDGEMENTS = [null, ...ACK_ERRORS].map(encodeAck);
 
 type StatePage = ResponseOf<typeof listIbcEntries>;
+
+function lifetimeOn(timing: NetworkTiming): bigint {
+  const blocks = Math.max(VALID_BLOCKS, Math.ceil(SHORTEST_LIFETIME_MS / durationMs(1, timing)));
+  return BigInt(withinWindow(blocks, timing));
+}
 
 /** Refuses a response from below the seen height. Endpoints handles other failures, as it does for a Cosmos chain. */
 class EndpointApi extends NodeApi {
@@ -285,7 +292,8 @@ export class PotorooChain implements Chain {
   async #send(messageFrom: (signer: Uint8Array) => Message, onSent?: (hash: string) => void): Promise<CreatedIds> {
     const seed = await this.#seed();
     const message = messageFrom(addressOf(publicKeyOf(seed)));
-    const lastHeight = (await this.head()).height + VALID_BLOCKS;
+    const timing = timingOf(await this.api.call(getHealth));
+    const lastHeight = (await this.head()).height + lifetimeOn(timing);
     const signed = await this.#submitter
       .sign(message, randomBytes(12).toString('hex'), lastHeight, seed)
       .catch((error: unknown) => {
@@ -308,7 +316,7 @@ export class PotorooChain implements Chain {
     }
     onSent?.(hash);
 
-    const committed = await this.#confirm(signed, lastHeight);
+    const committed = await this.#confirm(signed, lastHeight, timing);
     if (!committed) {
       const data = committed === null ? MAY_BE_TOO_LARGE : {};
       throw new CodedError('IBC_TX_UNCONFIRMED', `Transaction ${hash} was not committed.`, data);
@@ -318,14 +326,18 @@ export class PotorooChain implements Chain {
   }
 
   /** Null if the transaction has expired, and undefined if the wait times out. */
-  #confirm({ bytes, hash }: SignedSubmission, lastHeight: bigint): Promise<CommittedTx | null | undefined> {
+  #confirm(
+    { bytes, hash }: SignedSubmission,
+    lastHeight: bigint,
+    timing: NetworkTiming,
+  ): Promise<CommittedTx | null | undefined> {
     let resendAtMs = performance.now() + RESEND_MS;
     const check = async (): Promise<CommittedTx | null | undefined> => {
       const found = await this.#receipt(toHex(hash));
       if (found !== null) return found;
       // The height only tells when to search the blocks: it may come from another node than the missing receipt.
       if ((await this.head()).height >= lastHeight) {
-        const height = await this.#submitter.heightOf(hash, lastHeight - VALID_BLOCKS + 1n, lastHeight);
+        const height = await this.#submitter.heightOf(hash, lastHeight - lifetimeOn(timing) + 1n, lastHeight);
         return height === null
           ? null
           : this.#receipt(toHex(hash), { isBehind: (result) => hasCode(result, 'TX_NOT_FOUND') });
@@ -335,7 +347,7 @@ export class PotorooChain implements Chain {
       await this.#submitter.submit(bytes);
       return undefined;
     };
-    return poll(() => check().catch(ignoreOutage), COMMIT_TIMEOUT_MS, this.#endpoints.signal);
+    return poll(() => check().catch(ignoreOutage), commitWaitMs(COMMIT_TIMEOUT_MS, timing), this.#endpoints.signal);
   }
 
   async #receipt(hash: string, options?: CallOptions): Promise<CommittedTx | null> {

@@ -1,3 +1,4 @@
+import { DEFAULT_TIMING } from '../../api/client/lifetime.ts';
 import type { Health } from '../../api/routes/node.ts';
 import { DEFAULT_TOKEN } from '../../chain/encoding/token-name.ts';
 import type { ConsensusState } from '../../consensus/protocol.ts';
@@ -45,6 +46,10 @@ export function createNodeState(context: ApiContext): NodeState {
         network_id: context.networkId,
         address_prefix: context.addressPrefix,
         ...(context.token !== DEFAULT_TOKEN && { token: context.token }),
+        ...(context.txWindowBlocks !== DEFAULT_TIMING.txWindowBlocks && { tx_window_blocks: context.txWindowBlocks }),
+        ...(context.blockIntervalMs !== DEFAULT_TIMING.blockIntervalMs && {
+          block_interval_ms: context.blockIntervalMs,
+        }),
         ...(!context.config.diagnostics && { diagnostics: false }),
         ...(found.length > 0 && { warnings: found }),
       };
