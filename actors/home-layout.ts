@@ -9,6 +9,10 @@ export interface HomeLayout {
   readonly keys: string;
   readonly validatorKey: string;
   readonly signer: string;
+  /** Which genesis files the home has had. */
+  readonly launchHistory: string;
+  /** The chain data of abandoned launches. */
+  readonly launches: string;
   readonly logs: string;
   /** Crash reports. Only the newest are kept. */
   readonly crashes: string;
@@ -59,6 +63,8 @@ export function homeLayout(directory: string): HomeLayout {
     keys: join(home, 'keys'),
     validatorKey: join(home, 'keys', 'validator.json'),
     signer: join(home, 'signer'),
+    launchHistory: join(home, 'launches.json'),
+    launches: join(home, 'launches'),
     logs: join(home, 'logs'),
     crashes: join(home, 'crashes'),
     deadLetters: join(home, 'dead-letters'),

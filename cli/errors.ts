@@ -8,6 +8,8 @@ export const CLI_ERRORS = {
   INSTALLATION_BROKEN: 'Potoroo is not built, or its files are missing or unreadable. Build or install it again.',
   HOME_IN_USE:
     'Another process is using this home, or is running a local network in this directory. The message identifies it. After a power failure, or a kill in another container, a start waits 8 s for the lease in run/node.lock to expire.',
+  RELAUNCH_REFUSED:
+    'The home cannot move to this genesis file, usually because another file had the same chain_id. The message says what to change.',
   HOME_LOST:
     'The process was unresponsive for so long that a process in another container or machine took over its home. It was killed.',
   FILE_UNUSABLE:

@@ -8,7 +8,11 @@ import type { NodeConfigInput } from './schema.ts';
 export function requireNoHome(layout: HomeLayout, genesis: string): void {
   const { home } = layout;
   if (existsSync(layout.config)) {
-    throw new CodedError('HOME_EXISTS', `${home} is already a node home: choose another directory`, { home });
+    throw new CodedError(
+      'HOME_EXISTS',
+      `${home} is already a node home: choose another directory. To give it another genesis file, run \`potoroo genesis relaunch\``,
+      { home },
+    );
   }
   if (existsSync(layout.genesis) && readFileSync(layout.genesis, 'utf8') !== genesis) {
     throw new CodedError('HOME_EXISTS', `${layout.genesis} belongs to another network: choose another directory`, {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { PinnedGenesis } from '../../config/genesis-file.ts';
+import { checkLaunch } from '../../config/launch-check.ts';
 import { verifyThreads } from '../../config/machine-defaults.ts';
-import { pinGenesisApart } from '../../config/pin-genesis-apart.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
@@ -71,7 +71,8 @@ export interface RunningNode extends AdminTarget {
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { config, home, log } = options;
   prepareMachine(log);
-  const genesisFile = await pinGenesisApart(config.genesis_file);
+  const { file: genesisFile, warning, remember } = await checkLaunch(homeLayout(home), config);
+  if (warning !== null) log.warn(warning);
   // Checked before the database is started.
   requireMemory(['persistence', 'utility', 'rpc', ...enabledRoles(config)], config, thisMachine());
   const schedule = scheduleOf(genesisFile.genesis, config);
@@ -104,6 +105,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     await embedded?.stop();
     throw error;
   }
+  await remember();
   return {
     failed: Promise.race([supervisor.failed, watcher.halted]),
     databaseUrl: withoutPassword(databaseUrl),

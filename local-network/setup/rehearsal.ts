@@ -1,5 +1,6 @@
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { normalizeGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
+import { isGroupAddress } from '../../actors/pocket/chain/state/groups/group.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { type DevnetKey, newDevnetKey } from '../../config/devnet.ts';
 import { encodeNetwork, type GenesisFiles, type NewNetwork } from '../../config/new-network.ts';
@@ -23,7 +24,7 @@ interface LocalValidator extends DevnetKey {
 
 /**
  * Replaces every key that validates, owns a stake or governs, and writes the named ones to the network's accounts.
- * All amounts, parameters and other addresses stay, also that of the owning group.
+ * All amounts, parameters and other addresses stay, also those of groups.
  * @param networkId every signature covers it, so none is valid on the real network, even if a real key made it
  * @param validators one for each founder, in their order
  */
@@ -36,6 +37,7 @@ export async function writeRehearsal(
   const nodes = new Map([...founders.values()].map((address, index) => [address, validators[index]!]));
   const throwaway = new Map<string, DevnetKey>(nodes);
   for (const [name, address] of keys) {
+    if (isGroupAddress(fromHex(address))) continue;
     const key = throwaway.get(address) ?? newDevnetKey();
     throwaway.set(address, key);
     await createKey(layout.accounts, { name, seed: key.seed, unencrypted: true });

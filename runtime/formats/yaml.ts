@@ -2,6 +2,15 @@ import { isMap, isNode, isScalar, LineCounter, parseDocument, type SchemaOptions
 import { CodedError } from '../errors.ts';
 import { lineOf, type ParsedText, parseJson, type Source } from './text.ts';
 
+export interface ParsedYaml extends ParsedText {
+  /** True if the value has no quotes, and YAML took a part of its line for a comment, an anchor or a tag. */
+  isShortened(path: readonly PropertyKey[]): boolean;
+}
+
+/** The faults that punctuation in an unquoted value causes. */
+const NEEDS_QUOTES = ['BLOCK_AS_IMPLICIT_KEY', 'BAD_SCALAR_START', 'TAG_RESOLVE_FAILED', 'UNEXPECTED_TOKEN'];
+const QUOTES_FIX = '. If a value has a colon or begins with punctuation, put it in quotes';
+
 /**
  * Parses JSON or YAML that a user wrote. Text that starts with a brace or bracket is JSON, unless the file's name ends
  * in `.yaml` or `.yml`. Duplicate keys are rejected.
@@ -16,11 +25,11 @@ export function parseJsonOrYaml(text: string, source: Source): ParsedText {
  * Parses YAML, and leaves every scalar as it was written. Hex such as `1e50…` and long numbers do not become floats.
  * @throws as `parseJsonOrYaml`
  */
-export function parseYamlStrings(text: string, source: Source): ParsedText {
+export function parseYamlStrings(text: string, source: Source): ParsedYaml {
   return parseYaml(text.replace(/\r*\n|\r/g, '\n'), source, { schema: 'failsafe' });
 }
 
-function parseYaml(text: string, { name, code }: Source, options: SchemaOptions = {}): ParsedText {
+function parseYaml(text: string, { name, code }: Source, options: SchemaOptions = {}): ParsedYaml {
   const lineCounter = new LineCounter();
   const invalid = (offset: number, cause: string): CodedError => {
     const { line, col: column } = lineCounter.linePos(offset);
@@ -36,13 +45,16 @@ function parseYaml(text: string, { name, code }: Source, options: SchemaOptions 
   });
   // A warning, such as an unknown tag, means that a value may be misread.
   const [fault] = [...document.errors, ...document.warnings];
-  if (fault !== undefined) throw invalid(fault.pos[0], fault.code.toLowerCase().replaceAll('_', ' '));
+  if (fault !== undefined) {
+    const fix = NEEDS_QUOTES.includes(fault.code) ? QUOTES_FIX : '';
+    throw invalid(fault.pos[0], fault.code.toLowerCase().replaceAll('_', ' ') + fix);
+  }
   let value: unknown;
   try {
     value = document.toJS();
     JSON.stringify(value);
   } catch {
-    throw invalid(0, 'an alias is undefined, circular or expanded too often');
+    throw invalid(0, `an alias is undefined, circular or expanded too often${QUOTES_FIX}`);
   }
   /** In a map it is the key, because a nested value begins on a later line. */
   const nodeAt = (path: readonly PropertyKey[]): unknown => {
@@ -52,6 +64,10 @@ function parseYaml(text: string, { name, code }: Source, options: SchemaOptions 
   };
   return {
     value,
+    isShortened(path) {
+      const node = document.getIn(path, true);
+      return isScalar(node) && node.type === 'PLAIN' && Boolean(node.comment ?? node.anchor ?? node.tag);
+    },
     lineOf(path) {
       const node = path.map((_, i) => nodeAt(path.slice(0, i + 1))).findLast(isNode);
       return lineCounter.linePos(node?.range?.[0] ?? 0).line;

@@ -1,9 +1,10 @@
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
-import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS } from '../../client/address.ts';
 import { AMOUNT_FORMS, parseAmountOrAll } from '../../client/amount.ts';
 import { withDenom } from '../../client/denom.ts';
+import { parseRecipientArgument, warnOfRecipients } from '../../client/recipient.ts';
 import { resolveAmount } from '../../client/sending/whole-balance.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { readAddressFormat } from '../../client/text/display.ts';
@@ -38,18 +39,19 @@ function sendCommand(): Command {
 
 async function send(from: string, to: string, text: string, flags: SubmitFlags & { denom?: string }): Promise<void> {
   const asked = parseAmountOrAll(text, flags.denom);
-  const recipient = await resolveAddress(to, flags);
+  const recipient = await parseRecipientArgument(to, flags);
   const isVoucher = flags.denom !== undefined && flags.denom !== NATIVE_DENOM;
   const token = isVoucher ? { denom: flags.denom } : {};
   await submitMessage(from, flags, async ({ address }, client) => {
-    const parties = { from: address, to: recipient };
+    await warnOfRecipients(client, [[recipient.address, recipient]]);
+    const parties = { from: address, to: recipient.address };
     const build = (amount: bigint) => messages.send({ ...parties, amount, ...token });
     const amount = await resolveAmount(client, asked, { address, ...token, build }, flags);
     const sent = isVoucher ? `${amount} ${flags.denom}` : formatTokens(amount);
     return {
       message: build(amount),
       shown: { ...parties, amount, ...token },
-      describeEffect: async () => `${sent} to ${(await readAddressFormat(client))(recipient)}`,
+      describeEffect: async () => `${sent} to ${(await readAddressFormat(client))(parties.to)}`,
     };
   });
 }

@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
-import { genesisStatePath } from '../../../actors/home-layout.ts';
+import { genesisStatePath, type HomeLayout } from '../../../actors/home-layout.ts';
 import { scheduleOf } from '../../../actors/pocket/chain/activation/activation.ts';
 import { relayRulesOf } from '../../../actors/pocket/chain/relays/relay-rules.ts';
 import { checkGenesisState } from '../../../actors/pocket/persistence/io/genesis/check-genesis.ts';
 import { environmentWarnings } from '../../../config/environment.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
+import { checkLaunch } from '../../../config/launch-check.ts';
 import { type TracedConfig, traceConfig, valueAt } from '../../../config/load.ts';
 import { checkProxySettings } from '../../../runtime/io/http/proxy/settings.ts';
 import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/io/postgres/url.ts';
@@ -58,7 +59,10 @@ Examples:
       checkFiles(config, isNode);
       if (config.database.url !== '') parseDatabaseUrl(config.database.url);
       if (config.database.read_url !== '') parseReadUrl(config.database.read_url);
-      const warnings = [...environmentWarnings(process.env), ...(isNode ? await checkGenesis(config) : [])];
+      const warnings = [
+        ...environmentWarnings(process.env),
+        ...(isNode ? await checkGenesis(resolveHome({ home }), config) : []),
+      ];
       const variables = overrides.map(({ variable }) => variable);
       if (json) printJson({ valid: true, variables, warnings });
       else print(['The configuration is valid.', ...variables.map((variable) => `applied: ${variable}`)]);
@@ -73,13 +77,15 @@ function hasOnlyRelayRoles({ config, given }: TracedConfig): boolean {
 }
 
 /** Makes the checks of a node's first start. @returns the warnings that it has printed */
-async function checkGenesis(config: TracedConfig['config']): Promise<string[]> {
+async function checkGenesis(layout: HomeLayout, config: TracedConfig['config']): Promise<string[]> {
+  const { warning } = await checkLaunch(layout, config);
+  if (warning !== null) note(`warning: ${warning}`);
   const { genesis } = readGenesis(config.genesis_file);
   relayRulesOf(genesis, scheduleOf(genesis, config).relaysFrom);
   const statePath = genesisStatePath(config.genesis_file);
   if (genesis.stateFile !== null) requireFile(['genesis_file', statePath]);
   await checkGenesisState(genesis, statePath);
-  return warnOfGenesisParams(genesis.params);
+  return [warning ?? [], warnOfGenesisParams(genesis)].flat();
 }
 
 function showCommand(): Command {

@@ -1,3 +1,5 @@
+import { renameToken } from '../../../actors/pocket/chain/encoding/token-name.ts';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { findUngovernable } from '../../../actors/pocket/chain/governance/param-checks.ts';
 import type { Params } from '../../../actors/pocket/chain/governance/protocol-state.ts';
 import { checkOwner } from '../../../actors/pocket/chain/state/param-value.ts';
@@ -5,9 +7,9 @@ import { DEFAULT_OWNER, ownerParamsIn } from '../../../actors/pocket/chain/state
 import { note } from '../../terminal/terminal.ts';
 
 /** Warns of the values of a genesis file that governance could not set, and returns those warnings. */
-export function warnOfGenesisParams(params: Params): string[] {
+export function warnOfGenesisParams({ params, token }: Genesis): string[] {
   const problems = [...findUngovernable(params).map(({ fix }) => fix), ...findKeylessOwners(params)];
-  const warnings = problems.map((problem) => `in the genesis file, ${problem}`);
+  const warnings = problems.map((problem) => `in the genesis file, ${renameToken(problem, token)}`);
   note(warnings.map((warning) => `warning: ${warning}`));
   if (warnings.length > 0) note('Nodes accept these values. If the network has started, do not edit its genesis file.');
   return warnings;

@@ -1,10 +1,12 @@
 import { Option } from 'commander';
 import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { readRecipient, withNetworkProblem } from '../../../actors/pocket/api/text/recipient.ts';
 import { SAFE_EPOCH_BLOCKS } from '../../../actors/pocket/chain/consensus/epochs.ts';
 import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { VALIDATOR_ALLOW_LIST } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
 import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { FEATURES, hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
@@ -15,13 +17,15 @@ import { slashWarning } from '../../client/slash-warning.ts';
 import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
+import { Warnings } from '../../terminal/warnings.ts';
 import { ownerParams, protocolVersionOption } from '../init/network-params.ts';
 import { buildCommand } from './build-command.ts';
-import { custodyWarnings } from './custody.ts';
+import { custodyWarnings, knownAddresses } from './custody.ts';
 import { exportCommand } from './export-command.ts';
 import { founderCommand } from './founder-command.ts';
 import { withAddresses, withoutNames } from './key-names.ts';
 import { DEFAULT_OWNER_DELAY, parseGenesisOwner } from './owner.ts';
+import { relaunchCommand } from './relaunch/command.ts';
 import { writeGenesisFile } from './write-file.ts';
 
 interface Flags {
@@ -110,6 +114,7 @@ Example:
     })
     .addCommand(founderCommand())
     .addCommand(buildCommand())
+    .addCommand(relaunchCommand())
     .addCommand(exportCommand());
 }
 
@@ -155,11 +160,26 @@ function write(file: string, flags: Flags): void {
   // Parsing validates the entries, and serializing writes out every default.
   const genesis = parseGenesisFile(JSON.stringify(entries), file);
   writeGenesisFile(file, genesis, json, owner.groups.length === 0 ? {} : { owner: owner.address });
+  note(accountWarnings(account, genesis));
   const warning = slashWarning(genesis.validators[0]!.stakedAmount, genesis.params);
   if (warning !== null) note(warning);
   const balances = new Map(genesis.accounts.map(({ address, amount }) => [toHex(address), amount]));
   const outputFix = 'For a real network, use `potoroo genesis founder` (docs/network/launch.md)';
   note(custodyWarnings(genesis, balances, { nameOf: String, outputFix, fundsFix: 'Fund each with --account' }));
+}
+
+function accountWarnings(accounts: readonly string[], genesis: Genesis): string[] {
+  // Here a signing key owns its stake, and needs funds.
+  const known = { ...knownAddresses(genesis), isValidator: () => false };
+  const warnings = new Warnings();
+  for (const account of accounts) {
+    const { address, problem } = withNetworkProblem(
+      readRecipient(account.split('=')[0]!, genesis.addressPrefix),
+      known,
+    );
+    if (problem !== null) warnings.add(address, problem.text);
+  }
+  return warnings.lines();
 }
 
 function parseValidator(text: string): { publicKey: string; serviceUrl: string } {

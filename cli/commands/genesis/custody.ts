@@ -1,3 +1,4 @@
+import type { KnownAddresses } from '../../../actors/pocket/api/text/recipient.ts';
 import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
@@ -12,7 +13,7 @@ const OUTPUT_FEES = ['send', 'unstake_validator', 'unpause_validator', 'edit_sta
 const OWNER_FEES = ['change_parameter', 'group_propose', 'group_approve'];
 const MAX_NAMED = 5;
 
-/** The hex addresses of the keys that govern, by role: `owner`, `member-1`, or the parameter that names them. */
+/** The hex addresses of the keys that govern or are in a group, by role: `owner`, `member-1`, or the parameter that names them. */
 export function governingKeys({ params, groups }: Genesis): Map<string, string> {
   const roles: [string, string | undefined][] = [
     ['owner', params.get(ACL_OWNER)],
@@ -30,6 +31,12 @@ export function governingKeys({ params, groups }: Genesis): Map<string, string> 
     if (isKey && ![...keys.values()].includes(address)) keys.set(role, address);
   }
   return keys;
+}
+
+export function knownAddresses(genesis: Genesis): KnownAddresses {
+  const groups = new Set(genesis.groups.map(({ address }) => toHex(address)));
+  const validators = new Set(genesis.validators.map(({ address }) => toHex(address)));
+  return { hasGroup: (address) => groups.has(address), isValidator: (address) => validators.has(address) };
 }
 
 interface Wording {

@@ -31,10 +31,15 @@ export function describeYield({ genesis }: NewNetwork): string {
   return `The treasury pays about ${formatEstimate(paid)} for staking in the first year. At these stakes, a delegator earns ${[...range].join(' to ')}.`;
 }
 
-export function describeFullBlocks(network: NewNetwork): string {
+/** In uPOKT. */
+export function fullDayFees(network: NewNetwork): number {
   const { params, maxBlockBytes, blockInterval_ms } = network.genesis;
   const transfers = Math.min(MAX_BLOCK_TRANSACTIONS, Math.floor(maxBlockBytes / TRANSFER_BYTES));
-  const fees = (DAY_MS / blockInterval_ms) * transfers * Number(integerParam(params, 'message_send_fee'));
+  return (DAY_MS / blockInterval_ms) * transfers * Number(integerParam(params, 'message_send_fee'));
+}
+
+export function describeFullBlocks(network: NewNetwork): string {
+  const fees = fullDayFees(network);
   return `A day of blocks full of transfers costs up to ${formatEstimate(fees)}, or ${formatShare(fees / Number(supplyOf(network)))} of the supply.`;
 }
 

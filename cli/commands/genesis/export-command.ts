@@ -1,5 +1,6 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { genesisStatePath } from '../../../actors/home-layout.ts';
+import { setTokenName, withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { canOmittedValidatorReturn, hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
@@ -97,6 +98,7 @@ async function exportFile(
     import('../../../actors/pocket/persistence/io/genesis/export-chain.ts'),
   ]);
   await withChain({ ...target, mayRun: true }, async ({ database, genesis }) => {
+    setTokenName(genesis.token);
     if (chainId === genesis.networkId) {
       throw usageError(
         `--chain-id must differ from ${chainId}, or transactions and votes of the old chain could be replayed`,
@@ -143,7 +145,7 @@ function writeAndReport(
   json: boolean,
 ): void {
   note('The new chain does not have:');
-  for (const line of dropped) note(`  ${line}`);
+  for (const line of dropped) note(`  ${withTokenName(line)}`);
   if (hasHadIbc(genesis.params)) {
     note(
       'IBC channels, open packets, escrows and vouchers are kept. Each other chain must recover its client of this one.',

@@ -1,9 +1,17 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { homeLayout } from '../../../actors/home-layout.ts';
-import { formatTokens, parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import {
+  decimalsOfUnit,
+  formatTokens,
+  parseTokens,
+  setTokenName,
+  tokenName,
+} from '../../../actors/pocket/api/text/amounts.ts';
+import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { RECOMMENDED_STAKE } from '../../../config/network-params.ts';
-import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { addressText } from '../../client/address.ts';
+import { tokenOption } from '../../client/amount.ts';
 import {
   addressPrefixOption,
   type CommonFlags,
@@ -25,6 +33,7 @@ interface Flags extends CommonFlags {
   website?: string;
   commission: number;
   stake: string;
+  token?: string;
   output: string;
   announce: string;
   unencrypted: boolean;
@@ -37,7 +46,7 @@ export function founderCommand(): Command {
     .requiredOption('--name <text>', 'name of the validator, at most 64 bytes (required)')
     .requiredOption(
       '--output <address>',
-      'account that owns the stake and gets the rewards; keep its key off the server (required)',
+      'Bech32 address that owns the stake and gets the rewards; keep its key off the server (required)',
     )
     .requiredOption('--announce <host>', 'public host or host:port of the node, or of its sentry (required)')
     .requiredOption(
@@ -48,6 +57,7 @@ export function founderCommand(): Command {
     .option('--stake <amount>', `stake, such as 1000000pokt (default: ${formatTokens(RECOMMENDED_STAKE)})`)
     .option('--website <url>', 'https://…')
     .addOption(addressPrefixOption())
+    .addOption(tokenOption())
     .option('--password-file <file>', 'file with the password of the validator key')
     .option('--unencrypted', 'store the validator key unencrypted', false)
     .jsonOption()
@@ -66,11 +76,16 @@ async function writeEntry(file: string, flags: Flags): Promise<void> {
   const target = { ...flags, home: layout.home };
   const protection = parseKeyProtection(flags);
   const prefix = await localAddressPrefix(target);
-  const output = parseOption('--output', await addressText(flags.output, target), (text) =>
-    parseKeyAddress(text, prefix),
+  if (flags.token !== undefined) setTokenName(flags.token);
+  const given = await addressText(flags.output, target);
+  // The address of a key on this machine cannot be mistyped.
+  const checked = given === flags.output ? given : toBech32(given, prefix);
+  const place = { warn: (problem: string) => note(`warning: --output: ${problem}.`) };
+  const { address: output, hasChecksum } = parseOption('--output', checked, (text) =>
+    parseKeyAddress(text, prefix, place),
   );
   const announce = parseOption('--announce', flags.announce, parseEndpoint);
-  const stake = parseTokens(flags.stake);
+  const stake = parseStake(flags.stake);
   const profile = {
     name: parseOption('--name', flags.name, profileText('name')),
     website: parseOption('--website', flags.website ?? '', profileText('website')),
@@ -79,15 +94,25 @@ async function writeEntry(file: string, flags: Flags): Promise<void> {
   const { address, publicKey, path } = await ensureValidatorKey(layout, protection);
   if (output === address)
     throw usageError('--output is the validator key, so the stake would be lost with the server. Name another key');
-  writeFileSync(file, formatEntry({ address, publicKey, output, announce, stake, profile }), { flag: 'wx' });
+  // A checksum that is added here would hide an earlier mistake from `genesis build`. Every network reads this prefix.
+  const written = hasChecksum ? toBech32(output, DEFAULT_ADDRESS_PREFIX) : given;
+  writeFileSync(file, formatEntry({ address, publicKey, output: written, announce, stake, profile }), { flag: 'wx' });
   const made = { file, validator: address, key_file: path, output, announce };
   if (flags.json) printJson({ ...made, stake: String(stake), public_key: publicKey });
   else print(formatFields({ ...made, stake: formatTokens(stake) }, 9));
   note(`Send ${file} to the other founders. It holds no secret.`);
 }
 
+/** @throws AMOUNT_INVALID */
+function parseStake(text: string): bigint {
+  const unit = /\d\s?([a-z]{3,9})$/i.exec(text)?.[1];
+  if (unit === undefined || decimalsOfUnit(unit) !== null) return parseTokens(text);
+  const problem = `--stake is in ${unit}, but the token is ${tokenName()}. If yours has another name, pass it as --token`;
+  throw new CodedError('AMOUNT_INVALID', problem);
+}
+
 /** Reads an option as the network file reads the same value. @throws USAGE, ADDRESS_INVALID */
-function parseOption(option: string, text: string, parse: (text: string) => string): string {
+function parseOption<T>(option: string, text: string, parse: (text: string) => T): T {
   try {
     return parse(text);
   } catch (error) {

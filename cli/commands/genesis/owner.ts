@@ -18,7 +18,7 @@ export const DEFAULT_OWNER_DELAY = '172800';
 /** The owner of a new network, and the entries of `groups` in its genesis file. */
 export interface GenesisOwner {
   readonly address: string | undefined;
-  readonly groups: object[];
+  readonly groups: { readonly address: string }[];
 }
 
 /** Reads an address or the word `referendum`. @throws USAGE, ADDRESS_INVALID */

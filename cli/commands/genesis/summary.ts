@@ -3,7 +3,9 @@ import { formatPeriod } from '../../../actors/pocket/api/text/params.ts';
 import { allowListInForce } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { genesisValidators, maxValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { missedBlocksLimit } from '../../../actors/pocket/chain/governance/downtime.ts';
+import { protocolVersion } from '../../../actors/pocket/chain/governance/protocol-state.ts';
 import { integerParam, splitAddresses } from '../../../actors/pocket/chain/state/param-value.ts';
 import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '../../../actors/pocket/chain/state/params.ts';
 import { POOL_DAO, POOL_VALIDATOR_STAKE } from '../../../actors/pocket/chain/state/pools.ts';
@@ -12,23 +14,38 @@ import { type NewNetwork, supplyOf } from '../../../config/new-network.ts';
 import { isAnyOwnedByReferenda } from '../../client/takeover.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { formatCommission } from '../staking/commission.ts';
+import { formatDerived } from './derived.ts';
 import { describeFullBlocks, describeYield } from './economy.ts';
+import type { NetworkFile } from './network-file/read-network.ts';
 
 /** What a network file will mean, for the founders to check before they launch. */
 
 const LARGEST_SHOWN = 3;
 
-export function formatSummary(network: NewNetwork): string[] {
+export function formatSummary(network: NetworkFile): string[] {
   const rules = [
     describeAdmission(network),
+    `Blocks have room for the votes of ${maxValidators(network.genesis).toLocaleString('en-US')} validators. If more stake, the largest validate.`,
     describeHalt(network),
-    describeLeaving(network),
+    ...describeLeaving(network),
+    describeSlashes(network),
     describeYield(network),
     describeFullBlocks(network),
     ...describeOwners(network),
+    ...describeOutputGroups(network),
     ...describeReferenda(network),
   ];
-  return [...formatNodes(network), '', ...formatFounders(network), '', ...formatHolders(network), '', ...rules];
+  return [
+    ...formatNodes(network),
+    '',
+    ...formatFounders(network),
+    '',
+    ...formatHolders(network),
+    '',
+    ...formatDerived(network),
+    '',
+    ...rules,
+  ];
 }
 
 /** The founders whose output address this is, or else the address in Bech32. */
@@ -127,29 +144,45 @@ function formatBlocks({ genesis }: NewNetwork, blocks: bigint): string {
   return [...new Set(intervals.map((intervalMs) => formatPeriod(Number(blocks) * intervalMs)))].join(' to ');
 }
 
-function describeLeaving(network: NewNetwork): string {
-  const blocks = integerParam(network.genesis.params, 'validator_unstaking_blocks');
-  return `Leaving takes a validator or a delegator ${formatBlocks(network, blocks)}.`;
+function describeLeaving(network: NewNetwork): string[] {
+  const period = (name: string): string => formatBlocks(network, integerParam(network.genesis.params, name));
+  return [
+    `Leaving takes a validator or a delegator ${period('validator_unstaking_blocks')}.`,
+    `A delegator first waits for the end of the epoch, which lasts ${period('validator_epoch_blocks')}.`,
+  ];
+}
+
+function describeSlashes(network: NewNetwork): string {
+  const { params } = network.genesis;
+  const missed = missedBlocksLimit(protocolVersion(params), integerParam(params, 'validator_maximum_missed_blocks'));
+  const [downtime, doubleSign] = ['missed_blocks', 'double_sign'].map((name) => params.get(`${name}_burn_percentage`));
+  return `Downtime of ${formatBlocks(network, missed)} costs ${downtime}% of a stake, and double-signing ${doubleSign}%.`;
+}
+
+/** Null if the address is no group. */
+function describeGroup(network: NewNetwork, hex: string): string | null {
+  const policy = network.genesis.groups.find(({ address }) => toHex(address) === hex)?.policy;
+  if (policy === undefined) return null;
+  const members = policy.members.map((member) => nameOf(network, toHex(member))).sort();
+  return `any ${policy.threshold} of ${members.join(', ')}, with a delay of ${formatBlocks(network, policy.delayBlocks)}`;
+}
+
+function describeOutputGroups(network: NewNetwork): string[] {
+  return [...network.founders.keys()].flatMap((name) => {
+    const group = describeGroup(network, network.keys.get(name)!);
+    return group === null ? [] : `The stake of ${name} belongs to ${group}.`;
+  });
 }
 
 function describeOwners(network: NewNetwork): string[] {
-  const { params, groups } = network.genesis;
+  const { params } = network.genesis;
   const owner = params.get(ACL_OWNER)!;
   const exceptions = ownerParamsIn(params)
     .filter((name) => params.get(name) !== owner)
     .map((name) => `${name} is ${nameOf(network, params.get(name)!)}.`);
   if (owner === DEFAULT_OWNER)
     return ['Nobody governs: there can be no upgrade, no new owner, and no transfer from the treasury.', ...exceptions];
-  const policy = groups[0]?.policy;
-  if (policy === undefined) return [`The network is governed by ${nameOf(network, owner)}.`, ...exceptions];
-  const members = policy.members
-    .map((member) => nameOf(network, toHex(member)))
-    .sort()
-    .join(', ');
-  return [
-    `The network is governed by any ${policy.threshold} of ${members}, with a delay of ${formatBlocks(network, policy.delayBlocks)}.`,
-    ...exceptions,
-  ];
+  return [`The network is governed by ${describeGroup(network, owner) ?? nameOf(network, owner)}.`, ...exceptions];
 }
 
 function describeReferenda(network: NewNetwork): string[] {

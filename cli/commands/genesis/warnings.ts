@@ -7,15 +7,19 @@ import { integerParam } from '../../../actors/pocket/chain/state/param-value.ts'
 import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
 import { serviceHost } from '../../../actors/pocket/chain/transactions/service-url.ts';
 import type { NewNetwork } from '../../../config/new-network.ts';
+import { mayBePublicHost } from '../../../runtime/formats/ip-address.ts';
 import { slashWarning } from '../../client/slash-warning.ts';
 import { isAnyOwnedByReferenda } from '../../client/takeover.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { isLocalAddress, tcpMultiaddr } from '../init/peers.ts';
 import { custodyWarnings, FEES_NEEDED } from './custody.ts';
+import type { NetworkFile } from './network-file/read-network.ts';
+import { paramWarnings } from './risks/params.ts';
+import { findSettingRisks } from './risks/settings.ts';
 import { nameOf } from './summary.ts';
 
 /** What is valid in a network file, but probably not meant. */
-export function networkWarnings(network: NewNetwork, nowMs: number): string[] {
+export function networkWarnings(network: NetworkFile, nowMs: number): string[] {
   const { genesis, balances } = network;
   const custody = custodyWarnings(genesis, balances, {
     nameOf: (address) => nameOf(network, address),
@@ -39,8 +43,15 @@ export function networkWarnings(network: NewNetwork, nowMs: number): string[] {
     depositWarning(network),
     endpointWarning(genesis),
     shortEpochWarning(genesis.params),
+    ...findSettingRisks(network),
   ].flatMap((text) => (text ? `warning: ${text}` : []));
-  return [...custody, ...others, slashWarning(smallestStake, genesis.params) ?? []].flat();
+  return [
+    ...network.warnings,
+    ...custody,
+    ...others,
+    ...paramWarnings(genesis),
+    slashWarning(smallestStake, genesis.params) ?? [],
+  ].flat();
 }
 
 function foundersWithAThird({ genesis, founders }: NewNetwork): string[] {
@@ -67,7 +78,7 @@ function endpointWarning({ validators }: Genesis): string | null {
   const repeated = findRepeated(urls);
   if (repeated !== undefined) return `several founders announce ${repeated}, which suits only a shared sentry.`;
   const local = urls.filter((url) => isLocalAddress(tcpMultiaddr(serviceHost(url), 0)));
-  return local.length > 0 && local.length < urls.length
-    ? `other machines cannot reach the founder at ${local[0]}.`
-    : null;
+  const hidden = urls.filter((url) => !mayBePublicHost(serviceHost(url)));
+  const unreachable = [hidden, local].find(({ length }) => length > 0 && length < urls.length);
+  return unreachable ? `machines outside its own network cannot reach the founder at ${unreachable.join(', ')}.` : null;
 }

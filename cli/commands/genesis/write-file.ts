@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { openNetworkWarning, shortEpochWarning } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
 import { type FullGenesis, genesisJson, genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
@@ -21,10 +22,11 @@ export function writeGenesisFile(file: string, genesis: FullGenesis, json: boole
     throw hasCode(error, 'EEXIST') ? fileExistsError(file) : error;
   }
   if (genesis.params.get(ACL_OWNER) === DEFAULT_OWNER) note(NO_OWNER);
-  warnOfGenesisParams(genesis.params);
+  warnOfGenesisParams(genesis);
   const { length } = genesisValidators(genesis).list;
   const open = genesis.voteWeight === 'validator' ? openNetworkWarning(genesis.params, length) : null;
-  for (const warning of [open, shortEpochWarning(genesis.params)]) if (warning !== null) note(`warning: ${warning}`);
+  for (const warning of [open, shortEpochWarning(genesis.params)])
+    if (warning !== null) note(`warning: ${withTokenName(warning)}`);
   for (const line of describeControl(genesis)) note(line);
   const made = { file, genesis_sha256: hashGenesisText(text), ...fields };
   if (json) printJson(made);

@@ -14,6 +14,7 @@ import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { AMOUNT_FORMS } from '../../client/amount.ts';
+import { resolveRecipient } from '../../client/recipient.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import { describeTakeover, readTakeoverCost } from '../../client/takeover.ts';
 import { Command } from '../../command.ts';
@@ -179,7 +180,7 @@ function daoSendCommand(): Command {
     .action(async (wanted: string, to: string, amount: string, flags: GovernanceFlags) =>
       spend(wanted, flags, {
         action: 'send',
-        to: fromHex(await resolveAddress(to, flags)),
+        to: fromHex(await resolveRecipient(to, flags)),
         amount: parseTokens(amount),
       }),
     );

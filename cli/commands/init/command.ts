@@ -128,7 +128,12 @@ async function init(flags: InitFlags): Promise<void> {
 }
 
 /** A founder must notice if this home lacks the key of its entry. */
-function describeRole({ validators }: Genesis, key: string, listen: string, { join }: InitFlags): string[] {
+export function describeRole(
+  { validators }: Genesis,
+  key: string,
+  listen: string,
+  { join }: Pick<InitFlags, 'join'>,
+): string[] {
   const own = validators.find(({ address }) => toHex(address) === key);
   if (own === undefined)
     return join === undefined

@@ -33,7 +33,7 @@ export async function installCheckedState(
     if (!wasThere) rmSync(target, { force: true });
     throw error;
   }
-  warnOfGenesisParams(genesis.params);
+  warnOfGenesisParams(genesis);
 }
 
 /**

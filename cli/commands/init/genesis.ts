@@ -42,7 +42,7 @@ export function requireHash(found: string, wanted: string): void {
   if (hash === found) return;
   throw new CodedError(
     'GENESIS_HASH',
-    `the SHA-256 of the genesis file is ${found}, not ${hash}. It belongs to another network or was modified. No home was created`,
+    `the SHA-256 of the genesis file is ${found}, not ${hash}. It belongs to another network or was modified. No home was created or changed`,
     { found, wanted: hash },
   );
 }

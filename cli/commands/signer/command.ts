@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { InvalidArgumentError, Option } from 'commander';
 import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
+import { findLaunchProblem } from '../../../config/launch-check.ts';
 import { type CommonFlags, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { findRecordHolder, lockHome } from '../../process/lock.ts';
@@ -63,6 +64,8 @@ function statusCommand(): Command {
       const file = home.config.signer.record_file;
       const user = await findRecordHolder(file, home.layout);
       showStatus(recordStatus(file, await recordOwner(home), user), file, flags.json);
+      const problem = await findLaunchProblem(home.layout);
+      if (problem !== null) note(`warning: ${problem}`);
     });
 }
 

@@ -6,6 +6,7 @@ import { RemoteServer } from '../../../actors/pocket/signer/io/remote-server.ts'
 import { signerMetrics } from '../../../actors/pocket/signer/metrics.ts';
 import { Signer } from '../../../actors/pocket/signer/signer.ts';
 import { createMetricsServer } from '../../../actors/telemetry/io/server.ts';
+import { checkLaunch } from '../../../config/launch-check.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { closeHttp, listenHttp } from '../../../runtime/io/http/listen.ts';
 import { loadNodeKey } from '../../../runtime/io/libp2p/node-key.ts';
@@ -36,6 +37,8 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
   const { networkId } = home.genesis;
   const validators = genesisValidators(home.genesis).list;
   const { address } = await recordOwner(home);
+  const launch = await checkLaunch(home.layout, home.config);
+  if (launch.warning !== null) note(`warning: ${launch.warning}`);
   const passwords = await passwordsOf(config, options.passwordFile);
   const log = createLog('signer', logConfig.file === '' ? { level: logConfig.level } : logConfig);
   const registry = new Registry();
@@ -43,6 +46,7 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
     { signer: config, networkId, validators, passwords },
     { clock: systemClock, log, metrics: signerMetrics(registry) },
   );
+  await launch.remember();
   let isListening = false;
   const probes = createMetricsServer({
     collect: () => registry.metrics(),

@@ -16,9 +16,10 @@ import {
   unpause,
   unstake,
 } from '../../../sdk/client/transactions/messages.ts';
-import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { resolveAddress } from '../../client/address.ts';
 import { AMOUNT_FORMS } from '../../client/amount.ts';
 import { findNamedKey } from '../../client/find-key.ts';
+import { resolveRecipient } from '../../client/recipient.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { earningsCommand } from '../../relays/earnings-command.ts';
@@ -185,7 +186,7 @@ async function stake(
   const staked = parseTokens(amount);
   if (url !== undefined) checkUrl(url);
   const geoZone = parseGeoZone(flags.geoZone);
-  const output = await resolveOptionalAddress(flags.output, flags);
+  const output = flags.output === undefined ? undefined : await resolveRecipient(flags.output, flags);
   const operator = flags.operator === undefined ? null : await resolveOperator(flags.operator, flags);
   const serviceUrl = urlHelp === null ? '' : (url ?? readHomeServiceUrl(flags.home));
   const isOfHome = name === VALIDATOR.name && operator === null && (url === undefined || flags.home !== undefined);

@@ -2,8 +2,9 @@ import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-
 import { fetchNetworkId } from '../../../sdk/client/transactions/prepare.ts';
 import { proveKey } from '../../../sdk/client/transactions/prove-key.ts';
 import { withClient } from '../../../sdk/node/node-client.ts';
-import { ADDRESS_FORMS, addressText, resolveAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS, addressText } from '../../client/address.ts';
 import { openKey, withKeysDirectory } from '../../client/find-key.ts';
+import { resolveRecipient } from '../../client/recipient.ts';
 import {
   addressPrefixOption,
   type CommonFlags,
@@ -77,7 +78,7 @@ async function resolveTerms(
     };
   }
   return withClient(resolveNodeUrl(flags), async (client) => ({
-    output: await resolveAddress(output, flags),
+    output: await resolveRecipient(output, flags),
     networkId: networkId ?? (await fetchNetworkId(client)),
     height: BigInt(validUntil ?? (await client.height()) + VALID_BLOCKS),
   }));

@@ -1,7 +1,8 @@
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { findSharesProblem, type RevenueShare, sharesJson } from '../../../actors/pocket/chain/state/actor-options.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
-import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { resolveOptionalAddress } from '../../client/address.ts';
+import { resolveRecipient } from '../../client/recipient.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';
@@ -39,5 +40,5 @@ export function revenueShareCommand(): Command {
 async function parseShare(text: string, flags: Flags): Promise<RevenueShare> {
   const [, address, points] = /^([^=]+)=([0-9]{1,9})$/.exec(text) ?? [];
   if (address === undefined) throw usageError('a share is ADDRESS=BASIS_POINTS, such as bob=2500');
-  return { address: fromHex(await resolveAddress(address, flags)), basisPoints: Number(points) };
+  return { address: fromHex(await resolveRecipient(address, flags)), basisPoints: Number(points) };
 }

@@ -43,6 +43,8 @@ export interface NodeProbe {
   readonly retention: Pick<ResponseOf<typeof getRetention>, 'pruned' | 'from_snapshot' | 'blocks_from'> | null;
   readonly actors: readonly ActorSummary[];
   readonly rssBytes: number | null;
+  /** Of a stopped node: why its genesis file does not fit its home. */
+  readonly launchProblem?: string | null;
   readonly takeover?: TakeoverCost | null;
 }
 
@@ -54,7 +56,11 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
   if (node === null) {
     const unknown = { startedMs: null, health: null, sync: null, retention: null, rssBytes: null };
     const hasNode = pid !== null || [layout.genesis, layout.validatorKey, layout.signer].some(existsSync);
-    return { ...unknown, hasNode, pid, host, silence: '', actors: [] };
+    const launchProblem =
+      hasNode && pid === null
+        ? await (await import('../../../config/launch-check.ts')).findLaunchProblem(layout)
+        : null;
+    return { ...unknown, launchProblem, hasNode, pid, host, silence: '', actors: [] };
   }
   const [health, sync, retention, actors, metrics, takeover] = await Promise.all([
     request(node.rpc_url, (client) => client.call(getHealth)).catch(toErrorRecord),

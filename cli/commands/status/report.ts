@@ -1,7 +1,13 @@
 import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
 import type { StandbyStatus } from '../../../actors/pocket/api/routes/node.ts';
 import type { RelayStatus } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
-import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/health/advice.ts';
+import {
+  type Advice,
+  findRootCauses,
+  GENESIS_CHANGED,
+  getAdvice,
+  NOT_RUNNING,
+} from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { known } from '../../../local-network/node-observer.ts';
 import { formatDuration } from '../../../runtime/logging/duration.ts';
 import { describeTakeover, type TakeoverCost } from '../../client/takeover.ts';
@@ -124,7 +130,8 @@ function stateOf({ pid, startedMs, health }: NodeProbe): NodeState {
   return health.sync_state === 'synced' ? 'following' : 'voting';
 }
 
-function problemsOf({ health, silence }: NodeProbe, state: NodeState): Problem[] {
+function problemsOf({ health, silence, launchProblem }: NodeProbe, state: NodeState): Problem[] {
+  if (launchProblem) return [{ reason: `it does not run: ${launchProblem}`, ...GENESIS_CHANGED }];
   if (state === 'stopped') return [{ reason: 'it does not run', ...NOT_RUNNING }];
   if (state === 'silent') return [{ reason: `rpc: ${silence}`, ...getAdvice(`rpc: ${silence}`) }];
   return findRootCauses(health?.reasons ?? []).map((reason) => ({ reason, ...getAdvice(reason) }));

@@ -114,8 +114,9 @@ function isEthereumForm(text: string): boolean {
 function refuseForeignForm(text: string, prefix: string): void {
   const form = describeForeignForm(text, prefix);
   if (form === null) return;
-  const fix = `Ask for the account's address on this network, which begins with ${prefix}1`;
-  throw new CodedError('ADDRESS_INVALID', `${form}. ${fix}`, { length: text.length });
+  throw new CodedError('ADDRESS_INVALID', `${form}. Ask for the account's address on this network`, {
+    length: text.length,
+  });
 }
 
 function describeForeignForm(text: string, prefix: string): string | null {

@@ -159,3 +159,13 @@ test('a safety rule that forbids one message, or an actor restart, does not coun
   assert.equal(await gauge('signs'), 1);
   assert.deepEqual(logged(), []);
 });
+
+test('a key that is ahead of a chain without blocks is reported, but not one that skips a step', () => {
+  const { reporter } = reporting();
+  const refuse = (height: bigint, signedHeight: bigint): string => {
+    reporter.recordSignerError(new CodedError('SIGN_BEHIND', '', { height, signedHeight }));
+    return reporter.refusal;
+  };
+  assert.deepEqual([refuse(1n, 1n), refuse(5n, 9n)], ['', '']);
+  assert.match(refuse(1n, 9n), /^SIGN_BEHIND: .*height 9.*new chain_id/);
+});

@@ -38,6 +38,14 @@ function isPersistent(code: string): boolean {
   return code === 'SIGN_BELOW_FLOOR' || code.startsWith('SIGNER_');
 }
 
+/** A key that is far ahead of a chain without blocks signs nothing until those blocks arrive, and they may not exist. */
+function explainEarlierChain(failure: ErrorRecord): ErrorRecord | null {
+  const { height, signedHeight } = failure.data;
+  if (failure.code !== 'SIGN_BEHIND' || Number(height) !== 1 || !(Number(signedHeight) > 1)) return null;
+  const message = `this key has signed height ${signedHeight} under this chain_id, but the node has no block. If the genesis file was replaced, it needs a new chain_id`;
+  return { ...failure, message };
+}
+
 /** The metric label of an address. Only the first MAX_COUNTED_PEERS get their own. */
 function toLabel(counted: Set<string>, address: string): string {
   if (counted.size < MAX_COUNTED_PEERS) counted.add(address);
@@ -139,9 +147,10 @@ export class Reporter {
   }
 
   /** Records a failed signer request, if later requests will fail in the same way. */
-  recordSignerError(failure: ErrorRecord) {
+  recordSignerError(error: ErrorRecord) {
+    const failure = isPersistent(error.code) ? error : explainEarlierChain(error);
+    if (failure === null) return;
     const { code, message } = failure;
-    if (!isPersistent(code)) return;
     const isReminder = this.#refusal?.code === code;
     this.#refusal = failure;
     this.metrics.signs.set(0);
@@ -169,6 +178,7 @@ export class Reporter {
         return this.#step(event.step);
       case 'committed':
         this.#blockNs = this.#clock.monotonicNs();
+        if (this.#refusal?.code === 'SIGN_BEHIND') this.clearSignerError();
         if (!event.synced) this.#reportResumed();
         metrics.blocks.inc({ how: event.synced ? 'sync' : 'vote' });
         return this.#log.debug(toLogFields(event), 'block decided and committed');

@@ -135,7 +135,7 @@ function requireSameGenesis(stored: Uint8Array, genesis: FullGenesis): void {
   if (equalBytes(stored, ours)) return;
   throw new CodedError(
     'GENESIS_MISMATCH',
-    'The database was created from another genesis file. Use that file, or give this chain its own home or schema.',
+    'The database was created from another genesis file. Use that file, or give this chain its own home or schema. For a second launch, run `potoroo genesis relaunch` with a new chain_id.',
     { database: toHex(stored), file: toHex(ours) },
   );
 }

@@ -178,6 +178,12 @@ function refuse(code: string, state: SafetyState, request: CheckedRequest, reaso
   return new CodedError(
     code,
     `Not signed: ${reason}. Last signed at height ${state.height}, round ${state.round}, step ${state.step}; requested height ${request.height}, round ${request.round}, step ${request.step}.`,
-    { height: request.height, round: request.round, step: request.step, type: request.type },
+    {
+      height: request.height,
+      round: request.round,
+      step: request.step,
+      type: request.type,
+      signedHeight: state.height,
+    },
   );
 }

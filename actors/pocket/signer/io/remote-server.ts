@@ -151,7 +151,7 @@ export class RemoteServer {
     if (networkId !== this.#options.networkId) {
       throw new CodedError(
         'SIGNER_LINK_NETWORK',
-        `The signer is on network ${this.#options.networkId}, but the node is on ${networkId}. Check both genesis files and the signer address.`,
+        `The signer is on network ${this.#options.networkId}, but the node is on ${networkId}. Check both genesis files and the signer address. A second launch needs \`potoroo genesis relaunch\` in both homes.`,
         { signer: this.#options.networkId, node: networkId },
       );
     }

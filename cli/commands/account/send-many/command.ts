@@ -1,23 +1,23 @@
-import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
 import { hasRule } from '../../../../actors/pocket/chain/governance/versions.ts';
 import { MAX_BATCH_MESSAGES } from '../../../../actors/pocket/chain/transactions/rows/batch.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { readBytes } from '../../../../runtime/io/files/file.ts';
 import { fetchNetworkId } from '../../../../sdk/client/transactions/prepare.ts';
 import { nodeAddressPrefix } from '../../../client/address.ts';
 import { listNamedKeys } from '../../../client/find-key.ts';
 import { groupMemoError, readGroup } from '../../../client/propose.ts';
+import { warnOfRecipients } from '../../../client/recipient.ts';
 import { defaultHome } from '../../../client/resolve-node.ts';
 import { prepareOptionsOf, type SubmitFlags, withSender, withSubmit } from '../../../client/submit.ts';
 import { Command } from '../../../command.ts';
+import type { DecimalMark } from '../../../lists/amount.ts';
+import { type ListedPayment, MAX_PAYMENTS, type Payment, parsePayments } from '../../../lists/payments.ts';
+import { invalidPayments, readTableText } from '../../../lists/table.ts';
 import { confirmSigning, note, usageError } from '../../../terminal/terminal.ts';
-import type { DecimalMark } from './amount.ts';
 import { quoteAll, reviewCost } from './cost.ts';
 import { Journal } from './journal.ts';
 import { printRun, writeUnsigned } from './output.ts';
-import { MAX_PAYMENTS, type Payment, parsePayments } from './payments.ts';
 import { defaultRunName, progressOf, splitIntoTransactions } from './plan.ts';
 import {
   addAttempts,
@@ -29,7 +29,6 @@ import {
   refuseUnrecorded,
   resume,
 } from './run.ts';
-import { decodeTable, invalidPayments } from './table.ts';
 
 /** The most rows with the longest memos, as UTF-16, with room for other columns. */
 const MAX_FILE_BYTES = 16 * 2 ** 20;
@@ -91,11 +90,16 @@ async function sendMany(from: string, file: string, flags: Flags): Promise<void>
   if (flags.memo !== undefined) throw usageError('give each row its memo in a column named "memo"');
   if (Boolean(flags.generateOnly) !== (flags.outputDir !== undefined))
     throw usageError('--generate-only and --output-dir must be used together');
-  const payments = await readPayments(file, flags);
+  const listed = await readPayments(file, flags);
+  const payments = listed.map(({ recipient: _recipient, ...payment }) => payment);
   await withSender(from, flags, async (sending) => {
     const networkId = await fetchNetworkId(sending.client);
     if (networkId !== (flags.networkId ?? networkId))
       throw usageError(`the node belongs to the network ${networkId}, not ${flags.networkId}`);
+    await warnOfRecipients(
+      sending.client,
+      listed.map(({ line, recipient }) => [`line ${line}`, recipient]),
+    );
     const payer = sending.group ?? sending.sender.address;
     const name = flags.run ?? defaultRunName(payments);
     // Not in --home or beside the file: another node or a copy of the file must find the same journal.
@@ -111,18 +115,13 @@ async function sendMany(from: string, file: string, flags: Flags): Promise<void>
   });
 }
 
-async function readPayments(name: string, flags: Flags): Promise<Payment[]> {
-  const fd = openSync(name, 'r');
-  try {
-    const bytes = readBytes(fd, { name, code: 'PAYMENTS_INVALID', maxBytes: MAX_FILE_BYTES });
-    const names = new Map((await listNamedKeys(flags)).map((key) => [key.name, key.address]));
-    const notation = { names, prefix: await nodeAddressPrefix(flags), decimalMark: flags.decimalMark };
-    const { payments, ignoredColumns } = parsePayments(decodeTable(bytes, flags.encoding), notation);
-    if (ignoredColumns.length > 0) note(`these columns are ignored: ${ignoredColumns.join(', ')}`);
-    return payments;
-  } finally {
-    closeSync(fd);
-  }
+async function readPayments(name: string, flags: Flags): Promise<ListedPayment[]> {
+  const text = readTableText({ name, code: 'PAYMENTS_INVALID', maxBytes: MAX_FILE_BYTES }, flags.encoding);
+  const names = new Map((await listNamedKeys(flags)).map((key) => [key.name, key.address]));
+  const notation = { names, prefix: await nodeAddressPrefix(flags), decimalMark: flags.decimalMark };
+  const { payments, ignoredColumns } = parsePayments(text, notation);
+  if (ignoredColumns.length > 0) note(`these columns are ignored: ${ignoredColumns.join(', ')}`);
+  return payments;
 }
 
 async function advance(run: Run, flags: Flags): Promise<void> {

@@ -1,4 +1,5 @@
 import type { DryRunResult } from '../../../../actors/pocket/api/routes/transactions/dry-run.ts';
+import { tokenName } from '../../../../actors/pocket/api/text/amounts.ts';
 import { divideUp } from '../../../../actors/pocket/chain/encoding/bigint.ts';
 import { PROTOCOL_VERSION } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
 import { stateSpaceOf } from '../../../../actors/pocket/chain/state/state-size.ts';
@@ -9,10 +10,10 @@ import { feeOf, randomNonce } from '../../../../sdk/client/transactions/prepare.
 import { tryDryRun, wouldFail } from '../../../client/forecast.ts';
 import { requireSuccess } from '../../../client/receipt.ts';
 import { prepareOptionsOf, type SubmitFlags } from '../../../client/submit.ts';
+import { formatBothUnits } from '../../../lists/amount.ts';
+import { type Payment, totalOf } from '../../../lists/payments.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
 import { note, progressNotes } from '../../../terminal/terminal.ts';
-import { formatBothUnits } from './amount.ts';
-import { type Payment, totalOf } from './payments.ts';
 import { messageOf, type Planned, prepareUnsigned, ROUND_TRANSACTIONS, type Run } from './run.ts';
 
 /** Nodes ration dry runs. This many cover the longest list without memos. */
@@ -118,9 +119,12 @@ export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<vo
   for (const [address, cost] of Object.entries(costs)) {
     const balance = await client.balance(address);
     if (balance < cost)
-      throw new CodedError('INSUFFICIENT_FUNDS', `${address} has ${balance} uPOKT, and needs ${cost}. Fund it first`);
+      throw new CodedError(
+        'INSUFFICIENT_FUNDS',
+        `${address} has ${balance} u${tokenName()}, and needs ${cost}. Fund it first`,
+      );
     const most = address === sender.address ? cost + fees - least : cost;
     if (balance < most)
-      note(`warning: ${address} has ${balance} uPOKT, and may need ${most}. The run could stop early`);
+      note(`warning: ${address} has ${balance} u${tokenName()}, and may need ${most}. The run could stop early`);
   }
 }

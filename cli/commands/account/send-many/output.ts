@@ -7,9 +7,9 @@ import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { toTransactionFile } from '../../../../sdk/client/transactions/transaction-file.ts';
 import { readDates } from '../../../client/text/dates.ts';
 import { readAddressFormat } from '../../../client/text/display.ts';
+import { formatBothUnits } from '../../../lists/amount.ts';
 import { formatColumns, quoted } from '../../../terminal/columns.ts';
 import { note, print, printJson } from '../../../terminal/terminal.ts';
-import { formatBothUnits } from './amount.ts';
 import { type Attempt, progressOf } from './plan.ts';
 import type { Run } from './run.ts';
 

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { tokenName } from '../../../../actors/pocket/api/text/amounts.ts';
 import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { MAX_PROPOSALS_PER_MEMBER } from '../../../../actors/pocket/chain/state/groups/group.ts';
 import type { Message } from '../../../../actors/pocket/chain/transactions/messages.ts';
@@ -17,10 +18,10 @@ import { RecentChain } from '../../../../sdk/client/transactions/recent-chain.ts
 import { decodeTransaction, signTransaction } from '../../../../sdk/client/transactions/sign.ts';
 import type { Sending } from '../../../client/submit.ts';
 import { noteWithDates } from '../../../client/text/dates.ts';
+import type { Payment } from '../../../lists/payments.ts';
 import { progressNotes } from '../../../terminal/terminal.ts';
 import type { Journal } from './journal.ts';
 import { findRecent, recordOutcome, settleGenerated, settleSigned } from './outcomes.ts';
-import type { Payment } from './payments.ts';
 import { type Attempt, findRepeated, noncePrefix, progressOf } from './plan.ts';
 
 /** Transactions that are under way together. A round takes about two blocks. */
@@ -100,7 +101,7 @@ export async function resume(run: Run): Promise<void> {
   if (unlisted === undefined) return;
   throw new CodedError(
     'PAYMENTS_CHANGED',
-    `run ${run.name} has a payment of ${unlisted.amount} uPOKT to ${unlisted.to} (then line ${unlisted.line}) that the file now lacks. Put the row back as it was`,
+    `run ${run.name} has a payment of ${unlisted.amount} u${tokenName()} to ${unlisted.to} (then line ${unlisted.line}) that the file now lacks. Put the row back as it was`,
   );
 }
 

@@ -2,9 +2,9 @@ import { statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { ParsedText } from '../../../../runtime/formats/text.ts';
-import { parseYamlStrings } from '../../../../runtime/formats/yaml.ts';
+import { type ParsedYaml, parseYamlStrings } from '../../../../runtime/formats/yaml.ts';
 import { readText } from '../../../../runtime/io/files/file.ts';
+import type { Warnings } from '../../../terminal/warnings.ts';
 
 /** Room for the entries of 1,000 founders. */
 const MAX_FILE_BYTES = 1_048_576;
@@ -17,7 +17,8 @@ export function invalidLine(file: string, line: number, problem: string): CodedE
   return new CodedError('NETWORK_FILE_INVALID', `${file}: line ${line}: ${problem}`, { file, line });
 }
 
-interface YamlFile extends ParsedText {
+interface YamlFile extends ParsedYaml {
+  readonly warnings: Warnings;
   readonly name: string;
 }
 
@@ -33,11 +34,11 @@ export class Field {
     this.#value = value;
   }
 
-  static open(name: string): Field {
+  static open(name: string, warnings: Warnings): Field {
     if (statSync(name).isDirectory()) throw invalidValue(`${name} is a directory. Name the file in it`);
     const source = { name, code: 'NETWORK_FILE_INVALID', maxBytes: MAX_FILE_BYTES };
     const parsed = parseYamlStrings(readText(source), source);
-    return new Field({ ...parsed, name }, [], parsed.value);
+    return new Field({ ...parsed, name, warnings }, [], parsed.value);
   }
 
   get isSet(): boolean {
@@ -46,6 +47,14 @@ export class Field {
 
   get isText(): boolean {
     return typeof this.#value === 'string';
+  }
+
+  get isShortened(): boolean {
+    return this.#file.isShortened(this.#path);
+  }
+
+  warn(problem: string): void {
+    this.#file.warnings.add(`${this.#file.name} line ${this.#file.lineOf(this.#path)}`, problem);
   }
 
   invalid(problem: string): CodedError {
@@ -84,10 +93,13 @@ export class Field {
     return items.map((item, index) => this.#child(index, item));
   }
 
-  read<T>(parse: (text: string) => T): T {
-    if (typeof this.#value !== 'string') throw this.invalid(this.isSet ? 'expected one value' : 'this key is missing');
+  read<T>(parse: (text: string, field: Field) => T): T {
+    if (typeof this.#value !== 'string')
+      throw this.invalid(
+        this.isSet ? 'expected one value. If it has brackets, put it in quotes' : 'this key is missing',
+      );
     try {
-      return parse(this.#value.trim());
+      return parse(this.#value.trim(), this);
     } catch (error) {
       throw error instanceof CodedError || error instanceof InvalidArgumentError ? this.invalid(error.message) : error;
     }
@@ -102,6 +114,11 @@ export class Field {
     const path = this.read((text) => (isAbsolute(text) ? text : join(dirname(this.#file.name), text)));
     if (statSync(path, { throwIfNoEntry: false })?.isFile()) return path;
     throw this.invalid(`there is no file ${path}`);
+  }
+
+  /** The YAML file that this value names. */
+  openFile(): Field {
+    return Field.open(this.readPath(), this.#file.warnings);
   }
 
   #child(key: string | number, value: unknown): Field {

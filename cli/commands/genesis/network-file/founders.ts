@@ -1,6 +1,6 @@
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { stringify } from 'yaml';
-import { toPokt } from '../../../../actors/pocket/api/text/amounts.ts';
+import { toPokt, withTokenName } from '../../../../actors/pocket/api/text/amounts.ts';
 import { MAX_VALIDATORS } from '../../../../actors/pocket/chain/consensus/validators.ts';
 import { normalizeAddress } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
@@ -11,7 +11,9 @@ import { parseHex32 } from '../../../terminal/arguments.ts';
 import { STANDARD_PORTS } from '../../init/home.ts';
 import { withPort } from '../../init/peers.ts';
 import { formatCommission, parseCommission } from '../../staking/commission.ts';
-import { Field, invalidValue } from './field.ts';
+import type { GenesisOwner } from '../owner.ts';
+import { type Field, invalidValue } from './field.ts';
+import { type Context, readGroup } from './governance.ts';
 import { parseAmountWithUnit, parseKeyAddress } from './values.ts';
 
 const KEYS = ['name', 'website', 'commission', 'stake', 'output', 'announce', 'public_key', 'address'] as const;
@@ -34,15 +36,18 @@ export interface Founder extends FounderEntry {
   /** Its name in the network file. */
   readonly label: string;
   readonly stakeField: Field;
+  /** The genesis entry of its output address, if that is a group. */
+  readonly groups: GenesisOwner['groups'];
 }
 
+/** The output address is written in the form that it has here. */
 export function formatEntry({ publicKey, address, output, announce, stake, profile }: FounderEntry): string {
   const entry: Record<(typeof KEYS)[number], string | undefined> = {
     name: profile.name,
     website: profile.website || undefined,
     commission: formatCommission(profile.commission),
     // Some fractions would be refused as ambiguous.
-    stake: toPokt(stake).includes('.') ? `${stake}upokt` : `${toPokt(stake)}pokt`,
+    stake: withTokenName(toPokt(stake).includes('.') ? `${stake}upokt` : `${toPokt(stake)}pokt`),
     output,
     announce,
     public_key: publicKey,
@@ -52,7 +57,7 @@ export function formatEntry({ publicKey, address, output, announce, stake, profi
 }
 
 /** Reads `founders`. Each value is an entry, or the path of a file with one. @throws NETWORK_FILE_INVALID */
-export function readFounders(list: Field, prefix: string): Founder[] {
+export function readFounders(list: Field, context: Context): Founder[] {
   const entries = list.entries();
   if (entries.size === 0 || entries.size > MAX_VALIDATORS)
     throw list.invalid(`expected 1 to ${MAX_VALIDATORS} lines such as "acme: acme.yaml"`);
@@ -60,7 +65,7 @@ export function readFounders(list: Field, prefix: string): Founder[] {
   for (const [label, field] of entries) {
     if (!LABEL.test(label)) throw field.invalid('a name is a letter, then up to 30 letters, digits or hyphens');
     if (RESERVED_LABEL.test(label)) throw field.invalid('this name is reserved. Choose another');
-    const founder = readEntry(label, field.isText ? Field.open(field.readPath()) : field, prefix);
+    const founder = readEntry(label, field.isText ? field.openFile() : field, context);
     const twin = founders.find(({ address }) => address === founder.address);
     if (twin) throw field.invalid(`${twin.label} has the same validator key. Make each entry in its own home`);
     founders.push(founder);
@@ -68,17 +73,22 @@ export function readFounders(list: Field, prefix: string): Founder[] {
   return founders;
 }
 
-function readEntry(label: string, entry: Field, prefix: string): Founder {
+function readEntry(label: string, entry: Field, context: Context): Founder {
+  const { prefix } = context;
   const fields = entry.record(KEYS);
   const publicKey = fields.public_key.read(parsePublicKey);
   const address = addressOfKey(publicKey);
   if ((fields.address.readIfSet((text) => normalizeAddress(text, prefix)) ?? address) !== address)
     throw fields.public_key.invalid('the key does not match the address, so one is mistyped. Copy the entry again');
+  if (fields.name.isShortened)
+    fields.name.warn('YAML drops a part of this name: what follows #, or a word with & or !. Put the name in quotes');
+  const group = fields.output.isSet && !fields.output.isText ? readGroup(fields.output, context) : null;
   return {
     label,
     publicKey,
     address,
-    output: fields.output.read((text) => parseKeyAddress(text, prefix)),
+    output: group?.address ?? fields.output.read((text, place) => parseKeyAddress(text, prefix, place).address),
+    groups: group?.groups ?? [],
     announce: fields.announce.read(parseEndpoint),
     stake: fields.stake.read(parseAmountWithUnit),
     stakeField: fields.stake,

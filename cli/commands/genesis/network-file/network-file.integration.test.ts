@@ -6,6 +6,7 @@ import { genesisStatePath, homeLayout } from '../../../../actors/home-layout.ts'
 import { toBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeStateLines } from '../../../../actors/pocket/chain/genesis/state-file.ts';
+import { DEFAULT_OWNER } from '../../../../actors/pocket/chain/state/params.ts';
 import { POOL_DAO } from '../../../../actors/pocket/chain/state/pools.ts';
 import { listKeys } from '../../../../actors/pocket/keys/keystore.ts';
 import { parseGenesisFile, readGenesis } from '../../../../config/genesis-file.ts';
@@ -67,6 +68,8 @@ const replace =
     text.replace(from, to);
 const setting = (lines: string): Edit => replace('params:', `${lines}\nparams:`);
 const csv = (text: string): Edit => replace(FILES['balances.csv']!, text);
+const param = (line: string): Edit => replace('params:', `params:\n  ${line}`);
+const inBech32: Edit = (text) => text.replace(/\b[0-9a-f]{40}\b/g, (hex) => toBech32(hex, 'poto'));
 
 function save(...edits: Edit[]): string {
   const directory = mkdtempSync(join(root, 'network-'));
@@ -81,7 +84,7 @@ function save(...edits: Edit[]): string {
 const runBeside = (file: string, line: string) => runCommandWith({ cwd: join(file, '..') }, line.split(' '));
 
 test('the genesis file has exactly what the files say, and the summary what that means', async () => {
-  const file = save();
+  const file = save(inBech32);
   const { stdout, stderr } = await runBeside(file, 'genesis build network.yaml');
   assert.equal(stderr, '');
   assert.match(
@@ -148,7 +151,11 @@ test('the way in which the files are saved does not change the genesis file', ()
     (text) => `\ufeff${text.normalize('NFD')}`,
     (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
     (text) => text.replace(/\b[0-9a-f]{40,}/g, (hex) => `0x${hex.toUpperCase()}`),
-    (text) => text.replace(/\b[0-9a-f]{40}\b/g, (hex) => toBech32(hex, 'poto')),
+    inBech32,
+    replace('100000pokt', '100,000 POKT'),
+    replace('3 days', '518,400 blocks'),
+    ...[' 00:00 UTC', 'T00:00Z', ' 01:00:00 +0100', 'T00:00:00.000Z'].map((time) => replace('01-31', `01-31${time}`)),
+    csv(`address,amount,denom\n${HOLDER},1234500000,upokt\nAcme,7000000,upokt`),
     (text) => text.replace(/\w+:|pokt|days|node/g, (word) => word.toUpperCase()),
     replace(/( {2}acme.*\n)(.*\n)/, '$2$1'),
     replace('acme, birch', 'Birch, acme'),
@@ -178,7 +185,7 @@ test('a mistake or an ambiguity is refused with its file and line', () => {
     [/network.yaml: line 9: .*"brich"/, replace('birch,', 'brich,')],
     [/network.yaml: line 9: .*same address/, replace(MEMBER, OUTPUTS[0])],
     [/network.yaml: line 10: .*1 to 3/, replace('threshold: 2', 'threshold: 4')],
-    ...['10', '1,5pokt', '10.000pokt', '1e3pokt', '-1pokt', '', '[1pokt]'].map((text): [RegExp, Edit] => [
+    ...['10', '1,5pokt', '1,125pokt', '10.000pokt', '1e3pokt', '-1pokt', '', '[1pokt]'].map((text): [RegExp, Edit] => [
       /network.yaml: line 12: fee_funds/,
       replace('10pokt', text),
     ]),
@@ -195,6 +202,14 @@ test('a mistake or an ambiguity is refused with its file and line', () => {
     ],
     [/network.yaml: line 16: .*unknown parameter/, replace('send_fee', 'sent_fee')],
     [/network.yaml: line 16: /, replace('0.02pokt', '101pokt')],
+    [/line 15: .*57\.9 days/, replace('3 days', '90 days')],
+    [/line 14: tx_window_blocks: .*at least 10/, setting('tx_window_blocks: 9')],
+    [/acme.yaml: line 1, .*in quotes/, replace('Café', 'Stake:')],
+    [/balances.csv: line 2: .*Solana/, replace(HOLDER, 'HAgk14JpMQLgt6rVgv7cBQFJWFto5Dqxi472uT3DKpqk')],
+    [
+      /line 2: .*zero.*; line 4: line 3 .*; line 12: [^;]*; and 2 more$/,
+      csv(`to,POKT\nacme,0\n${'birch,1\n'.repeat(12)}`),
+    ],
     [/acme.yaml: line 1: name/, replace('Café', '#1')],
     [/balances.csv: line 1: no row/, csv('address,POKT\n')],
     [/acme.yaml: line 6: .*not a usable/, replace(KEYS[0]!, '01'.padEnd(64, '0'))],
@@ -232,6 +247,27 @@ test('what is valid but dangerous gets a warning', () => {
     [/in the future/, replace('2026-01', '2126-01')],
     [/several founders announce/, replace('node1', 'node0')],
     [/cannot reach/, replace('node1.example', 'localhost')],
+    [/cannot reach .*192/, replace('node1.example', '192.168.1.5')],
+    [/acme.yaml line 4, .* and 2 more: .*no checksum/, (text) => text],
+    [/birch.yaml line 4: .*Ethereum/, replace(OUTPUTS[1], `0x${OUTPUTS[1]}`)],
+    [/csv line 2: .*Ethereum/, replace(HOLDER, `0x${HOLDER}`)],
+    [/csv line 2: .*is public/, replace(HOLDER, DEFAULT_OWNER)],
+    [/csv line 2: .*signing key/, replace(HOLDER, addressOfKey(KEYS[0]!))],
+    [/csv line 2: .*group that does not exist/, replace(HOLDER, '47726f75703a'.padEnd(40, '1'))],
+    [/acme.yaml line 1: .*in quotes/, replace('Café 0', 'Acme #1')],
+    [/acme.yaml line 1: .*in quotes/, replace('Café 0', '&Stake Labs')],
+    [/message_send_fee is 0/, replace('0.02pokt', '0')],
+    [/fill the state/, param('state_byte_price: 0')],
+    [/fork the chain/, param('double_sign_burn_percentage: 0%')],
+    [/at least 500/, param('validator_maximum_missed_blocks: 1 minute')],
+    [/evidence .* too late/, replace('3 days', '1 hour')],
+    [/1,200 times as long/, setting('empty_block_interval_ms: 600000')],
+    [/validator_epoch_blocks .*20 hours/, setting('block_interval_ms: 60000')],
+    [/the set to 4 validators/, setting('max_block_bytes: 19000')],
+    [/only 25 seconds/, setting('tx_window_blocks: 50')],
+    [/another network/, setting('address_prefix: cosmos')],
+    [/single key controls/, replace('threshold: 2', 'threshold: 1')],
+    [/buys a third/, replace('1234.5', '200000')],
     [/one slash/, replace('100000pokt', '15000pokt')],
   ];
   for (const [message, edit] of risks)
@@ -241,7 +277,7 @@ test('what is valid but dangerous gets a warning', () => {
 test('a network that referenda own shows their terms, and warns if no founder can submit one', async () => {
   const build = (funds: string) =>
     runBeside(
-      save(replace(/owner:\n.*\n.*/, 'owner: referendum'), replace(/10pokt\n.*/, funds)),
+      save(replace(/owner:\n.*\n.*/, 'owner: referendum'), replace(/10pokt\n.*/, funds), inBech32),
       'genesis build network.yaml',
     );
   const { stdout, stderr } = await build('1000pokt');
@@ -255,7 +291,7 @@ test('a network that referenda own shows their terms, and warns if no founder ca
 
 test('a rehearsal does not warn of the genesis time, which it replaces', (t) => {
   const write = t.mock.method(process.stderr, 'write', () => true);
-  rehearsalOptions(save(replace('2026-01', '2126-01'), replace('Café 1', 'Café 0')), 4);
+  rehearsalOptions(save(replace('2026-01', '2126-01'), replace('Café 1', 'Café 0'), inBech32), 4);
   assert.match(write.mock.calls.map((call) => call.arguments[0]).join(''), /^warning: .*have the name.*\n$/);
 });
 
@@ -335,7 +371,34 @@ test('the reference has every key of the network file, and a valid genesis file'
 });
 
 test("the token's name may be in any letter case", () => {
-  const read = (name: string) => readNetwork(save(setting(`token: ${name}`))).genesis.token;
+  const read = (name: string) => readNetwork(save(setting(`token: ${name}`), replace(/pokt/gi, 'acme'))).genesis.token;
   assert.equal(read('Acme'), 'ACME');
   for (const name of ['AB', 'ACME2', 'Maß']) assert.throws(() => read(name), /token.*3 to 8/s);
+});
+
+test('the summary has the derived values, and the name of the token', async () => {
+  const file = save(setting('token: GEM\nblock_interval_ms: 100'), replace(/pokt/gi, 'gem'));
+  const { stdout, stderr } = await runBeside(file, 'genesis build network.yaml');
+  assert.match(
+    stdout,
+    /100,000 GEM.*tx_window_blocks +5,000 blocks.*evidence_age_in_blocks +1,000,000 blocks \(1\.2 days\)/s,
+  );
+  assert.doesNotMatch(stdout + stderr, /pokt/i);
+});
+
+test("a group can own a founder's stake, also in a rehearsal", async () => {
+  const group = (output: string) => replace(output, `{members: [${HOLDER}, ${MEMBER}, ${output}], threshold: 2}`);
+  assert.throws(() => readNetwork(save(group(OUTPUTS[1]))), /cannot be a member/);
+  const file = save(group(OUTPUTS[3]));
+  assert.match(
+    (await runBeside(file, 'genesis build network.yaml')).stdout,
+    /governed by any 2 of acme.*\nThe stake of dune belongs to any 2/,
+  );
+  const { keys, balances } = readNetwork(file);
+  assert.equal(balances.get(OUTPUTS[3]), 10_000_000n);
+  const layout = localnetLayout(join(file, '../rehearsal'));
+  await prepareNetwork(layout, rehearsalOptions(file, 4));
+  const { validators, groups } = readGenesis(homeLayout(layout.home(1)).genesis).genesis;
+  assert.ok(validators.some(({ output }) => toHex(output) === keys.get('dune')));
+  assert.ok(groups.some(({ address }) => toHex(address) === keys.get('dune')));
 });

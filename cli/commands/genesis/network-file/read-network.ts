@@ -1,4 +1,5 @@
-import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
+import { MAX_TX_WINDOW_BLOCKS, offlineLifetime } from '../../../../actors/pocket/api/client/lifetime.ts';
+import { formatTokens, setTokenName, tokenName, withTokenName } from '../../../../actors/pocket/api/text/amounts.ts';
 import { VALIDATOR_ALLOW_LIST } from '../../../../actors/pocket/chain/consensus/voting-rules.ts';
 import {
   ADDRESS_PREFIX,
@@ -7,7 +8,7 @@ import {
 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { MAX_AMOUNT } from '../../../../actors/pocket/chain/encoding/amounts.ts';
 import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { DEFAULT_TOKEN, TOKEN_NAME, TOKEN_NAME_FIX } from '../../../../actors/pocket/chain/encoding/token-name.ts';
+import { TOKEN_NAME, TOKEN_NAME_FIX } from '../../../../actors/pocket/chain/encoding/token-name.ts';
 import type { FullGenesis } from '../../../../actors/pocket/chain/genesis/genesis.ts';
 import { genesisSchema } from '../../../../actors/pocket/chain/genesis/genesis-schema.ts';
 import { parseGenesis } from '../../../../actors/pocket/chain/genesis/parse-genesis.ts';
@@ -18,8 +19,9 @@ import { POOL_DAO } from '../../../../actors/pocket/chain/state/pools.ts';
 import { networkParams } from '../../../../config/network-params.ts';
 import { type NewNetwork, supplyOf } from '../../../../config/new-network.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { Warnings } from '../../../terminal/warnings.ts';
 import { ownerParams } from '../../init/network-params.ts';
-import { governingKeys } from '../custody.ts';
+import { governingKeys, knownAddresses } from '../custody.ts';
 import { readBalances } from './balances.ts';
 import { Field, invalidValue } from './field.ts';
 import { type Founder, readFounders } from './founders.ts';
@@ -49,13 +51,31 @@ export const NETWORK_KEYS = [
 ] as const;
 type Fields = Record<(typeof NETWORK_KEYS)[number], Field>;
 
-/** Reads a network file and the files that it names. It reads no clock and no key. @throws NETWORK_FILE_INVALID */
-export function readNetwork(file: string): NewNetwork {
-  const root = Field.open(file);
+type Settings = ReturnType<typeof readSettings>;
+
+/** A transaction needs this long to reach a proposer, and a few proposers to try. */
+const SHORTEST_WINDOW = { ms: 5_000, blocks: 5 };
+
+export interface NetworkFile extends NewNetwork {
+  /** About the way in which the files are written. */
+  readonly warnings: readonly string[];
+  /** The settings and parameters that the file sets. */
+  readonly chosen: ReadonlySet<string>;
+}
+
+/**
+ * Reads a network file and the files that it names, and adopts its token's name. It reads no clock and no key.
+ * @throws NETWORK_FILE_INVALID
+ */
+export function readNetwork(file: string): NetworkFile {
+  const warnings = new Warnings();
+  const root = Field.open(file, warnings);
   const fields = root.record(NETWORK_KEYS);
+  setTokenName(fields.token.readIfSet(parseTokenName));
   const prefix = fields.address_prefix.readIfSet(parsePrefix) ?? DEFAULT_ADDRESS_PREFIX;
-  const founders = readFounders(fields.founders, prefix);
-  const genesis = validate(genesisEntries(fields, founders, prefix), root, fields.params);
+  const settings = readSettings(fields);
+  const founders = readFounders(fields.founders, { prefix, blockIntervalMs: settings.block_interval_ms, founders: [] });
+  const genesis = validate(genesisEntries(fields, settings, founders, prefix), root, fields.params);
   const minimum = integerParam(genesis.params, 'validator_minimum_stake');
   const small = founders.find(({ stake }) => stake < minimum);
   if (small) throw small.stakeField.invalid(`expected at least validator_minimum_stake, ${formatTokens(minimum)}`);
@@ -63,11 +83,12 @@ export function readNetwork(file: string): NewNetwork {
   const network = {
     genesis,
     keys,
-    balances: readFunds(fields, prefix, new Set(keys.values())),
+    balances: withFeeFunds(readListed(fields, genesis, founders, warnings), fields, new Set(keys.values())),
     founders: new Map(founders.map(({ label, address }) => [label, address])),
   };
   if (supplyOf(network) > MAX_AMOUNT) throw fields.balances.invalid(`the supply exceeds ${formatTokens(MAX_AMOUNT)}`);
-  return network;
+  const chosen = new Set([...root.entries().keys(), ...fields.params.entries().keys()]);
+  return { ...network, warnings: warnings.lines(), chosen };
 }
 
 function parsePrefix(text: string): string {
@@ -90,10 +111,8 @@ function parseTokenName(text: string): string {
 }
 
 /** The JSON of the genesis file, without accounts. */
-function genesisEntries(fields: Fields, founders: readonly Founder[], prefix: string): object {
-  const settings = readSettings(fields);
-  const blockIntervalMs = settings.block_interval_ms;
-  const version = fields.protocol_version.readIfSet(parseVersion) ?? LATEST_VERSION;
+function genesisEntries(fields: Fields, settings: Settings, founders: readonly Founder[], prefix: string): object {
+  const { block_interval_ms: blockIntervalMs, protocol_version: version } = settings;
   const context = { prefix, blockIntervalMs, founders };
   const owner = readOwner(fields.owner, context);
   const chosen = readParams(fields.params, context, owner);
@@ -102,13 +121,13 @@ function genesisEntries(fields: Fields, founders: readonly Founder[], prefix: st
     chosen[VALIDATOR_ALLOW_LIST] = [...founders.map(({ address }) => address), chosen[VALIDATOR_ALLOW_LIST] ?? ''].join(
       ',',
     );
+  const groups = new Map([owner, ...founders].flatMap((one) => one.groups).map((group) => [group.address, group]));
   return {
     ...settings,
     address_prefix: prefix,
-    protocol_version: version,
     params: { ...ownerParams(owner.address), ...networkParams(version, { blockIntervalMs, chosen }) },
-    token: fields.token.readIfSet(parseTokenName) ?? DEFAULT_TOKEN,
-    groups: owner.groups,
+    token: tokenName(),
+    groups: [...groups.keys()].sort().map((address) => groups.get(address)),
     pools: [{ address: toHex(POOL_DAO), amount: String(fields.treasury.readIfSet(parseAmountWithUnit) ?? 0n) }],
     validators: founders.toSorted((a, b) => (a.address < b.address ? -1 : 1)).map(validatorEntry),
   };
@@ -124,7 +143,10 @@ function readSettings(fields: Fields) {
   };
   const [busyMs, idleMs] = [whole('block_interval_ms'), whole('empty_block_interval_ms')];
   const features = fields.features.items().map((item) => item.read(oneOf(...Object.keys(FEATURES))));
+  const version = fields.protocol_version.readIfSet(parseVersion) ?? LATEST_VERSION;
+  const window = whole('tx_window_blocks');
   return {
+    protocol_version: version,
     chain_id: fields.chain_id.read(String),
     genesis_time: fields.genesis_time.read(parseTime),
     features: [...new Set(features)].sort(),
@@ -133,8 +155,17 @@ function readSettings(fields: Fields) {
     block_interval_ms: busyMs,
     empty_block_interval_ms: fields.empty_block_interval_ms.isSet ? idleMs : Math.max(busyMs, idleMs),
     max_block_bytes: whole('max_block_bytes'),
-    tx_window_blocks: whole('tx_window_blocks'),
+    // Version 5 gives the genesis file of release 0.8.0.
+    tx_window_blocks: version === RULES_SINCE.delegation ? window : fitWindow(fields.tx_window_blocks, window, busyMs),
   };
+}
+
+/** The default leaves time to sign offline, however fast blocks are. */
+function fitWindow(field: Field, blocks: number, blockIntervalMs: number): number {
+  if (!field.isSet) return offlineLifetime({ blockIntervalMs, txWindowBlocks: MAX_TX_WINDOW_BLOCKS });
+  const fewest = Math.max(SHORTEST_WINDOW.blocks, Math.ceil(SHORTEST_WINDOW.ms / blockIntervalMs));
+  if (blocks >= fewest) return blocks;
+  throw field.invalid(`transactions would expire before they reach a block. Expected at least ${fewest}`);
 }
 
 function validatorEntry({ address, publicKey, announce, stake, output, profile }: Founder): object {
@@ -152,7 +183,7 @@ function validate(entries: object, root: Field, params: Field): FullGenesis {
     if (!(error instanceof CodedError)) throw error;
     const words = error.message.split(/\W+/);
     const [field] = [params.entries(), root.entries()].flatMap((set) => words.flatMap((word) => set.get(word) ?? []));
-    throw (field ?? root).invalid(error.message.replace(/^genesis: /, ''));
+    throw (field ?? root).invalid(withTokenName(error.message.replace(/^genesis: /, '')));
   }
 }
 
@@ -164,16 +195,29 @@ function nameKeys(founders: readonly Founder[], genesis: FullGenesis): Map<strin
   return new Map([...outputs, ...others]);
 }
 
-function readFunds(fields: Fields, prefix: string, feePayers: ReadonlySet<string>): Map<string, bigint> {
+function readListed(
+  fields: Fields,
+  genesis: FullGenesis,
+  founders: readonly Founder[],
+  warnings: Warnings,
+): Map<string, bigint> {
   const decimalMark = fields.decimal_mark.readIfSet(oneOf('point', 'comma'));
+  if (!fields.balances.isSet) return new Map();
+  const names = { get: (name: string) => founders.find(({ label }) => label === name.toLowerCase())?.output };
+  const context = { prefix: genesis.addressPrefix, decimalMark, names, known: knownAddresses(genesis), warnings };
+  return readBalances(fields.balances.readPath(), context);
+}
+
+function withFeeFunds(
+  balances: Map<string, bigint>,
+  fields: Fields,
+  feePayers: ReadonlySet<string>,
+): Map<string, bigint> {
   const feeFunds = fields.fee_funds.readIfSet(parseAmountWithUnit) ?? 0n;
-  const balances = fields.balances.isSet
-    ? readBalances(fields.balances.readPath(), { prefix, decimalMark })
-    : new Map<string, bigint>();
   if (feeFunds > 0n) for (const address of feePayers) balances.set(address, (balances.get(address) ?? 0n) + feeFunds);
   if (balances.size === 0)
     throw fields.fee_funds.invalid(
-      'no account has tokens, so nobody could ever pay a fee. Set an amount such as 1000pokt',
+      withTokenName('no account has tokens, so nobody could ever pay a fee. Set an amount such as 2000pokt'),
     );
   return balances;
 }

@@ -1,12 +1,10 @@
 import * as z from 'zod';
-import { parseTokens } from '../../../../actors/pocket/api/text/amounts.ts';
+import { parseTokens, withTokenName } from '../../../../actors/pocket/api/text/amounts.ts';
 import { parseBlocks } from '../../../../actors/pocket/api/text/params.ts';
-import { normalizeAddress } from '../../../../actors/pocket/chain/encoding/address-text.ts';
-import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { isGroupAddress } from '../../../../actors/pocket/chain/state/groups/group.ts';
+import { hasGroupPrefix, type Recipient, readRecipient } from '../../../../actors/pocket/api/text/recipient.ts';
+import { DEFAULT_ADDRESS_PREFIX } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { checkOwner } from '../../../../actors/pocket/chain/state/param-value.ts';
-import { isAnyPoolAddress } from '../../../../actors/pocket/chain/state/pools.ts';
-import { invalidValue } from './field.ts';
+import { type Field, invalidValue } from './field.ts';
 
 /** The values of a network file. A genesis file cannot be corrected, so each amount and period needs its unit. */
 
@@ -16,15 +14,24 @@ function refuseThousandsPoint(text: string): void {
   throw invalidValue(`"${text}" is ambiguous. For thousands, remove the point. For a fraction, add a zero`);
 }
 
+/** Reads thousands as the summary prints them. Without its space, `1,125pokt` may have a decimal comma, and is left. */
+function withoutThousandsCommas(text: string): string {
+  const isGrouped = /^[1-9]\d{0,2}(?:,\d{3})+(?:\.\d+)?\s?[a-zµ]*$/i.test(text);
+  return isGrouped && !/^\d+,(?!000)\d+[a-zµ]/i.test(text) ? text.replaceAll(',', '') : text;
+}
+
 /** @returns uPOKT */
-export function parseAmountWithUnit(text: string): bigint {
-  if (/^[1-9]\d*$/.test(text)) throw invalidValue(`the amount needs a unit: ${text}pokt or ${text}upokt`);
+export function parseAmountWithUnit(written: string): bigint {
+  const text = withoutThousandsCommas(written);
+  if (/^[1-9]\d*$/.test(text))
+    throw invalidValue(withTokenName(`the amount needs a unit: ${text}pokt or ${text}upokt`));
   refuseThousandsPoint(text);
   return parseTokens(text);
 }
 
 /** @returns blocks */
-export function parsePeriod(text: string, blockIntervalMs: number): bigint {
+export function parsePeriod(written: string, blockIntervalMs: number): bigint {
+  const text = /blocks$/i.test(written) ? withoutThousandsCommas(written) : written;
   refuseThousandsPoint(text);
   const blocks = /^\d+$/.test(text) && text !== '0' ? null : parseBlocks(text, blockIntervalMs);
   if (blocks === null) throw invalidValue('expected a period with its unit, such as 21 days, 6 hours or 100 blocks');
@@ -33,18 +40,32 @@ export function parsePeriod(text: string, blockIntervalMs: number): bigint {
 
 /** A time without a zone would depend on the machine. @returns ISO 8601 */
 export function parseTime(text: string): string {
-  const time = text.toUpperCase().replace(/^[\d-]{10}$/, '$&T00:00:00Z');
+  const time = text
+    .toUpperCase()
+    .replace(/^[\d-]{10}$/, '$&T00:00:00Z')
+    .replace(
+      /^([\d-]{10})[T ](\d\d:\d\d)(:[\d.]+)? ?/,
+      (_all, date, minute, second = ':00') => `${date}T${minute}${second}`,
+    )
+    .replace(/(?:UTC|GMT)$/, 'Z')
+    .replace(/(?:UTC|GMT)?([+-]\d\d):?(\d\d)?$/, (_all, hours, minutes = '00') => `${hours}:${minutes}`);
   if (z.iso.datetime({ offset: true }).safeParse(time).success) return time;
-  throw invalidValue('expected a date such as 2026-01-31, or a time with its zone such as 2026-01-31T12:00:00Z');
+  throw invalidValue('expected a date such as 2026-01-31, or a time with its zone such as 2026-01-31 12:00 UTC');
 }
 
-/** An address that must be able to sign. @returns hex */
-export function parseKeyAddress(text: string, prefix: string): string {
-  const address = normalizeAddress(text, prefix);
-  const hasNoKey = isGroupAddress(fromHex(address)) || isAnyPoolAddress(address);
+export const NO_CHECKSUM =
+  'the address is in hex, which has no checksum, so a mistyped digit goes unnoticed. Ask its holder for the Bech32 form';
+
+/** An address that must be able to sign. Its key is older than the network, so it may have the default prefix. */
+export function parseKeyAddress(text: string, prefix: string, place: Pick<Field, 'warn'>): Recipient {
+  const hasDefaultPrefix = text.toLowerCase().startsWith(`${DEFAULT_ADDRESS_PREFIX}1`);
+  const recipient = readRecipient(text, hasDefaultPrefix ? DEFAULT_ADDRESS_PREFIX : prefix);
+  const { address, hasChecksum, problem } = recipient;
+  const hasNoKey = hasGroupPrefix(address) || problem?.kind === 'pool';
   const fix = hasNoKey ? 'expected the address of a key, not of a group or a pool' : checkOwner(address);
   if (fix !== null) throw invalidValue(fix);
-  return address;
+  if (problem !== null || !hasChecksum) place.warn(problem?.text ?? NO_CHECKSUM);
+  return recipient;
 }
 
 export function oneOf<Choice extends string>(...choices: Choice[]): (text: string) => Choice {

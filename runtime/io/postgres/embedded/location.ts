@@ -73,6 +73,12 @@ export function findDataDirectory(home: string): string | undefined {
   return readLocation(recordOf(home))?.data;
 }
 
+/** Undefined also for a copy of a home, whose record names the server of the original. */
+export function findOwnLocation(home: string): ServerLocation | undefined {
+  const location = readLocation(recordOf(home));
+  return location?.home === realpathSync(home) ? location : undefined;
+}
+
 function recordOf(home: string): string {
   return join(home, 'database', 'place.json');
 }

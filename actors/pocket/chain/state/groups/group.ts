@@ -14,7 +14,7 @@ export const DEFAULT_VOTING_BLOCKS = 1_200_000n;
 /** With less, approvals could not reach a block in time, and the group could never act again. */
 const MIN_VOTING_BLOCKS = 10n;
 /** About two months of the fastest blocks. */
-const MAX_POLICY_BLOCKS = 10_000_000n;
+export const MAX_POLICY_BLOCKS = 10_000_000n;
 
 /**
  * Every group's address begins with these bytes. From protocol version 4 on, no key can sign for such an address, so a

@@ -17,6 +17,11 @@ export const ADVICE: readonly (readonly [RegExp, string, string])[] = [
     'the-disk-is-full',
   ],
   [/^(database|persistence): /, 'check that PostgreSQL is running and accepts writes', 'the-database-is-unavailable'],
+  [
+    /^signer: SIGN_BEHIND/,
+    'for a second launch, run `potoroo genesis relaunch` with a new chain_id; for a resync, add a peer that has the blocks',
+    'the-genesis-file-has-changed',
+  ],
   ...Object.entries(HALT_CAUSES).map(([start, { todo, section }]) => [new RegExp(`^${start}`), todo, section] as const),
   [/^standby: /, 'check the replication and database.read_url; the primary answers meanwhile', 'a-standby-is-not-used'],
   [
@@ -103,6 +108,11 @@ function isConsequence(reason: string, reasons: readonly string[]): boolean {
     return reasons.some((one) => /^(p2p|signer|database|persistence|utility): /.test(one));
   return reason === 'validators: NO_QUORUM' && reasons.some((one) => one.startsWith('p2p: '));
 }
+
+export const GENESIS_CHANGED: Advice = {
+  todo: 'run `potoroo genesis relaunch` with the genesis file that this home should have',
+  page: `${PAGE}#the-genesis-file-has-changed`,
+};
 
 export const NOT_RUNNING: Advice = {
   todo: 'start the node; if it exits again, the last line of its log gives the reason',

@@ -1,6 +1,8 @@
-import { MAX_AMOUNT } from '../../../../actors/pocket/chain/encoding/amounts.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { decimalsOfUnit, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { MAX_AMOUNT } from '../../actors/pocket/chain/encoding/amounts.ts';
+import { CodedError } from '../../runtime/errors.ts';
 
+/** The millionth and the whole token, whatever the network calls them. */
 export type Unit = 'upokt' | 'pokt';
 export type DecimalMark = 'point' | 'comma';
 
@@ -14,13 +16,22 @@ const NOTATIONS = {
 /** A spreadsheet writes a long number like this, and drops its last digits. */
 export const SCIENTIFIC = /^\d(?:[.,]\d+)?E[+-]\d+$/i;
 
-const UNIT = /\s?([uµ]?)pokt$/i;
+const UNIT = /\s?([a-zµμ]{3,9})$/i;
+
+/** Reads the token's name, or that of its millionth. */
+export function parseUnit(name: string): Unit | undefined {
+  const decimals = decimalsOfUnit(name.replace('μ', 'u'));
+  if (decimals === null) return undefined;
+  return decimals === 0 ? 'upokt' : 'pokt';
+}
 
 /** The unit that a cell names after its number, if any. */
 export function unitOfCell(cell: string): Unit | undefined {
-  const prefix = UNIT.exec(cell)?.[1];
-  if (prefix === undefined) return undefined;
-  return prefix === '' ? 'pokt' : 'upokt';
+  return parseUnit(UNIT.exec(cell)?.[1] ?? '');
+}
+
+export function withoutUnit(cell: string): string {
+  return unitOfCell(cell) === undefined ? cell : cell.replace(UNIT, '');
 }
 
 /**
@@ -31,9 +42,11 @@ export function unitOfCell(cell: string): Unit | undefined {
  * @throws AMOUNT_INVALID
  */
 export function parseCellAmount(cell: string, columnUnit: Unit, mark?: DecimalMark): bigint {
-  const [text, unit] = [cell.replace(UNIT, ''), unitOfCell(cell) ?? columnUnit];
-  const invalid = (reason: string) => new CodedError('AMOUNT_INVALID', `the amount "${cell.slice(0, 60)}" ${reason}`);
+  const [text, unit] = [withoutUnit(cell), unitOfCell(cell) ?? columnUnit];
+  const invalid = (reason: string) =>
+    new CodedError('AMOUNT_INVALID', `the amount "${cell.slice(0, 60)}" ${withTokenName(reason)}`);
   if (SCIENTIFIC.test(text)) throw invalid('may have lost digits. Format the column as text, and enter it again');
+  if (/\d/.test(text) && UNIT.test(text)) throw invalid('has another unit than POKT or uPOKT');
   const notations = mark === undefined ? Object.values(NOTATIONS) : [NOTATIONS[mark]];
   const [reading, other] = notations.map((notation) => notation.exec(text)?.groups).filter(Boolean);
   if (reading === undefined) throw invalid(`is not a positive number${mark ? ` with a decimal ${mark}` : ''}`);
@@ -51,5 +64,5 @@ export function parseCellAmount(cell: string, columnUnit: Unit, mark?: DecimalMa
 /** An amount in both units, so that a mistake about the unit is seen. */
 export function formatBothUnits(upokt: bigint): string {
   const digits = String(upokt).padStart(DECIMALS.pokt + 1, '0');
-  return `${upokt} uPOKT (${digits.slice(0, -DECIMALS.pokt)}.${digits.slice(-DECIMALS.pokt)} POKT)`;
+  return withTokenName(`${upokt} uPOKT (${digits.slice(0, -DECIMALS.pokt)}.${digits.slice(-DECIMALS.pokt)} POKT)`);
 }

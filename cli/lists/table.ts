@@ -1,6 +1,8 @@
+import { closeSync, openSync } from 'node:fs';
 import { CsvError, parse } from 'csv-parse/sync';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { decodeText } from '../../../../runtime/formats/text.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { decodeText } from '../../runtime/formats/text.ts';
+import { readBytes, type UserFile } from '../../runtime/io/files/file.ts';
 
 /** Splits a CSV file into rows, whatever its encoding, separator and line ending. */
 
@@ -26,6 +28,16 @@ export interface Table {
 
 export function invalidPayments(message: string): CodedError {
   return new CodedError('PAYMENTS_INVALID', message);
+}
+
+/** @throws PAYMENTS_INVALID, or the file's own code if it is too large */
+export function readTableText(file: UserFile, encoding?: string): string {
+  const fd = openSync(file.name, 'r');
+  try {
+    return decodeTable(readBytes(fd, file), encoding);
+  } finally {
+    closeSync(fd);
+  }
 }
 
 /** In a file of unknown encoding, U+FFFD replaces every byte outside ASCII. @throws PAYMENTS_INVALID */

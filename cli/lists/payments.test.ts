@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
+import { setTokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { parseCellAmount } from './amount.ts';
 import { parsePayments } from './payments.ts';
 import { decodeTable } from './table.ts';
@@ -89,4 +90,20 @@ test('an amount is neither guessed nor rounded', () => {
   }
   assert.throws(() => parseCellAmount('1.5', 'upokt'), /fraction of a uPOKT/);
   assert.throws(() => parseCellAmount('1.5', 'pokt', 'comma'), /decimal comma/);
+});
+
+test("a list has the units of the network's token", (t) => {
+  t.after(() => setTokenName(undefined));
+  for (const token of ['ACME', 'USDX', 'INK', 'TOKEN']) {
+    setTokenName(token);
+    const files = [
+      `to,amount (${token})\n${A},2`,
+      `to,Amount in u${token}\n${A},2000000`,
+      `to,amount,token\n${A},2 ${token},${token}`,
+      `to,amount,denom\n${A},2000000,upokt`,
+    ];
+    for (const file of files) assert.equal(read(file)[0]!.amount, 2_000_000n, file);
+    for (const file of [`to,amount\n${A},2pokt`, `to,amount (POKT)\n${A},2`])
+      assert.throws(() => read(file), new RegExp(token));
+  }
 });

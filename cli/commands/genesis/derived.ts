@@ -1,0 +1,36 @@
+import { formatParam, formatPeriod } from '../../../actors/pocket/api/text/params.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { EVIDENCE_AGE } from '../../../actors/pocket/chain/governance/param-rules.ts';
+import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
+import { protocolVersion } from '../../../actors/pocket/chain/governance/protocol-state.ts';
+import { ACL_OWNER } from '../../../actors/pocket/chain/state/params.ts';
+import { networkParams } from '../../../config/network-params.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import type { NetworkFile } from './network-file/read-network.ts';
+
+/** The values of a genesis file that follow from others. A period that the network file sets is stored as blocks. */
+export function formatDerived({ genesis, chosen }: NetworkFile): string[] {
+  const { params, blockInterval_ms: intervalMs } = genesis;
+  const period = (blocks: number | bigint): string =>
+    `${blocks.toLocaleString('en-US')} blocks (${formatPeriod(Number(blocks) * intervalMs)})`;
+  const names = new Set([...Object.keys(networkParams(protocolVersion(params))), ...chosen]);
+  const periods = [...names].filter((name) => PARAM_SPECS.get(name)?.unit === 'blocks').sort();
+  const owner = genesis.groups.find(({ address }) => toHex(address) === params.get(ACL_OWNER))?.policy;
+  const values = {
+    empty_block_interval_ms: String(genesis.emptyBlockInterval_ms),
+    tx_window_blocks: period(genesis.txWindowBlocks),
+    ...(owner && { 'owner.delay': period(owner.delayBlocks), 'owner.voting_period': period(owner.votingBlocks) }),
+    ...Object.fromEntries(periods.map((name) => [name, formatParam(name, params.get(name)!, intervalMs)])),
+  };
+  const rows = Object.entries(values).map(([name, value]) => [
+    name,
+    value,
+    chosen.has(name) ? 'your value' : sourceOf(name),
+  ]);
+  return formatColumns([['setting', `with blocks of ${formatPeriod(intervalMs)}`, 'derived from'], ...rows]);
+}
+
+function sourceOf(name: string): string {
+  if (name === EVIDENCE_AGE) return 'the shortest unstaking period';
+  return /_offset$|_grace$/.test(name) ? 'blocks_per_session' : 'block_interval_ms';
+}

@@ -1,0 +1,77 @@
+import { existsSync, statSync } from 'node:fs';
+import type { HomeLayout } from '../../../../actors/home-layout.ts';
+import { readKeyInfo } from '../../../../actors/pocket/keys/keystore.ts';
+import { takeLock } from '../../../../actors/pocket/signer/io/lock-file.ts';
+import { loadConfig } from '../../../../config/load.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { findOwnLocation } from '../../../../runtime/io/postgres/embedded/location.ts';
+import { stopOrphanedServer } from '../../../../runtime/io/postgres/embedded/server.ts';
+import { resolveHome, withHome } from '../../../client/resolve-node.ts';
+import { Command } from '../../../command.ts';
+import { openNodeLog } from '../../../log/node-log.ts';
+import { lockHome } from '../../../process/lock.ts';
+import { formatFields } from '../../../terminal/columns.ts';
+import { note, print, printJson } from '../../../terminal/terminal.ts';
+import { describeRole } from '../../init/command.ts';
+import { loadGenesisFile, requireHash } from '../../init/genesis.ts';
+import { ownOptions } from '../parent-options.ts';
+import { finishMove, planMove } from './move-home.ts';
+
+interface Flags {
+  home?: string;
+  genesisHash?: string;
+  json: boolean;
+}
+
+export function relaunchCommand(): Command {
+  return withHome(new Command('relaunch'))
+    .description('Move a stopped home to the genesis file of a second launch. It keeps keys, settings and the old data')
+    .argument('<file>', 'genesis file with a new chain_id, or that of an earlier launch to return to')
+    .option('--genesis-hash <hash>', 'expected SHA-256 of the file, from a source you trust')
+    .jsonOption()
+    .notes(`Run it as the node's user, with the node's POTOROO_ variables, and also in the home of a remote signer.
+The old chain moves to launches/ in the home. On an external server it keeps its schema, and the new chain gets another.
+Settings that name heights of the old chain are removed. After an interruption, run the same command again.`)
+    .examples('potoroo genesis relaunch genesis-2.json --genesis-hash HASH')
+    .action((file: string, _flags: unknown, self: Command) => relaunch(file, ownOptions<Flags>(self)));
+}
+
+async function relaunch(file: string, { home, genesisHash, json }: Flags): Promise<void> {
+  const layout = resolveHome({ home });
+  const { genesis, hash } = await withStoppedHome(layout, async () => {
+    await finishMove(layout);
+    const loaded = loadGenesisFile(file);
+    if (genesisHash !== undefined) requireHash(loaded.hash, genesisHash);
+    await planMove(layout, file, loaded);
+    await finishMove(layout);
+    return loaded;
+  });
+  const made = { home: layout.home, network_id: genesis.networkId, genesis_sha256: hash };
+  if (json) printJson(made);
+  else print(formatFields(made, 14));
+  if (genesis.allowV1Transactions)
+    note('warning: allow_v1_transactions accepts transactions without a chain_id, also those of an earlier launch.');
+  const { signer, p2p } = loadConfig(layout.home);
+  if (signer.remote !== '') note('Run this command in the home of the remote signer too.');
+  else note(describeRole(genesis, (await readKeyInfo(signer.key_file)).address, p2p.listen[0] ?? '', {}));
+}
+
+/** @throws HOME_IN_USE, SIGNER_RECORD_LOCKED, RELAUNCH_REFUSED, EMBEDDED_BUSY */
+async function withStoppedHome<T>(layout: HomeLayout, work: () => Promise<T>): Promise<T> {
+  const { record_file } = loadConfig(layout.home).signer;
+  if (process.getuid?.() === 0 && statSync(layout.config).uid !== 0)
+    throw new CodedError(
+      'RELAUNCH_REFUSED',
+      `the node could not use root's files. Run this as the owner of ${layout.home}`,
+    );
+  const releases = [await lockHome(layout)];
+  try {
+    // Another home may be configured with the same record.
+    if (existsSync(record_file)) releases.push(takeLock(`${record_file}.lock`));
+    const server = findOwnLocation(layout.home);
+    if (server) await stopOrphanedServer(server, openNodeLog({ level: 'warn', file: '', format: 'text' }).log);
+    return await work();
+  } finally {
+    for (const release of releases.reverse()) release();
+  }
+}

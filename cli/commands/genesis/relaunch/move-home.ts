@@ -1,0 +1,89 @@
+import { mkdirSync } from 'node:fs';
+import type { HomeLayout } from '../../../../actors/home-layout.ts';
+import { RecordFile } from '../../../../actors/pocket/signer/io/record-file.ts';
+import { type PinnedGenesis, pinGenesis } from '../../../../config/genesis-file.ts';
+import {
+  type Launch,
+  type LaunchHistory,
+  mayBeFileOf,
+  readHistory,
+  writeHistory,
+} from '../../../../config/launch-history.ts';
+import { loadConfig } from '../../../../config/load.ts';
+import type { NodeConfig } from '../../../../config/schema.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
+import { note } from '../../../terminal/terminal.ts';
+import type { LoadedGenesis } from '../../init/genesis.ts';
+import { installCheckedState } from '../../init/genesis-state.ts';
+import { archiveOf, bringIn, hasRun, needsSchema, requireMovable, setAside } from './files.ts';
+import { applySettings, chainSettings, followGenesis, newChainSettings } from './settings.ts';
+
+/**
+ * Moves a locked home to another genesis file. `planMove` records the move, and `finishMove` carries it out, also after
+ * an interruption. Nothing starts in between.
+ *
+ * Invariant: a home has at most one safety record for each network ID, and never deletes it.
+ */
+
+/** @throws RELAUNCH_REFUSED, GENESIS_*, SIGNER_RECORD_* */
+export async function planMove(
+  layout: HomeLayout,
+  file: string,
+  { text, genesis, hash }: LoadedGenesis,
+): Promise<void> {
+  const config = loadConfig(layout.home);
+  const history = readHistory(layout);
+  const installed = pinGenesis(config.genesis_file);
+  const from = findCurrentLaunch(config, history, installed);
+  const { networkId } = genesis;
+  const isLeaving = from.network_id !== networkId;
+  const returning = history.earlier.find(({ network_id }) => network_id === networkId);
+  const namesake = !isLeaving && hasRun(layout, config, networkId) ? from : returning;
+  if (namesake && !mayBeFileOf(namesake, pinGenesis(file))) {
+    const problem = `this home has had another genesis file with the chain_id ${networkId}, whose votes and payments would be valid on the new chain`;
+    throw new CodedError('RELAUNCH_REFUSED', `${problem}. Change chain_id in the network file, and build it again`);
+  }
+  if (isLeaving) requireMovable(layout, config, from.network_id);
+  const settings = {
+    genesis_file: null,
+    ...(isLeaving && (returning?.settings ?? newChainSettings(layout, config, networkId))),
+    ...(await followGenesis(layout, config, installed.genesis, genesis)),
+  };
+  const archive = archiveOf(layout, networkId);
+  await installCheckedState(archive, genesis, { file });
+  mkdirSync(archive.home, { recursive: true });
+  writeFileAtomically(archive.genesis, text);
+  for (const directory of [archive.home, layout.launches]) await syncDirectory(directory);
+  const others = history.earlier.filter(({ network_id }) => network_id !== networkId && network_id !== from.network_id);
+  await writeHistory(layout, {
+    current: { network_id: networkId, genesis_sha256: hash },
+    earlier: isLeaving ? [...others, { ...from, settings: chainSettings(layout, config) }] : others,
+    pending: { ...(isLeaving && { leaving: from.network_id }), settings },
+  });
+}
+
+/** The launch that the data belongs to. The genesis file may have been replaced by hand, so it is asked last. */
+function findCurrentLaunch({ signer }: NodeConfig, { current }: LaunchHistory, installed: PinnedGenesis): Launch {
+  const ofFile = { network_id: installed.genesis.networkId, genesis_sha256: installed.source.sha256 };
+  const signedId = signer.remote === '' ? RecordFile.inspect(signer.record_file)?.stored.owner.networkId : undefined;
+  const networkId = signedId ?? (current ?? ofFile).network_id;
+  return [current, ofFile].find((one) => one?.network_id === networkId) ?? { network_id: networkId };
+}
+
+/** Does nothing unless a move is recorded. @throws RELAUNCH_REFUSED */
+export async function finishMove(layout: HomeLayout): Promise<void> {
+  const { pending, ...history } = readHistory(layout);
+  if (pending === undefined) return;
+  const { leaving, settings } = pending;
+  const config = loadConfig(layout.home);
+  if (leaving !== undefined) {
+    await setAside(layout, config, leaving);
+    await writeHistory(layout, { ...history, pending: { settings } });
+    const schema = needsSchema(layout, config) ? `, and in the database schema ${config.database.schema}` : '';
+    note(`The data of ${leaving} is kept in ${archiveOf(layout, leaving).home}${schema}.`);
+  }
+  applySettings(layout, settings);
+  await bringIn(layout, config, history.current!.network_id);
+  await writeHistory(layout, history);
+}

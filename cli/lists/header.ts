@@ -1,0 +1,79 @@
+import { tokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
+import type { CodedError } from '../../runtime/errors.ts';
+import { quoted } from '../terminal/columns.ts';
+import { parseUnit, type Unit } from './amount.ts';
+import { findTable, guessTitles, invalidPayments, type Row, type Table } from './table.ts';
+
+/** Finds the header of a list, and its columns. */
+
+const MAX_TITLES_LENGTH = 200;
+
+/** The titles of the columns beside the amount, after `normalizeTitle`. */
+const COLUMNS = {
+  address: /^(?:address|(?:to|recipient)(?:address)?)$/,
+  memo: /^(?:memo|tag)$/,
+  unit: /^(?:unit|denom|currency|token|asset)$/,
+} as const;
+type Column = keyof typeof COLUMNS | 'amount';
+
+export const CONTAINS_ADDRESS = /\b(?:(?:0x)?[0-9a-f]{40}|[a-z]{2,16}1[0-9a-z]{38})\b/i;
+/** A mistyped address still has a longer word than any label. */
+export const RESEMBLES_ADDRESS = /\w{20}/;
+
+/** @throws PAYMENTS_INVALID */
+export function findPaymentTable(text: string): Table {
+  const table = findTable(text, isHeader);
+  if (table === null || !isHeader(table.header.cells)) throw missingHeader(text);
+  const { title, separator } = table;
+  const stray = title.findIndex((line) => CONTAINS_ADDRESS.test(line) && line.split(separator).filter(Boolean)[1]);
+  if (stray >= 0) throw invalidPayments(`line ${stray + 1}: an address is above the header. Move or remove the row`);
+  return table;
+}
+
+function missingHeader(text: string): CodedError {
+  // A file that was passed by mistake may hold a key, which must not be quoted.
+  const titles = guessTitles(text, (line) => RESEMBLES_ADDRESS.test(line) || containsMnemonic(line));
+  const list = titles.map(quoted).join(', ');
+  const shown = list.length > MAX_TITLES_LENGTH ? `${list.slice(0, MAX_TITLES_LENGTH)}…` : list;
+  const problem =
+    list === '' ? 'the file has no header' : `found the titles ${shown}, but no header with both required columns`;
+  return invalidPayments(`${problem}. Name the columns "address" and "amount", or "amount (${tokenName()})"`);
+}
+
+export function ignoredColumnsOf({ header }: Table): string[] {
+  return header.cells.filter((cell) => cell !== '' && columnOf(cell) === undefined);
+}
+
+/** Only punctuation is dropped: an unknown character may be part of a unit. */
+export function normalizeTitle(cell: string): string {
+  return cell
+    .replace(/[µμ]/g, 'u')
+    .toLowerCase()
+    .replace(/[\s"()[\]_:-]/g, '');
+}
+
+/** The unit in a title such as "amount (POKT)", "amount in uPOKT" or "POKT". */
+export function unitOfTitle(cell: string): Unit | undefined {
+  const title = normalizeTitle(cell);
+  return parseUnit(title.replace(/^amount/, '')) ?? parseUnit(title.replace(/^amountin/, ''));
+}
+
+/** A token may be called TOKEN or TAG, so the fixed titles come first. */
+function columnOf(cell: string): Column | undefined {
+  const title = normalizeTitle(cell);
+  const fixed = (['address', 'memo', 'unit'] as const).find((name) => COLUMNS[name].test(title));
+  return fixed ?? (title === 'amount' || unitOfTitle(cell) ? 'amount' : undefined);
+}
+
+function isHeader(cells: readonly string[]): boolean {
+  const columns = cells.map(columnOf);
+  return columns.includes('address') && columns.includes('amount');
+}
+
+/** -1 if there is no such column. */
+export function findColumn({ line, cells }: Row, name: Column): number {
+  const [first, second] = cells.filter((cell) => columnOf(cell) === name);
+  if (second === undefined) return first === undefined ? -1 : cells.indexOf(first);
+  throw invalidPayments(`line ${line}: both "${first}" and "${second}" could be the ${name}. Rename one`);
+}

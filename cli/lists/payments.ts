@@ -1,0 +1,156 @@
+import { tokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { type Recipient, readRecipient } from '../../actors/pocket/api/text/recipient.ts';
+import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/encoding/memo.ts';
+import { NATIVE_DENOM } from '../../actors/pocket/chain/ibc/paths.ts';
+import { checkPayee } from '../../actors/pocket/chain/transactions/payees.ts';
+import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import {
+  type DecimalMark,
+  parseCellAmount,
+  parseUnit,
+  SCIENTIFIC,
+  type Unit,
+  unitOfCell,
+  withoutUnit,
+} from './amount.ts';
+import {
+  CONTAINS_ADDRESS,
+  findColumn,
+  findPaymentTable,
+  ignoredColumnsOf,
+  normalizeTitle,
+  RESEMBLES_ADDRESS,
+  unitOfTitle,
+} from './header.ts';
+import { invalidPayments, type Row, type Table } from './table.ts';
+
+/** The journal, which is rewritten for each round, then stays within a few megabytes. */
+export const MAX_PAYMENTS = 10_000;
+/** A mistake in a whole column would otherwise fill the screen. */
+const MAX_PROBLEMS = 10;
+
+export interface Payment {
+  readonly line: number;
+  /** Hex. */
+  readonly to: string;
+  /** uPOKT. */
+  readonly amount: bigint;
+  /** Empty if there is none. */
+  readonly memo: string;
+}
+
+/** A row, with what the text of its address shows. */
+export interface ListedPayment extends Payment {
+  readonly recipient: Recipient;
+}
+
+/** One amount that a comma has split into two cells. A memo that repeats the amount in POKT is not. */
+const SPLIT_NUMBER = /^\d{1,3},\d{3}(?:\.\d+)?$/;
+const SPLIT_BEFORE_UNIT = /^(?!(\d+)000000,\1(?!\d))(?:[\d.]+,\d+|\d{1,3},\d{3}\.\d+)$/;
+
+export interface Notation {
+  /** Of Bech32 addresses. */
+  readonly prefix: string;
+  /** The addresses of keys, by their names. */
+  readonly names: Pick<ReadonlyMap<string, string>, 'get'>;
+  readonly decimalMark?: DecimalMark | undefined;
+}
+
+/** Reads a list of payments. No row is skipped: it is a payment, empty, or an error. @throws PAYMENTS_INVALID */
+export function parsePayments(
+  text: string,
+  notation: Notation,
+): { payments: ListedPayment[]; ignoredColumns: string[] } {
+  const table = findPaymentTable(text);
+  const { rows } = table;
+  if (rows.length === 0 || rows.length > MAX_PAYMENTS)
+    throw invalidPayments(`the file has ${rows.length} payments. It must have 1 to ${MAX_PAYMENTS}`);
+  const payments: ListedPayment[] = [];
+  readRows(table, notation, (payment) => payments.push(payment));
+  return { payments, ignoredColumns: ignoredColumnsOf(table) };
+}
+
+/**
+ * Reads every row, and then reports the problems together.
+ * @param take gets each valid row, and may refuse it with a CodedError
+ * @throws PAYMENTS_INVALID
+ */
+export function readRows(table: Table, notation: Notation, take: (payment: ListedPayment, row: Row) => void): void {
+  const parseRow = rowParser(table, notation);
+  const problems: string[] = [];
+  let count = 0;
+  for (const row of table.rows) {
+    try {
+      take(parseRow(row), row);
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      if (count++ < MAX_PROBLEMS) problems.push(`line ${row.line}: ${error.message}`);
+    }
+  }
+  if (count > MAX_PROBLEMS) problems.push(`and ${count - MAX_PROBLEMS} more`);
+  if (count > 0) throw invalidPayments(problems.join('; '));
+}
+
+export function totalOf(payments: readonly Payment[]): bigint {
+  return payments.reduce((sum, { amount }) => sum + amount, 0n);
+}
+
+function rowParser({ header, separator }: Table, notation: Notation): (row: Row) => ListedPayment {
+  const { decimalMark } = notation;
+  const amountColumn = findColumn(header, 'amount');
+  const columns = [amountColumn, ...(['address', 'memo', 'unit'] as const).map((name) => findColumn(header, name))];
+  const unit = unitOfTitle(header.cells[amountColumn]!) ?? 'upokt';
+  return ({ line, cells }) => {
+    const [amount = '', address = '', memo = '', ownUnit = ''] = columns.map((column) => cells[column]);
+    const recipient = parseRecipient(address, notation);
+    const to = recipient.address;
+    checkPayee(fromHex(to));
+    if (cells.some((cell, column) => cell !== '' && column > amountColumn && !header.cells[column]))
+      throw invalidPayments('a cell has no column title. Put a value that contains the separator in double quotes');
+    if (cells.some((cell) => cell.includes('\n') && CONTAINS_ADDRESS.test(cell)))
+      throw invalidPayments('a quoted cell seems to contain other rows. Check its double quotes');
+    const withNext = `${amount},${cells[amountColumn + 1]}`;
+    if (separator === ',' && decimalMark === undefined && isSplitAmount(withNext))
+      throw invalidPayments(`${withNext} may be one amount. Remove its comma, or pass --decimal-mark for two cells`);
+    checkUnit(ownUnit, amount, unit);
+    if ((amount + memo).includes('\ufffd'))
+      throw invalidPayments('a character cannot be read. Save the file as UTF-8, or pass --encoding');
+    checkMemo(memo);
+    return { line, to, amount: parseCellAmount(amount, unit, decimalMark), memo, recipient };
+  };
+}
+
+function isSplitAmount(text: string): boolean {
+  return unitOfCell(text) ? SPLIT_BEFORE_UNIT.test(withoutUnit(text)) : SPLIT_NUMBER.test(text);
+}
+
+function parseRecipient(cell: string, { prefix, names }: Notation): Recipient {
+  const named = CONTAINS_ADDRESS.test(cell) ? undefined : names.get(cell);
+  // A name cannot be mistyped into another address.
+  if (named !== undefined) return { ...readRecipient(named, prefix), hasChecksum: true };
+  if (RESEMBLES_ADDRESS.test(cell) || SCIENTIFIC.test(cell)) return readRecipient(cell, prefix);
+  throw invalidPayments(
+    "this row has no address and no key's name, so it is not a payment. If it is a total or a note, remove it",
+  );
+}
+
+/** A column of units must agree with how the amount is read. */
+function checkUnit(stated: string, amount: string, columnUnit: Unit): void {
+  if (stated === '') return;
+  const [name, own] = [normalizeTitle(stated), unitOfCell(amount)];
+  // Exports have this identifier on every network.
+  if ((parseUnit(name) ?? (name === NATIVE_DENOM && 'upokt')) === (own ?? columnUnit)) return;
+  const read = (own ?? columnUnit).replace('pokt', tokenName().toLowerCase());
+  const other = own === undefined ? `the title of the amounts means ${read}` : `the amount is in ${read}`;
+  throw invalidPayments(`the unit is "${stated.slice(0, 60)}", but ${other}`);
+}
+
+function checkMemo(memo: string): void {
+  if (containsMnemonic(memo)) throw invalidPayments('the memo looks like a mnemonic, and would be public. Remove it');
+  if (!isValidMemo(memo))
+    throw invalidPayments(`a memo must be at most ${MAX_MEMO_BYTES} bytes of UTF-8, without control characters`);
+  if (SCIENTIFIC.test(memo))
+    throw invalidPayments(`the memo ${memo} may have lost digits. Format the column as text, and enter it again`);
+}
