@@ -1,6 +1,6 @@
 /** Four founders follow the launch page with the installed package. Their nodes take themselves to be on a large machine. */
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { homeLayout } from '../../../actors/home-layout.ts';
 import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
@@ -65,14 +65,48 @@ export async function checkLaunch(env: NodeJS.ProcessEnv, context: ScenarioConte
     }
     await Promise.all(others.map(stop));
   });
+  await step('they launch again, and pay within a short window', () => relaunch(others, context));
+}
+
+/** The page's network file, for a launch that begins at once. */
+function networkFile(): string {
+  return blockOf(BUILD, 'yaml').replace(/genesis_time: \d+/, 'genesis_time: 2020');
+}
+
+async function relaunch(stopped: readonly Node[], context: ScenarioContext): Promise<void> {
+  const [{ server: first, computer, rpc_url, validator }] = stopped as [Node];
+  first.write('network.yaml', `${networkFile().replace('example-1', 'example-2')}tx_window_blocks: 50\n`);
+  const HASH = fieldOf(await first.paste(`${blockOf(BUILD).trim()} --out genesis-2.json`), 'genesis_sha256');
+  for (const { server } of stopped) {
+    server.write('genesis-2.json', readFileSync(join(first.directory, 'genesis-2.json'), 'utf8'));
+    await server.paste(blockOf('Launch again'), { HASH, NODE_HOME: '.potoroo' });
+  }
+  const nodes = stopped.map((node) => ({ ...node, command: startService(node, context) }));
+  for (const node of nodes) await awaitReady(node.command, node.rpc_url);
+  const paid = await computer.paste(`potoroo account send acme ${validator} 1gem --node ${rpc_url} --wait`);
+  assert.match(paid, /warning: .*signing key.*committed/s);
+  const client = new Client(rpc_url);
+  assert.deepEqual([(await client.block()).networkId, await client.balance(BATCH_RECIPIENT)], ['example-2', 0n]);
+  await Promise.all(nodes.map(stop));
+}
+
+/** Runs the command of the systemd unit. */
+function startService({ name, server }: Founder, context: ScenarioContext): RunningProcess {
+  const command = server.start('potoroo start');
+  context.defer(() => command.end());
+  context.onFailure(() => `${name}:\n${command.output.slice(-LOG_TAIL_CHARACTERS)}`);
+  return command;
 }
 
 async function build(founders: readonly Founder[]): Promise<string> {
   const hashes = new Set<string>();
   for (const { server } of founders) {
-    server.write('network.yaml', blockOf(BUILD, 'yaml').replace('14 days', '3 seconds'));
+    server.write('network.yaml', networkFile().replace('14 days', '3 seconds'));
     const output = await server.paste(blockOf(BUILD));
-    assert.doesNotMatch(output, /warning/);
+    assert.deepEqual(output.match(/(?<=warning: )\S+/g), [
+      'validator_max_evidence_age_in_blocks',
+      'validator_unstaking_blocks',
+    ]);
     hashes.add(fieldOf(output, 'genesis_sha256'));
   }
   assert.equal(hashes.size, 1);
@@ -85,9 +119,7 @@ async function start(founders: readonly Founder[], hash: string, context: Scenar
     const output = await founder.server.paste(blockOf('4. Create the home'), { HASH: hash });
     const shown = ['genesis_sha256', 'peers', 'listen'].map((name) => fieldOf(output, name));
     assert.deepEqual(shown, [hash, '3', `/ip4/127.0.0.1/tcp/${founder.port}`]);
-    const command = founder.server.start(blockOf('5. Start'));
-    context.defer(() => command.end());
-    context.onFailure(() => `${founder.name}:\n${command.output.slice(-LOG_TAIL_CHARACTERS)}`);
+    const command = startService(founder, context);
     const rpc_url = fieldOf(output, 'rpc_url');
     const { port } = loadConfig(join(founder.server.directory, '.potoroo')).telemetry;
     nodes.push({ ...founder, command, client: new Client(rpc_url), rpc_url, metrics_url: `http://127.0.0.1:${port}` });

@@ -1,7 +1,9 @@
 /** The launch page up to the network file, as four founders on one machine follow it. */
+
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fromBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
 import { outputOf } from '../../support/command.ts';
 import { codeBlocks } from '../../support/pages.ts';
@@ -76,10 +78,10 @@ export async function prepareFounders(directory: string, env: NodeJS.ProcessEnv)
       const computer = new Machine(join(directory, `${name}-computer`), name, env);
       const server = new Machine(join(directory, name), name, env);
       const port = ports[index]!;
-      const output = fieldOf(await computer.paste(blockOf('1. Create the key that owns your stake')), 'address');
+      const output = fieldOf(await computer.paste(blockOf('1. Create the key that owns your stake')), 'bech32');
       const entry = blockOf('2. Make your entry').replace(/--announce \S+/, `--announce 127.0.0.1:${port}`);
       const validator = fieldOf(await server.paste(entry, { OUTPUT: output }), 'validator');
-      return { name, computer, server, output, validator, port };
+      return { name, computer, server, output: fromBech32(output)!, validator, port };
     }),
   );
   for (const { server } of founders) {
