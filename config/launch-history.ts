@@ -29,7 +29,7 @@ const historySchema = z.object({
       replaced_at: z.int().optional(),
     })
     .optional(),
-  earlier: z.array(launchSchema.extend({ settings: settingsSchema })).default([]),
+  earlier: z.array(launchSchema.extend({ has_run: z.boolean(), settings: settingsSchema })).default([]),
   /** The rest of a move to `current`. `leaving` is the ID whose files are not all set aside yet. */
   pending: z.object({ leaving: z.string().optional(), settings: settingsSchema }).optional(),
 });

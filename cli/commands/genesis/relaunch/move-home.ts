@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import type { HomeLayout } from '../../../../actors/home-layout.ts';
 import { RecordFile } from '../../../../actors/pocket/signer/io/record-file.ts';
 import { type PinnedGenesis, pinGenesis } from '../../../../config/genesis-file.ts';
@@ -7,6 +7,7 @@ import {
   type LaunchHistory,
   mayBeFileOf,
   readHistory,
+  setAsidePath,
   writeHistory,
 } from '../../../../config/launch-history.ts';
 import { loadConfig } from '../../../../config/load.ts';
@@ -44,6 +45,7 @@ export async function planMove(
     const problem = `this home has had another genesis file with the chain_id ${networkId}, whose votes and payments would be valid on the new chain`;
     throw new CodedError('RELAUNCH_REFUSED', `${problem}. Change chain_id in the network file, and build it again`);
   }
+  if (isLeaving && returning?.has_run) requireRecord(config, networkId);
   if (isLeaving) requireMovable(layout, config, from.network_id);
   const settings = {
     genesis_file: null,
@@ -58,9 +60,28 @@ export async function planMove(
   const others = history.earlier.filter(({ network_id }) => network_id !== networkId && network_id !== from.network_id);
   await writeHistory(layout, {
     current: { network_id: networkId, genesis_sha256: hash },
-    earlier: isLeaving ? [...others, { ...from, settings: chainSettings(layout, config) }] : others,
+    earlier: isLeaving
+      ? [
+          ...others,
+          { ...from, has_run: hasRun(layout, config, from.network_id), settings: chainSettings(layout, config) },
+        ]
+      : others,
     pending: { ...(isLeaving && { leaving: from.network_id }), settings },
   });
+}
+
+/** The key may have moved to or from a remote signer since, without the record of the launch to return to. */
+function requireRecord({ signer }: NodeConfig, networkId: string): void {
+  const record = setAsidePath(signer.record_file, networkId);
+  const isLocal = signer.remote === '';
+  if (existsSync(record) === isLocal) return;
+  const problem = isLocal
+    ? 'is missing. Put it back'
+    : "is not with the remote signer. Move it beside that signer's record";
+  throw new CodedError(
+    'RELAUNCH_REFUSED',
+    `the key could sign twice on ${networkId}: its safety record ${record} ${problem}`,
+  );
 }
 
 /** The launch that the data belongs to. The genesis file may have been replaced by hand, so it is asked last. */

@@ -88,6 +88,13 @@ test('an ID keeps its genesis file and its safety record, even when its data is 
   assert.equal(signedHeight(), 9n);
 });
 
+test('there is no return without the safety record of that launch', async () => {
+  const { layout, run, relaunch } = await launchedHome();
+  await relaunch('second.json');
+  rmSync(layout.signer, { recursive: true });
+  assert.match((await run('genesis relaunch first.json')).stderr, /RELAUNCH_REFUSED: the key could sign twice/);
+});
+
 test('a genesis file that was replaced by hand is named as the cause', async () => {
   const { layout, run, relaunch, replaceByHand, signedHeight } = await launchedHome();
   const causes = { 'corrected.json': /needs a new chain_id/, 'second.json': /SIGNER_RECORD_FOREIGN.*genesis relaunch/ };
