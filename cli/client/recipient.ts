@@ -26,7 +26,9 @@ export async function parseRecipientArgument(given: string, flags: TargetFlags):
 /** As `resolveAddress`, with a warning if tokens could be lost there. */
 export async function resolveRecipient(given: string, flags: TargetFlags): Promise<string> {
   const recipient = await parseRecipientArgument(given, flags);
-  await withClient(resolveNodeUrl(flags), (client) => warnOfRecipients(client, [[recipient.address, recipient]]));
+  await withClient(resolveNodeUrl(flags), (client) => warnOfRecipients(client, [[recipient.address, recipient]]), {
+    retries: 0,
+  });
   return recipient.address;
 }
 

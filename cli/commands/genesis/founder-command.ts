@@ -1,17 +1,12 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { homeLayout } from '../../../actors/home-layout.ts';
-import {
-  decimalsOfUnit,
-  formatTokens,
-  parseTokens,
-  setTokenName,
-  tokenName,
-} from '../../../actors/pocket/api/text/amounts.ts';
+import { decimalsOfUnit, formatTokens, parseTokens, tokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { addressText } from '../../client/address.ts';
 import { tokenOption } from '../../client/amount.ts';
+import { learnTokenOffline } from '../../client/network/token.ts';
 import {
   addressPrefixOption,
   type CommonFlags,
@@ -33,7 +28,6 @@ interface Flags extends CommonFlags {
   website?: string;
   commission: number;
   stake: string;
-  token?: string;
   output: string;
   announce: string;
   unencrypted: boolean;
@@ -76,7 +70,7 @@ async function writeEntry(file: string, flags: Flags): Promise<void> {
   const target = { ...flags, home: layout.home };
   const protection = parseKeyProtection(flags);
   const prefix = await localAddressPrefix(target);
-  if (flags.token !== undefined) setTokenName(flags.token);
+  await learnTokenOffline(target);
   const given = await addressText(flags.output, target);
   // The address of a key on this machine cannot be mistyped.
   const checked = given === flags.output ? given : toBech32(given, prefix);

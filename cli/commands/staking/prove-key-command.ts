@@ -1,15 +1,15 @@
-import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { readRecipient } from '../../../actors/pocket/api/text/recipient.ts';
 import { fetchNetworkId } from '../../../sdk/client/transactions/prepare.ts';
 import { proveKey } from '../../../sdk/client/transactions/prove-key.ts';
-import { withClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, addressText } from '../../client/address.ts';
 import { openKey, withKeysDirectory } from '../../client/find-key.ts';
+import { connect } from '../../client/network/connect.ts';
 import { resolveRecipient } from '../../client/recipient.ts';
 import {
   addressPrefixOption,
   type CommonFlags,
   localAddressPrefix,
-  resolveNodeUrl,
+  resolveNode,
   withNode,
 } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
@@ -71,13 +71,15 @@ async function resolveTerms(
   if (validUntil !== undefined && !/^[1-9]\d{0,14}$/.test(validUntil))
     throw usageError('--valid-until must be a height above 0');
   if (networkId !== undefined && validUntil !== undefined) {
+    const { address, problem } = readRecipient(await addressText(output, flags), await localAddressPrefix(flags));
+    if (problem !== null) note(`warning: ${address}: ${problem.text}.`);
     return {
-      output: normalizeAddress(await addressText(output, flags), await localAddressPrefix(flags)),
+      output: address,
       networkId,
       height: BigInt(validUntil),
     };
   }
-  return withClient(resolveNodeUrl(flags), async (client) => ({
+  return connect(resolveNode(flags), async (client) => ({
     output: await resolveRecipient(output, flags),
     networkId: networkId ?? (await fetchNetworkId(client)),
     height: BigInt(validUntil ?? (await client.height()) + VALID_BLOCKS),
