@@ -3,7 +3,7 @@ import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { quoted } from '../terminal/columns.ts';
 import { parseUnit, type Unit } from './amount.ts';
-import { findTable, guessTitles, invalidPayments, type Row, type Table } from './table.ts';
+import { findTable, guessTitles, invalidPayments, type Row, type Table, toHalfWidth } from './table.ts';
 
 /** Finds the header of a list, and its columns. */
 
@@ -47,7 +47,7 @@ export function ignoredColumnsOf({ header }: Table): string[] {
 
 /** Only punctuation is dropped: an unknown character may be part of a unit. */
 export function normalizeTitle(cell: string): string {
-  return cell
+  return toHalfWidth(cell)
     .replace(/[µμ]/g, 'u')
     .toLowerCase()
     .replace(/[\s"()[\]_:-]/g, '');

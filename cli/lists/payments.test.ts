@@ -22,6 +22,7 @@ function read(file: string | Buffer, encoding?: string) {
 test('a list is the same however a spreadsheet has saved it', () => {
   const lists = [
     read(PLAIN),
+    read(PLAIN.replace('amount', 'amount（uPOKT）').replace(',7', ',７')),
     read(`to,amount,memo\n${A},"1,234.5 POKT"\nbob,7upokt,"café, 1"`),
     read(`to;amount (POKT);memo\n${A};1234,5pokt\nbob;7 µPOKT;café, 1`),
     read(`\ufeff${PLAIN.replaceAll('\n', '\r\n')}`),

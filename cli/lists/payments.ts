@@ -24,7 +24,7 @@ import {
   RESEMBLES_ADDRESS,
   unitOfTitle,
 } from './header.ts';
-import { invalidPayments, type Row, type Table } from './table.ts';
+import { invalidPayments, type Row, type Table, toHalfWidth } from './table.ts';
 
 /** The journal, which is rewritten for each round, then stays within a few megabytes. */
 export const MAX_PAYMENTS = 10_000;
@@ -103,7 +103,8 @@ function rowParser({ header, separator }: Table, notation: Notation): (row: Row)
   const columns = [amountColumn, ...(['address', 'memo', 'unit'] as const).map((name) => findColumn(header, name))];
   const unit = unitOfTitle(header.cells[amountColumn]!) ?? 'upokt';
   return ({ line, cells }) => {
-    const [amount = '', address = '', memo = '', ownUnit = ''] = columns.map((column) => cells[column]);
+    const [written = '', address = '', memo = '', ownUnit = ''] = columns.map((column) => cells[column]);
+    const amount = toHalfWidth(written);
     const recipient = parseRecipient(address, notation);
     const to = recipient.address;
     checkPayee(fromHex(to));
@@ -111,7 +112,7 @@ function rowParser({ header, separator }: Table, notation: Notation): (row: Row)
       throw invalidPayments('a cell has no column title. Put a value that contains the separator in double quotes');
     if (cells.some((cell) => cell.includes('\n') && CONTAINS_ADDRESS.test(cell)))
       throw invalidPayments('a quoted cell seems to contain other rows. Check its double quotes');
-    const withNext = `${amount},${cells[amountColumn + 1]}`;
+    const withNext = toHalfWidth(`${amount},${cells[amountColumn + 1]}`);
     if (separator === ',' && decimalMark === undefined && isSplitAmount(withNext))
       throw invalidPayments(`${withNext} may be one amount. Remove its comma, or pass --decimal-mark for two cells`);
     checkUnit(ownUnit, amount, unit);

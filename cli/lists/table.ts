@@ -100,3 +100,8 @@ function splitRows(text: string, delimiter: string, linesAbove: number): Row[] {
   }
   return rows;
 }
+
+/** East Asian keyboards type digits and brackets in their full-width forms. */
+export function toHalfWidth(cell: string): string {
+  return cell.replace(/[\uff01-\uff5e]/g, (character) => character.normalize('NFKC'));
+}

@@ -8,7 +8,7 @@ export interface ParsedYaml extends ParsedText {
 }
 
 /** The faults that punctuation in an unquoted value causes. */
-const NEEDS_QUOTES = ['BLOCK_AS_IMPLICIT_KEY', 'BAD_SCALAR_START', 'TAG_RESOLVE_FAILED', 'UNEXPECTED_TOKEN'];
+const NEEDS_QUOTES = ['block as implicit key', 'bad scalar start', 'tag resolve failed', 'unexpected token'];
 const QUOTES_FIX = '. If a value has a colon or begins with punctuation, put it in quotes';
 
 /**
@@ -46,8 +46,8 @@ function parseYaml(text: string, { name, code }: Source, options: SchemaOptions 
   // A warning, such as an unknown tag, means that a value may be misread.
   const [fault] = [...document.errors, ...document.warnings];
   if (fault !== undefined) {
-    const fix = NEEDS_QUOTES.includes(fault.code) ? QUOTES_FIX : '';
-    throw invalid(fault.pos[0], fault.code.toLowerCase().replaceAll('_', ' ') + fix);
+    const cause = fault.code.toLowerCase().replaceAll('_', ' ');
+    throw invalid(fault.pos[0], NEEDS_QUOTES.includes(cause) ? cause + QUOTES_FIX : cause);
   }
   let value: unknown;
   try {

@@ -4,7 +4,7 @@ import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { unitOfCell, withoutUnit } from '../../../lists/amount.ts';
 import { findColumn, findPaymentTable, ignoredColumnsOf, unitOfTitle } from '../../../lists/header.ts';
 import { type Notation, readRows } from '../../../lists/payments.ts';
-import { type Row, readTableText, type Table } from '../../../lists/table.ts';
+import { type Row, readTableText, type Table, toHalfWidth } from '../../../lists/table.ts';
 import { note } from '../../../terminal/terminal.ts';
 import type { Warnings } from '../../../terminal/warnings.ts';
 import { invalidLine, invalidValue } from './field.ts';
@@ -57,7 +57,7 @@ function collectBalances(file: string, table: Table, context: Context): Map<stri
   const balances = new Map<string, bigint>();
   const lines = new Map<string, number>();
   readRows(table, context, ({ line, to, amount, recipient }, row) => {
-    const withNext = row.cells.slice(column, column + 2).join(',');
+    const withNext = toHalfWidth(row.cells.slice(column, column + 2).join(','));
     // An unquoted comma may have moved a part of the amount into the next column.
     if (table.separator === ',' && /^[\d.'’\s]+,[\d.]+$/.test(withoutUnit(withNext)))
       throw invalidValue(`${withNext} may be one amount. ${SPLIT_FIX}`);
