@@ -49,4 +49,5 @@ export {
   toTransactionFile,
 } from './client/transactions/transaction-file.ts';
 export type * from './client/verified/types.ts';
+export { signerFromWallet, type Wallet, type WalletAccount, type WalletSigner } from './client/wallet.ts';
 export type { ExtensionContext } from './extension/types.ts';

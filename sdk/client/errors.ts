@@ -12,6 +12,10 @@ export const CLIENT_ERRORS = {
   TX_REFUSED: 'The node rejected the transaction, or it failed in its block. The message gives the code and reason.',
   TX_NOT_COMMITTED:
     'A node may have the transaction, and its outcome is unknown. Check it after its last valid height before you send it again.',
+  WALLET_UNSUPPORTED:
+    'The wallet has no Solana account that signs messages, or was to sign something that has no text.',
+  WALLET_REFUSED: 'The wallet or its user refused to connect or to sign. Nothing was sent.',
+  WALLET_SIGNATURE_INVALID: 'The wallet signed other bytes than it was given, or with another key. Nothing was sent.',
   RELAY_SERVICER_UNKNOWN: 'The named servicer is not in the session. The message lists the servicers that are.',
   RELAY_PRICE_TOO_HIGH: 'The relay costs more compute units than `maxComputeUnits` allows. Nothing was signed.',
   RELAY_REFUSED: 'A servicer did not serve the relay. The message gives its reason.',

@@ -19,6 +19,8 @@ export type SignRequest =
 export interface Signer {
   /** 32 bytes. */
   readonly publicKey: Uint8Array;
+  /** True if it signs only text. `client.send` and `client.sign` then prepare transactions with `signsText`. */
+  readonly signsText?: boolean | undefined;
   /** Returns the Ed25519 signature (RFC 8032, 64 bytes) of exactly these bytes. */
   sign(bytes: Uint8Array, request: SignRequest): Uint8Array | Promise<Uint8Array>;
 }

@@ -4,6 +4,7 @@ import { sha512 } from '@noble/hashes/sha2.js';
 /** Pocket derives account keys at m/44'/635'/index'. */
 const PURPOSE = 44;
 const COIN_TYPE = 635;
+const SOLANA_COIN_TYPE = 501;
 const HARDENED = 2 ** 31;
 const HALF_BYTES = 32;
 
@@ -13,6 +14,11 @@ export const MAX_CHILD_INDEX = HARDENED - 1;
 /** Derives the seed of a child key with SLIP-0010, as earlier Pocket clients do. */
 export function deriveChildSeed(seed: Uint8Array, index: number): Uint8Array {
   return derive(seed, [PURPOSE, COIN_TYPE, index]);
+}
+
+/** The key at m/44'/501'/index'/0', where MetaMask keeps its Solana accounts. */
+export function deriveSolanaSeed(seed: Uint8Array, index: number): Uint8Array {
+  return derive(seed, [PURPOSE, SOLANA_COIN_TYPE, index, 0]);
 }
 
 /** SLIP-0010 for Ed25519, where every step is hardened. */

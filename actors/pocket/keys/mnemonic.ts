@@ -1,7 +1,7 @@
 import { generateMnemonic, mnemonicToSeedSync, validateMnemonic } from '@scure/bip39';
 import { wordlist } from '@scure/bip39/wordlists/english.js';
 import { CodedError } from '../../../runtime/errors.ts';
-import { deriveChildSeed, MAX_CHILD_INDEX } from './derive-key.ts';
+import { deriveChildSeed, deriveSolanaSeed, MAX_CHILD_INDEX } from './derive-key.ts';
 
 /** BIP-39 mnemonics in English. This file also runs in browsers. No error message contains a word of a mnemonic. */
 
@@ -14,6 +14,8 @@ export interface MnemonicOptions {
   readonly index?: number | undefined;
   /** The optional BIP-39 passphrase. Every passphrase gives a different, valid key. */
   readonly passphrase?: string | undefined;
+  /** Derives the key of a Solana wallet instead, at m/44'/501'/index'/0'. */
+  readonly solana?: boolean | undefined;
 }
 
 /** Returns 24 random words. */
@@ -25,10 +27,14 @@ export function createMnemonic(): string {
  * Derives an Ed25519 seed with BIP-39 and SLIP-0010. Letter case and white space in the mnemonic are ignored.
  * @throws MNEMONIC_INVALID
  */
-export function seedOfMnemonic(mnemonic: string, { index = 0, passphrase = '' }: MnemonicOptions = {}): Uint8Array {
+export function seedOfMnemonic(
+  mnemonic: string,
+  { index = 0, passphrase = '', solana }: MnemonicOptions = {},
+): Uint8Array {
   if (!Number.isInteger(index) || index < 0 || index > MAX_CHILD_INDEX)
     throw invalid(`the index must be a whole number from 0 to ${MAX_CHILD_INDEX}`);
-  return deriveChildSeed(mnemonicToSeedSync(normalizeMnemonic(mnemonic), passphrase), index);
+  const deriveSeed = solana ? deriveSolanaSeed : deriveChildSeed;
+  return deriveSeed(mnemonicToSeedSync(normalizeMnemonic(mnemonic), passphrase), index);
 }
 
 /** Checks a mnemonic, and returns its words in lower case, separated by one space. @throws MNEMONIC_INVALID */

@@ -29,6 +29,7 @@ interface RecoverFlags extends CommonFlags, PasswordFlags {
   mnemonicFile?: string;
   passphraseFile?: string;
   index: string;
+  solana?: boolean;
   name?: string;
 }
 
@@ -70,6 +71,7 @@ export function recoverCommand(): Command {
     .option('--mnemonic-file <file>', 'read the words from this file')
     .option('--passphrase-file <file>', 'file with the BIP-39 passphrase on its first line, if the mnemonic has one')
     .option('--index <index>', `account index, from 0 to ${MAX_CHILD_INDEX}`, '0')
+    .option('--solana', "recover a browser wallet's Solana account, at m/44'/501'/index'/0'")
     .option('--name <name>', 'name of the key file (default: its address)')
     .option('--password-file <file>', 'file with the password for the key file on its first line')
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
@@ -89,7 +91,7 @@ async function recover(flags: RecoverFlags): Promise<void> {
   const { passphraseFile } = flags;
   // Spaces are part of a passphrase, as in other wallets.
   const passphrase = passphraseFile === undefined ? '' : readSecret(passphraseFile).split(/\r?\n/, 1)[0];
-  const seed = seedOfMnemonic(await readMnemonic(flags.mnemonicFile), { index, passphrase });
+  const seed = seedOfMnemonic(await readMnemonic(flags.mnemonicFile), { index, passphrase, solana: flags.solana });
   await addKey(seed, flags, undefined);
 }
 

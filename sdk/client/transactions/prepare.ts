@@ -1,7 +1,9 @@
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
+import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import { transactionFee } from '../../../actors/pocket/chain/transactions/fees.ts';
 import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
@@ -35,6 +37,8 @@ export interface PrepareOptions extends RequestOptions {
    * Default: twice the current cost, from protocol version 4 on.
    */
   readonly maxFee?: bigint | null | undefined;
+  /** True if a wallet will sign it as text. It implies `signsLater`, and needs protocol version 6. */
+  readonly signsText?: boolean | undefined;
 }
 
 /**
@@ -67,7 +71,9 @@ export async function prepareTransaction(
     networkId: options.networkId ?? (await fetchNetworkId(node, options)),
     validUntilHeight: height + BigInt(validForBlocks),
     ...(memo !== '' && { memo }),
+    ...(options.signsText && { signsText: true }),
   };
+  if (options.signsText) await requireSignedText(node, options);
   // Both fields came with the protocol version that has a state size. It may have begun just now.
   const { stateSize } = health.stateSize === undefined && (memo !== '' || maxFee) ? await node.health(options) : health;
   if (stateSize === undefined) {
@@ -83,6 +89,13 @@ export async function prepareTransaction(
   // The parameters would be those of that height.
   refuseHeight(options);
   return { ...transaction, maxFee: defaultMaxFee(transaction, await chain.params(options), stateSize.bytePrice) };
+}
+
+/** It spares the holder a useless prompt. A busy node omits its version, and then decides at the submission. */
+async function requireSignedText(node: QueryClient, options: RequestOptions): Promise<void> {
+  const { protocol_version: version } = await node.call(getHealth, undefined, options);
+  if (version === undefined || hasRule(version, 'signedText')) return;
+  throw new CodedError('TX_UNKNOWN_MESSAGE', 'A wallet needs protocol version 6, which this network does not have yet.');
 }
 
 function defaultMaxFee(

@@ -15,7 +15,7 @@ import { checkPrefixes } from './build.ts';
 import type { CommitOptions, StoredTransaction } from './pending.ts';
 import { type PrepareOptions, prepareTransaction } from './prepare.ts';
 import { RecentChain } from './recent-chain.ts';
-import { decodeTransaction, signTransaction } from './sign.ts';
+import { decodeTransaction, type SignedTransaction, signTransaction } from './sign.ts';
 
 /** The whole way of a transaction. Client loads this file on first use, and finds the single steps here too. */
 
@@ -33,7 +33,7 @@ export async function sendTransaction(
   signer: Signer,
   options: PrepareOptions & CommitOptions,
 ): Promise<CommittedTransaction> {
-  const signed = await signTransaction(await prepareFromRecent(node, message, options), signer);
+  const signed = await signFor(node, await prepareFromRecent(node, message, signer, options), signer, options);
   try {
     const committed = await forgetIfOutdated(node, message, commitTransaction(node, signed, options, true));
     checkSucceeded(committed);
@@ -51,11 +51,11 @@ export async function signForStorage(
   signer: Signer,
   options: PrepareOptions,
 ): Promise<StoredTransaction> {
-  const unsigned = await prepareFromRecent(node, message, options);
+  const unsigned = await prepareFromRecent(node, message, signer, options);
   const source = node.observed.network === unsigned.networkId ? RecentChain.of(node) : node;
   const ofNetwork = { ...options, requiredNetwork: unsigned.networkId };
   const firstHeight = Number(await source.height(ofNetwork)) + 1;
-  const { hash, bytes } = await signTransaction(unsigned, signer);
+  const { hash, bytes } = await signFor(node, unsigned, signer, options);
   return { hash, bytes: toHex(bytes), firstHeight };
 }
 
@@ -75,10 +75,25 @@ export function submitStored(
 async function prepareFromRecent(
   node: QueryClient,
   message: Message,
+  signer: Signer,
   options: PrepareOptions,
 ): Promise<UnsignedTransaction> {
   await checkPrefixes(message, () => node.addressPrefix(options));
-  return prepareTransaction(node, message, options, RecentChain.of(node));
+  return prepareTransaction(
+    node,
+    message,
+    signer.signsText ? { ...options, signsText: true } : options,
+    RecentChain.of(node),
+  );
+}
+
+async function signFor(
+  node: QueryClient,
+  transaction: UnsignedTransaction,
+  signer: Signer,
+  options: PrepareOptions,
+): Promise<SignedTransaction> {
+  return signTransaction(transaction, signer, transaction.signsText ? await node.notation(options) : undefined);
 }
 
 /** The next transaction reads the chain again if this one fails, or may have changed the parameters. */
