@@ -8,6 +8,8 @@ export interface HomeLayout {
   /** Directory of keys, 0700. */
   readonly keys: string;
   readonly validatorKey: string;
+  /** Only on a local network: the key from which the page pays test funds. */
+  readonly testFundsKey: string;
   readonly signer: string;
   readonly logs: string;
   /** Crash reports. Only the newest are kept. */
@@ -58,6 +60,7 @@ export function homeLayout(directory: string): HomeLayout {
     genesis: join(home, 'genesis.json'),
     keys: join(home, 'keys'),
     validatorKey: join(home, 'keys', 'validator.json'),
+    testFundsKey: join(home, 'test-funds.json'),
     signer: join(home, 'signer'),
     logs: join(home, 'logs'),
     crashes: join(home, 'crashes'),

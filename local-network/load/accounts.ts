@@ -16,8 +16,10 @@ export interface LoadAccount {
 
 /** Derives the accounts that send and receive the load from one stored seed. */
 export function loadAccounts(seed: Uint8Array): LoadAccount[] {
-  return Array.from({ length: LOAD_ACCOUNTS }, (_, index) => {
-    const own = createHmac('sha256', seed).update(`load account ${index}`).digest();
-    return { seed: own, address: addressOf(publicKeyOf(own)) };
-  });
+  return Array.from({ length: LOAD_ACCOUNTS }, (_, index) => loadAccount(seed, index));
+}
+
+export function loadAccount(seed: Uint8Array, index: number): LoadAccount {
+  const own = createHmac('sha256', seed).update(`load account ${index}`).digest();
+  return { seed: own, address: addressOf(publicKeyOf(own)) };
 }

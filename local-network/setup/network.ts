@@ -49,6 +49,7 @@ import {
   stakedRelays,
   writeRelayKeys,
 } from './relays.ts';
+import { writeTestFundsKeys } from './test-funds.ts';
 import { peerConfig, planRoles, withRole } from './topology.ts';
 
 /** Enough for a few thousand pools and parameters. */
@@ -111,6 +112,7 @@ export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOpt
   };
   const peers = await Promise.all(status.nodes.map(pinnedAddress));
   for (const node of status.nodes) updateConfig(status, node, peerConfig(status.nodes, node, peers), options.tree);
+  await writeTestFundsKeys(layout, status);
   writeStatus(layout, status);
   return status;
 }

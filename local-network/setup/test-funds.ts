@@ -1,0 +1,16 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { homeLayout } from '../../actors/home-layout.ts';
+import { isLocalNetwork } from '../../actors/pocket/api/routes/test-funds.ts';
+import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
+import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
+import type { LocalnetLayout, LocalnetStatus } from '../files.ts';
+import { loadAccount } from '../load/accounts.ts';
+
+/** Lets the page of each node pay test funds. A load account pays, because networks of every release have funded it. */
+export async function writeTestFundsKeys(layout: LocalnetLayout, { network_id, nodes }: LocalnetStatus): Promise<void> {
+  if (!isLocalNetwork(network_id) || !existsSync(layout.loadSeed)) return;
+  const { seed } = loadAccount(fromHex(readFileSync(layout.loadSeed, 'utf8').trim()), 0);
+  const text = await encodeKeyFile(seed, { unencrypted: true });
+  for (const { home } of nodes) writeFileAtomically(homeLayout(home).testFundsKey, text, 0o600);
+}
