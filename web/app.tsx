@@ -8,9 +8,10 @@ import { Problems } from './components/frame/problems.tsx';
 import { Search } from './components/frame/search.tsx';
 import { Sections } from './components/frame/sections.tsx';
 import { Title } from './components/frame/title.tsx';
+import { WalletButton } from './components/frame/wallet-button.tsx';
 import { Loading } from './components/results/query-result.tsx';
 import { ChainText } from './components/values.tsx';
-import { connection, hasDiagnostics, health, networkId } from './data/live.ts';
+import { acceptsWallets, connection, hasDiagnostics, health, networkId } from './data/live.ts';
 import { HOME, parseRoute, type Route, toHref } from './data/route.ts';
 import { isUsed } from './data/usage.ts';
 import { formatCount } from './text/format.ts';
@@ -47,6 +48,7 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   transactions: LatestTransactions,
   transaction: Transaction,
   account: acceptingBech32(Account),
+  validator: acceptingBech32(Account),
   balances: acceptingBech32(Balances),
   holders: TopHolders,
   groups: Groups,
@@ -153,6 +155,7 @@ function Bar({ tab, onSkip }: { tab: string; onSkip: () => void }) {
       </nav>
       <Search />
       <State />
+      {acceptsWallets.value && <WalletButton />}
     </header>
   );
 }

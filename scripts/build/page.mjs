@@ -65,8 +65,9 @@ export async function bundlePage(dist) {
     },
     ...WITHOUT_NODE,
   });
+  const [wallet] = await bundle(['web/wallet/main.tsx'], { entryNames: 'wallet-[hash]', ...WITHOUT_NODE });
   const [SCRIPT, STYLE] = await bundle(['web/main.tsx', 'web/style/page.css'], {
-    define: { LIGHT_CLIENT: JSON.stringify(lightClient) },
+    define: { LIGHT_CLIENT: JSON.stringify(lightClient), WALLET: JSON.stringify(wallet) },
     plugins: [leanPackages],
   });
   const names = { SCRIPT, STYLE, ICON: copy(join(sources, 'icon.svg')) };

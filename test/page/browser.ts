@@ -31,7 +31,7 @@ export async function findCutContent(page: Page): Promise<string[]> {
   await page.locator('h1').first().waitFor({ state: 'attached' });
   await page.waitForFunction(() => document.querySelector('.loading') === null);
   return page.evaluate(() => {
-    const boxes = [...document.querySelectorAll('html, .scroll, .block-bars div')].filter(
+    const boxes = [...document.querySelectorAll('html, dialog, .scroll, .block-bars div')].filter(
       (box) => box.scrollWidth > box.clientWidth,
     );
     const amounts = [...document.querySelectorAll('.amount')].filter((amount) => {

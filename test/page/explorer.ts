@@ -57,7 +57,7 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
     for (const [name, hasText] of Object.entries({
       Groups: /^grouppoto1.*1 of 2012 POKT/,
       Proposals: /1: Transfer1 of 2with more approvals/,
-      'Top holders': /^1poto1.*\d POKT/,
+      'Top holders': /^1(?:owner)?poto1.*\d POKT/,
       Parameters: /^acl_owner.*ownerpoto1/,
       Validators: /poto1.*\d %[\d.]+ %/,
     })) {

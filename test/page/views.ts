@@ -67,7 +67,7 @@ const SKIP_MINOR_RULES = `axe.configure({
 })`;
 
 /** The serious and critical violations that axe finds. */
-async function findAccessibilityViolations(page: Page): Promise<string[]> {
+export async function findAccessibilityViolations(page: Page): Promise<string[]> {
   // Injected through the debugger, because the page's Content Security Policy blocks other scripts. A change of view
   // keeps it.
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(`${axe};${SKIP_MINOR_RULES}`);

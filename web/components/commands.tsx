@@ -1,30 +1,43 @@
+import { renameToken } from '../../actors/pocket/chain/encoding/token-name.ts';
 import { NODE_URL } from '../data/api.ts';
-import { addressPrefix } from '../data/live.ts';
+import { acceptsWallets, addressPrefix, token } from '../data/live.ts';
+import { openWallet } from '../data/wallet.ts';
 import { type CommandTemplate, formatCommand } from '../text/commands.ts';
+import type { Intent } from '../wallet/intent.ts';
 import { Copy } from './copy.tsx';
 import { type Entry, Properties } from './properties.tsx';
 
-export type Action = readonly [name: string, template: CommandTemplate];
+export type Action = readonly [name: string, template: CommandTemplate, intent?: Intent];
 
 const PLACEHOLDERS = {
   KEY: "your key's name",
   AMOUNT: 'a number with its unit, such as 100pokt',
+  OTHER: "the new validator's address",
   OPTION: 'yes, no or abstain',
   ADDRESS: "your validator's address",
 };
 
-/** Commands to copy. An action that is `false` is left out. */
+/** Commands to copy, and a button for each that a wallet can sign. An action that is `false` is left out. */
 export function Commands({ actions }: { actions: readonly (Action | false)[] }) {
   const shown = actions.filter((action) => action !== false);
   if (shown.length === 0) return null;
   const text = shown.flatMap(([, { literals }]) => literals).join();
   const hints = Object.entries(PLACEHOLDERS).filter(([word]) => text.includes(word));
+  const signable = shown.filter(([, , intent]) => intent !== undefined && acceptsWallets.value);
   return (
     <div class="commands">
+      <div class="buttons">
+        {signable.map(([name, , intent]) => (
+          <button key={name} type="button" class="primary" onClick={() => openWallet(intent)}>
+            {name}
+          </button>
+        ))}
+      </div>
       <Properties entries={shown.map(toEntry)} />
       <p class="soft">
-        This page never asks for a key: run the command in your own terminal.
-        {hints.map(([word, meaning]) => ` ${word} is ${meaning}.`)}
+        This page never asks for a key: {signable.length > 0 && 'sign with your wallet, or '}run the command in your own
+        terminal.
+        {hints.map(([word, meaning]) => ` ${word} is ${renameToken(meaning, token.value)}.`)}
       </p>
     </div>
   );

@@ -56,10 +56,10 @@ export function NestedMessage({ message_type, message }: Nested) {
   return type === 'utility.MessageChangeParameter' ? <ParameterChange {...fields} /> : <Fields value={message} />;
 }
 
-/** The messages of a batch or a referendum. They are numbered from 0, as in the error of one that fails. */
+/** The messages of a batch or a referendum. */
 export function NestedMessages({ messages }: { messages: readonly Nested[] }) {
   return (
-    <ol class="messages" start={0}>
+    <ol class="messages">
       {messages.map(({ message_type, message }, index) => (
         <li key={index}>
           <strong>{messageName(message_type)}</strong>

@@ -1,9 +1,9 @@
 import type { CommittedTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { movedBy, stakeRecipientOf } from '../data/message.ts';
-import { formatPokt, UNKNOWN } from '../text/format.ts';
+import { UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 import { type Column, Table } from './table.tsx';
-import { Address, Amount, Height, Hex, Memo, Time } from './values.tsx';
+import { Address, Amount, formatAmount, Height, Hex, Memo, Time } from './values.tsx';
 
 interface TransactionsProps {
   readonly transactions: readonly CommittedTx[];
@@ -80,7 +80,7 @@ function Sum({ transaction, of }: { transaction: CommittedTx; of: string | undef
 function Fee({ cost, tx }: CommittedTx) {
   return (
     <small class="fee soft">
-      {cost ? 'Fee' : 'Fixed fee'} {formatPokt(cost?.total ?? tx.txMsg.fee.amount)} POKT
+      {cost ? 'Fee' : 'Fixed fee'} {formatAmount(cost?.total ?? tx.txMsg.fee.amount)}
     </small>
   );
 }

@@ -1,6 +1,6 @@
 import { HEX_ADDRESS, toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { nameOf, rolesOf } from '../data/labels.ts';
-import { addressPrefix, nowMs } from '../data/live.ts';
+import { addressPrefix, nowMs, token } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import {
   escapeInvisible,
@@ -59,7 +59,7 @@ interface AddressProps {
 export function Address({ value, isWhole = false, name }: AddressProps) {
   if (value === '') return <span class="soft">{UNKNOWN}</span>;
   const text = formatAddress(value);
-  const [roles, shownName] = name === undefined ? [rolesOf(value), nameOf(value)] : [[], name];
+  const [roles, shownName] = name === undefined ? [rolesOf(value), nameOf(value)] : [[] as string[], name];
   return (
     <span class="named">
       <span class={isWhole || name ? 'labels' : 'labels brief'}>
@@ -71,7 +71,10 @@ export function Address({ value, isWhole = false, name }: AddressProps) {
         {shownName !== '' && <ChainText value={shownName} />}
       </span>
       <span class={isWhole ? 'hex whole' : 'hex'}>
-        <a href={toHref('account', value)} title={text}>
+        <a
+          href={toHref(name !== undefined || roles.includes('validator') ? 'validator' : 'account', value)}
+          title={text}
+        >
           <code>{isWhole ? text : shortenBech32(text)}</code>
         </a>
         <Copy value={text} what="address" />
@@ -103,8 +106,13 @@ export function Height({ value }: { value: number | bigint }) {
   );
 }
 
+/** An amount within a sentence. */
+export function formatAmount(upokt: string | bigint): string {
+  return `${formatPokt(upokt)} ${token.value}`;
+}
+
 /**
- * uPOKT is shown as POKT. A voucher is shown in its smallest unit, because only its own chain knows its decimals.
+ * uPOKT is shown as whole tokens. A voucher is shown in its smallest unit, because only its own chain knows its decimals.
  * @param value as returned by the API. This is what is copied, because commands take the smallest unit
  */
 export function Amount({ value, denom = 'upokt' }: { value: string; denom?: string | undefined }) {
@@ -112,8 +120,8 @@ export function Amount({ value, denom = 'upokt' }: { value: string; denom?: stri
   const text = isNative ? formatPokt(value) : formatNumber(BigInt(value));
   return (
     <span class="amount number" style={{ '--characters': text.length }}>
-      {text} {isNative ? <small>POKT</small> : <small title={denom}>{shortenHex(denom)}</small>}
-      <Copy value={value} what={isNative ? 'amount in uPOKT' : 'amount'} />
+      {text} {isNative ? <small>{token.value}</small> : <small title={denom}>{shortenHex(denom)}</small>}
+      <Copy value={value} what={isNative ? `amount in u${token.value}` : 'amount'} />
     </span>
   );
 }

@@ -1,6 +1,7 @@
 import { computed, signal } from '@preact/signals';
 import { getParam } from '../../actors/pocket/api/routes/governance/governance.ts';
 import { listVotingPowers } from '../../actors/pocket/api/routes/holders/explorer.ts';
+import { hasGroupPrefix, readRecipient } from '../../actors/pocket/api/text/recipient.ts';
 import { api } from './api.ts';
 import { Query } from './query.ts';
 
@@ -25,17 +26,12 @@ export const labelLoader = new Query(
   },
 );
 
-/** True for the addresses that are reserved for groups: "Group:" in ASCII, and a hash. */
-export function isGroup(address: string): boolean {
-  return address.startsWith('47726f75703a');
-}
-
 /** What the chain says that an address is. Unlike a name, a role cannot be chosen freely. */
 export function rolesOf(address: string): string[] {
   return [
     address === owner.value && 'owner',
     address === DAO_ADDRESS && 'DAO treasury',
-    isGroup(address) && (address === REFERENDUM_ADDRESS ? 'referenda' : 'group'),
+    hasGroupPrefix(address) && (address === REFERENDUM_ADDRESS ? 'referenda' : 'group'),
     validators.value.has(address) && 'validator',
   ].filter((role) => role !== false);
 }
@@ -50,10 +46,7 @@ export function powerShareOf(address: string): number | null {
   return validator === undefined ? null : Number(validator.voting_power) / totalPower.value;
 }
 
-/**
- * Whether to offer a transfer to an address. One to a validator could be mistaken for a delegation. The pools and the
- * referendum address, which are names padded with zeros, have no key.
- */
+/** Whether to offer a transfer to a hex address. */
 export function isPayee(address: string): boolean {
-  return !validators.value.has(address) && !/^(?:[3-7][0-9a-f])*(?:00)+$/.test(address);
+  return readRecipient(address, '').problem === null;
 }

@@ -6,6 +6,8 @@ import { type BlockSummary, listBlocks } from '../../actors/pocket/api/routes/bl
 import { getNodeHistory } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { EventName, LiveEvent, NodeEvent } from '../../actors/pocket/api/routes/events.ts';
 import { getHealth, type Health } from '../../actors/pocket/api/routes/node.ts';
+import { setTokenName, tokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { hasRule } from '../../actors/pocket/chain/governance/versions.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { api } from './api.ts';
 import { refreshBlocks } from './blocks.ts';
@@ -28,6 +30,15 @@ const SILENCE_MS = 4_000;
 export const hasDiagnostics = signal<boolean | null>(null);
 export const health = signal<Health | null>(null);
 export const addressPrefix = computed(() => health.value?.address_prefix);
+/** The token's name. It is empty until the node has responded, so that no other name is shown first. */
+export const token = signal('');
+health.subscribe((latest) => {
+  if (latest === null) return;
+  setTokenName(latest.token);
+  token.value = tokenName();
+});
+/** Whether the chain accepts what a wallet signs. */
+export const acceptsWallets = signal(false);
 /** Whether `node` events arrive, or a public node answers its polls. */
 export const connection = signal<'opening' | 'open' | 'disconnected'>('opening');
 /** Why the node refuses live events; null if it sends them or does not respond. */
@@ -174,6 +185,8 @@ function onContact(): void {
 
 function onHealth(latest: Health): void {
   health.value = latest;
+  // A busy node omits the version.
+  if (latest.protocol_version !== undefined) acceptsWallets.value = hasRule(latest.protocol_version, 'signedText');
   // After a rollback, the subscription to blocks waits for a height that is far ahead.
   const { height } = latest;
   if (height >= 0 && height !== blocks.value[0]?.height && height !== tip) onHeight(height);

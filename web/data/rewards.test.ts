@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addEarlierRewards, REWARD_REQUESTS } from './rewards.ts';
+import { addEarlierRewards, dailyRate, REWARD_REQUESTS } from './rewards.ts';
 
 test('earlier rewards are added up to genesis, the first stored block or the limit of requests', async () => {
   for (const [tip, first, after, hasMore] of [
@@ -18,4 +18,11 @@ test('earlier rewards are added up to genesis, the first stored block or the lim
     assert.equal(await addEarlierRewards(sums[0]!, read, (sum) => sums.push(sum)), hasMore);
     assert.deepEqual(sums.at(-1), between(after, tip));
   }
+});
+
+test('a sum that covers only the last hours has a daily rate', () => {
+  const sum = { amount: '1010000', after_height: 9, after_time_ms: 0 };
+  assert.equal(dailyRate(sum, 7_200_000), 12_000_000n);
+  assert.equal(dailyRate(sum, 1_000), null);
+  assert.equal(dailyRate({ ...sum, after_height: 0 }, 7_200_000), null);
 });

@@ -2,6 +2,16 @@ import type { Rewards } from '../../actors/pocket/api/routes/holders/explorer.ts
 
 /** The most requests that one click sends. */
 export const REWARD_REQUESTS = 100;
+const DAY_MS = 86_400_000;
+/** In a shorter period, a single block decides the rate. */
+const MIN_RATE_MS = 600_000;
+
+/** The uPOKT per day, to two digits, of a sum that does not reach back to genesis. Null for any other. */
+export function dailyRate({ amount, after_height, after_time_ms }: Rewards, untilMs: number): bigint | null {
+  const durationMs = untilMs - after_time_ms;
+  if (after_height === 0 || durationMs < MIN_RATE_MS || Number(amount) <= 0) return null;
+  return BigInt(Math.round(Number(((Number(amount) * DAY_MS) / durationMs).toPrecision(2))));
+}
 
 /**
  * Adds earlier periods to a sum of rewards, and reports each new sum.

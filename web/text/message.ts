@@ -62,3 +62,8 @@ export function fieldName(field: string): string {
     .replaceAll(/\b(?:url|id|ibc|dao)\b/g, (word) => word.toUpperCase());
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
+
+/** A `block_reward` is a share of fees or of the treasury. Elsewhere, that term means newly minted tokens. */
+export function reasonName(reason: string): string {
+  return reason === 'block_reward' ? 'Validator reward' : fieldName(reason);
+}

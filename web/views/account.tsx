@@ -1,40 +1,54 @@
 import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
 import { getAccount } from '../../actors/pocket/api/routes/holders/accounts.ts';
 import { listAccountTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
+import { hasGroupPrefix } from '../../actors/pocket/api/text/recipient.ts';
 import { ChangeTable, loadChanges } from '../components/changes/change-table.tsx';
 import { Commands } from '../components/commands.tsx';
-import { Deadline } from '../components/deadline.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { Delegations } from '../components/holders/delegations.tsx';
 import { GroupAccount } from '../components/holders/group.tsx';
 import { Holding } from '../components/holders/holding.tsx';
-import { profileEntries } from '../components/holders/profile.tsx';
 import { Proof } from '../components/holders/proof.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
-import { ValidatorOffer } from '../components/holders/validators.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Claims } from '../components/relays/claims.tsx';
 import { OpenReports, ReportCards } from '../components/relays/reports.tsx';
 import { Session } from '../components/relays/session.tsx';
 import { PagedResult } from '../components/results/paged-result.tsx';
-import { QueryResult } from '../components/results/query-result.tsx';
+import { Loading, QueryResult } from '../components/results/query-result.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, Amount, ChainText, Hex } from '../components/values.tsx';
 import { useLoaded, useQuery } from '../data/api.ts';
-import { isGroup, isPayee } from '../data/labels.ts';
+import { isPayee } from '../data/labels.ts';
 import { networkId, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { command } from '../text/commands.ts';
-import { formatBasisPoints, formatNumber } from '../text/format.ts';
+import { formatBasisPoints } from '../text/format.ts';
+import { Validator } from './validator.tsx';
 
 const PER_PAGE = 25;
 /** The number of balance changes shown next to the transactions. The full history has its own view. */
 const PREVIEW_ROWS = 10;
 
-/** An account's holding, roles and history. */
+/** An address. That of a validator gets the validator's page, under either route. */
 export function Account({ id: address, page }: Route) {
-  const account = useQuery(getAccount, { address }, refreshCount.value);
+  const { value: validator, error } = useQuery(ACTOR_ROUTES.validator.get, { address }, refreshCount.value);
+  if (validator !== undefined)
+    return (
+      <>
+        <Validator {...validator} />
+        {/* With another output address, the signing key's account holds little more than fees. */}
+        <details class="own-account" open={validator.output_addr === address || page > 1}>
+          <summary>Account of the signing key</summary>
+          <div>
+            <p class="soft">Delegations are not listed here, but in the accounts of the delegators.</p>
+            <Contents address={address} page={page} isValidator />
+          </div>
+        </details>
+      </>
+    );
+  if (error === undefined) return <Loading what="account" />;
   return (
     <>
       <section>
@@ -46,27 +60,40 @@ export function Account({ id: address, page }: Route) {
           <Hex value={address} what="hex address" isWhole />
         </p>
       </section>
-      <QueryResult query={account} what="account">
-        {({ coins }) => (
-          <>
-            <Holding address={address} balance={coins[0]?.amount ?? '0'} />
-            {networkId.value !== null && <Proof networkId={networkId.value} address={address} />}
-            <Vouchers address={address} />
-            {isGroup(address) && <GroupAccount address={address} />}
-            {ROLES.map(([type, name]) => (
-              <Role key={type} type={type} name={name} address={address} />
-            ))}
-            <Delegations address={address} side="delegator" />
-            <Delegations address={address} side="validator" />
-            {isPayee(address) && (
-              <Commands actions={[['Pay this account', command`account send KEY ${address} AMOUNT`]]} />
-            )}
-            <History address={address} page={page} />
-            <RecentChanges address={address} />
-          </>
-        )}
-      </QueryResult>
+      <Contents address={address} page={page} isValidator={false} />
     </>
+  );
+}
+
+/** An account's holding, roles and history. */
+function Contents({ address, page, isValidator }: { address: string; page: number; isValidator: boolean }) {
+  const account = useQuery(getAccount, { address }, refreshCount.value);
+  return (
+    <QueryResult query={account} what="account">
+      {({ coins }) => (
+        <>
+          <Holding address={address} balance={coins[0]?.amount ?? '0'} />
+          {networkId.value !== null && <Proof networkId={networkId.value} address={address} />}
+          <Vouchers address={address} />
+          {hasGroupPrefix(address) && <GroupAccount address={address} />}
+          {ROLES.map(([type, name]) => (
+            <Role key={type} type={type} name={name} address={address} />
+          ))}
+          <Delegations address={address} side="delegator" />
+          {/* A validator that has left can still have delegators. */}
+          {!isValidator && <Delegations address={address} side="validator" />}
+          {!isValidator && isPayee(address) && (
+            <Commands
+              actions={[
+                ['Pay this account', command`account send KEY ${address} AMOUNT`, { kind: 'pay', to: address }],
+              ]}
+            />
+          )}
+          <History address={address} page={page} />
+          <RecentChanges address={address} />
+        </>
+      )}
+    </QueryResult>
   );
 }
 
@@ -105,7 +132,6 @@ function History({ address, page }: { address: string; page: number }) {
 }
 
 const ROLES = [
-  ['validator', 'Validator'],
   ['application', 'Application'],
   ['servicer', 'Servicer'],
   ['gateway', 'Gateway'],
@@ -115,15 +141,7 @@ const ROLES = [
 function Role({ type, name, address }: { type: ActorTypeName; name: string; address: string }) {
   const { value: actor } = useQuery(ACTOR_ROUTES[type].get, { address }, refreshCount.value);
   if (actor === undefined) return null;
-  const {
-    chains,
-    gateways = [],
-    geo_zone,
-    revenue_shares = [],
-    missed_blocks_limit,
-    leads_from,
-    slashed_until,
-  } = actor;
+  const { chains, gateways = [], geo_zone, revenue_shares = [] } = actor;
   return (
     <section>
       <header class="title">
@@ -132,19 +150,11 @@ function Role({ type, name, address }: { type: ActorTypeName; name: string; addr
       </header>
       <Properties
         entries={[
-          ...profileEntries(actor),
-          [type === 'validator' ? 'Self-stake' : 'Stake', <Amount key="stake" value={actor.staked_amount} />],
+          ['Stake', <Amount key="stake" value={actor.staked_amount} />],
           ['Service URL', <ChainText key="url" value={actor.service_url || 'none'} />],
-          type !== 'validator' && ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],
+          ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],
           ['Output address', <Address key="output" value={actor.output_addr} isWhole />],
           ['Public key', <Hex key="key" value={actor.public_key} what="public key" isWhole />],
-          type === 'validator' && ['Consecutive missed blocks', formatNumber(actor.missed_blocks)],
-          missed_blocks_limit !== undefined && ['Slashed at missed blocks', formatNumber(missed_blocks_limit)],
-          leads_from !== undefined && ['Leads from height', <Deadline key="leads" height={leads_from} />],
-          slashed_until !== undefined && [
-            'Stake can be raised from height',
-            <Deadline key="raise" height={slashed_until + 1} />,
-          ],
           gateways.length > 0 && ['Gateways', gateways.map((one) => <Address key={one} value={one} />)],
           geo_zone !== undefined && ['Geo zone', <ChainText key="zone" value={geo_zone} />],
           ...revenue_shares.map(
@@ -158,7 +168,6 @@ function Role({ type, name, address }: { type: ActorTypeName; name: string; addr
           ),
         ]}
       />
-      {type === 'validator' && <ValidatorOffer {...actor} />}
       {type === 'application' && chains.map((chain) => <Session key={chain} application={address} chain={chain} />)}
       {(type === 'application' || type === 'servicer') && (
         <>

@@ -8,14 +8,15 @@ import { LatestBlock } from '../components/charts/latest-block.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { ReferendumTable } from '../components/governance/referendum-table.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
+import { Tile } from '../components/tile.tsx';
 import { Transactions } from '../components/transactions.tsx';
-import { Amount } from '../components/values.tsx';
+import { Amount, formatAmount } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { validatorCount } from '../data/labels.ts';
 import { blocks, refreshCount, summaryCount } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import { isUsed } from '../data/usage.ts';
-import { formatNumber, formatPokt, formatShare, orUnknown, UNKNOWN } from '../text/format.ts';
+import { formatNumber, formatShare, orUnknown, UNKNOWN } from '../text/format.ts';
 
 const PREVIEW_ROWS = 8;
 
@@ -49,42 +50,23 @@ function Totals() {
         const supply = BigInt(pools.amount) + BigInt(accounts.amount);
         return (
           <section class="figures overview" aria-label="Totals">
-            <Total name="Supply" href={toHref('supply')} note="In all accounts and pools">
+            <Tile name="Supply" href={toHref('supply')} note="In all accounts and pools">
               <Amount value={String(supply)} />
-            </Total>
-            <Total
+            </Tile>
+            <Tile
               name="Staked"
               href={toHref('staked', 'validators')}
-              note={stake && `${formatPokt(stake)} POKT of validators and delegators`}
+              note={stake && `${formatAmount(stake)} of validators and delegators`}
             >
               {stake === undefined || supply === 0n ? UNKNOWN : formatShare(Number(stake) / Number(supply))}
-            </Total>
-            <Total name="Active validators" href={toHref('network')} note="They sign the next block">
+            </Tile>
+            <Tile name="Active validators" href={toHref('network')} note="They sign the next block">
               {orUnknown(validatorCount.value || null, formatNumber)}
-            </Total>
+            </Tile>
           </section>
         );
       }}
     </QueryResult>
-  );
-}
-
-interface TotalProps {
-  readonly name: string;
-  readonly href: string;
-  readonly note: string | undefined;
-  readonly children: ComponentChildren;
-}
-
-function Total({ name, href, note, children }: TotalProps) {
-  return (
-    <div class="tile">
-      <h2>
-        <a href={href}>{name}</a>
-      </h2>
-      <p class="big number">{children}</p>
-      <small class="soft written">{note}</small>
-    </div>
   );
 }
 

@@ -1,15 +1,14 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { type Governance, getGovernance } from '../../actors/pocket/api/routes/governance/governance.ts';
-import { paramMeaning } from '../../actors/pocket/api/text/params.ts';
 import { Copy } from '../components/copy.tsx';
 import { Deadline } from '../components/deadline.tsx';
 import { Title } from '../components/frame/title.tsx';
-import { ParameterValue } from '../components/governance/parameter.tsx';
+import { describeParameter, ParameterValue } from '../components/governance/parameter.tsx';
 import { type Entry, Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Address, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import { refreshCount } from '../data/live.ts';
+import { refreshCount, token } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { formatNumber } from '../text/format.ts';
 
@@ -75,7 +74,7 @@ function Protocol({ governance }: { governance: Governance }) {
 }
 
 function stateProperties({ bytes, max_bytes, byte_price }: NonNullable<Governance['state_size']>): [string, string][] {
-  const price = byte_price === '0' ? 'Free' : `${formatNumber(Number(byte_price))} uPOKT per byte`;
+  const price = byte_price === '0' ? 'Free' : `${formatNumber(Number(byte_price))} u${token.value} per byte`;
   return [
     ['State size', `${formatNumber(bytes)} of ${formatNumber(max_bytes)} bytes`],
     ['State growth', price],
@@ -109,7 +108,7 @@ function ParameterTable({ governance, wanted }: { governance: Governance; wanted
               <tr key={name} ref={name === wanted ? row : undefined} class={name === wanted ? 'wanted' : undefined}>
                 <td class="parameter">
                   <code>{name}</code>
-                  <small class="soft">{paramMeaning(name).replaceAll('`', '')}</small>
+                  <small class="soft">{describeParameter(name)}</small>
                 </td>
                 <td class="written">
                   <ParameterValue name={name} value={value} intervalMs={block_interval_ms} />{' '}

@@ -90,7 +90,7 @@ function Terms({ id, title, submitter, deposit, status, messages, tally, ...heig
     <Properties
       entries={[
         ['Title', <ChainText key="title" value={title} />],
-        !!memo && ["Submitter's memo", <ChainText key="memo" value={memo} />],
+        !!memo && ['Description (memo)', <ChainText key="memo" value={memo} />],
         ['Submitter', <Address key="submitter" value={submitter} isWhole />],
         [depositName, <Amount key="deposit" value={deposit} />],
         ['Submitted in block', <Height key="height" value={heights.submit_height} />],
@@ -108,9 +108,9 @@ function Terms({ id, title, submitter, deposit, status, messages, tally, ...heig
 function Actions({ id, status, closed_height, validator_end_height, executable_height }: Found) {
   const next = (blocks.value[0]?.height ?? 0) + 1;
   const votes: (Action | false)[] = [
-    ['Vote yes', command`referendum vote KEY ${id} yes`],
-    ['Vote no', command`referendum vote KEY ${id} no`],
-    ['Abstain', command`referendum vote KEY ${id} abstain`],
+    ['Vote yes', command`referendum vote KEY ${id} yes`, { kind: 'vote', id, option: 'yes' }],
+    ['Vote no', command`referendum vote KEY ${id} no`, { kind: 'vote', id, option: 'no' }],
+    ['Abstain', command`referendum vote KEY ${id} abstain`, { kind: 'vote', id, option: 'abstain' }],
     next <= validator_end_height && [
       'Vote for your validator',
       command`referendum vote KEY ${id} OPTION --validator ADDRESS`,
@@ -144,7 +144,13 @@ function Tally({ status, tally, quorum, threshold }: Found) {
             name: 'Share',
             class: 'wide share',
             cell: ([name, amount]) => (
-              <meter min={0} max={10_000} value={shareOf(amount, tally)} aria-label={`Share of ${name}`} />
+              <meter
+                data-vote={name}
+                min={0}
+                max={10_000}
+                value={shareOf(amount, tally)}
+                aria-label={`Share of ${name}`}
+              />
             ),
           },
         ]}

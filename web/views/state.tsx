@@ -1,6 +1,5 @@
 import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { getSupply } from '../../actors/pocket/api/routes/holders/accounts.ts';
-import { listTopAccounts } from '../../actors/pocket/api/routes/holders/explorer.ts';
 import { Title } from '../components/frame/title.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
 import { ValidatorTable } from '../components/holders/validators.tsx';
@@ -8,9 +7,10 @@ import { PagedResult, Pager } from '../components/results/paged-result.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
-import { useQuery } from '../data/api.ts';
+import { useLoaded, useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
+import { readTopHolders } from '../data/top-holders.ts';
 
 const PER_PAGE = 50;
 const HOLDERS_PER_PAGE = 25;
@@ -70,29 +70,37 @@ export function Staked({ id, page }: Route) {
 }
 
 export function TopHolders({ view, page }: Route) {
-  const query = useQuery(listTopAccounts, undefined);
+  const query = useLoaded(view, readTopHolders);
   return (
     <>
       <Title>Top holders</Title>
       <QueryResult query={query} what="accounts">
-        {({ height, accounts }) => (
+        {({ height, holders, isComplete }) => (
           <section>
             <p class="soft">
-              The largest balances at block <Height value={height} />. Stakes, delegations and pools do not count.
+              The largest holders at block <Height value={height} />. Staked is an account's delegations and the stakes
+              of its validators. Unbonding tokens, relay stakes and pools do not count.
             </p>
+            {!isComplete && (
+              <p class="notice">
+                This network has more delegations than the page reads. Those to smaller validators are left out.
+              </p>
+            )}
             <Table
-              rows={accounts
+              rows={holders
                 .map((account, index) => ({ ...account, rank: index + 1 }))
                 .slice((page - 1) * HOLDERS_PER_PAGE, page * HOLDERS_PER_PAGE)}
               columns={[
                 { name: 'Rank', cell: ({ rank }) => rank },
                 { name: 'Account', hasLabel: false, cell: ({ address }) => <Address value={address} /> },
-                { name: 'Balance', class: 'end', hasLabel: false, cell: ({ amount }) => <Amount value={amount} /> },
+                { name: 'Balance', class: 'end', cell: ({ balance }) => <Amount value={String(balance)} /> },
+                { name: 'Staked', class: 'end', cell: ({ staked }) => <Amount value={String(staked)} /> },
+                { name: 'Total', class: 'end total', cell: ({ total }) => <Amount value={String(total)} /> },
               ]}
               keyOf={({ address }) => address}
               empty="No accounts."
             />
-            <Pager view={view} page={page} pages={Math.ceil(accounts.length / HOLDERS_PER_PAGE)} />
+            <Pager view={view} page={page} pages={Math.ceil(holders.length / HOLDERS_PER_PAGE)} />
           </section>
         )}
       </QueryResult>

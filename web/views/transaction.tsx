@@ -40,6 +40,10 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
   const created = transaction.created?.filter((id) => !id.startsWith('payee-')) ?? [];
   const { fee, max_fee, memo, nonce, signature, valid_until_height } = tx.txMsg;
   const message = messageOf(transaction);
+  const failed =
+    'messages' in message.fields && message.type !== 'utility.MessageIbc'
+      ? /\bmessage (\d+):/i.exec(error)?.[1]
+      : undefined;
   const tokens = tokensOf(message);
   // An amount is shown with its unit, but the name of a voucher is shortened there.
   const fields = Object.entries({ ...message.fields, ...tokens }).filter(
@@ -56,6 +60,7 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
           <p>
             <ChainText value={error} /> (code {result_code})
           </p>
+          {failed !== undefined && <p>Errors count messages from 0, so this is number {Number(failed) + 1} below.</p>}
         </div>
       )}
       {message.type === 'utility.MessageChangeParameter' ? (

@@ -3,10 +3,9 @@ import { type BalanceEntry, listBalanceChanges } from '../../../actors/pocket/ap
 import { api } from '../../data/api.ts';
 import type { ChangeRequest } from '../../data/changes.ts';
 import { type CursorPage, fillPage } from '../../data/fill-page.ts';
-import { formatPokt } from '../../text/format.ts';
-import { fieldName } from '../../text/message.ts';
+import { reasonName } from '../../text/message.ts';
 import { type Column, Table } from '../table.tsx';
-import { Address, Amount, ChainText, Height, Hex, Memo, Time } from '../values.tsx';
+import { Address, Amount, ChainText, formatAmount, Height, Hex, Memo, Time } from '../values.tsx';
 
 /** `balance` is the account's at the end of the block. */
 type Row = BalanceEntry & { readonly balance?: string | undefined };
@@ -71,7 +70,7 @@ export function ChangeTable({ page: { rows, next_cursor }, hasAccounts }: { page
 function Reason({ reason, detail, memo }: Row) {
   return (
     <>
-      {fieldName(reason)}{' '}
+      {reasonName(reason)}{' '}
       {detail && (
         <span class="soft">
           <ChainText value={detail} />
@@ -83,7 +82,7 @@ function Reason({ reason, detail, memo }: Row) {
 }
 
 function Change({ amount, burned }: Row) {
-  if (burned !== '0') return <span class="tag down">{formatPokt(burned)} POKT of stake burned</span>;
+  if (burned !== '0') return <span class="tag down">{formatAmount(burned)} of stake burned</span>;
   return BigInt(amount) > 0n ? (
     <span class="received">
       +<Amount value={amount} />

@@ -1,12 +1,12 @@
 import { CHANGE_REASONS } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
 import { parseRoute, type Route, toHref } from '../../data/route.ts';
-import { fieldName, MESSAGE_TYPES, messageName } from '../../text/message.ts';
+import { MESSAGE_TYPES, messageName, reasonName } from '../../text/message.ts';
 
 const sortedChoices = (values: readonly string[], nameOf: (value: string) => string): Record<string, string> =>
   Object.fromEntries(values.map((value) => [value, nameOf(value)] as const).sort((a, b) => a[1].localeCompare(b[1])));
 
 const SELECTS = [
-  ['reason', 'Reason', { '': 'Any', ...sortedChoices(CHANGE_REASONS, fieldName) }],
+  ['reason', 'Reason', { '': 'Any', ...sortedChoices(CHANGE_REASONS, reasonName) }],
   ['type', 'Transaction type', { '': 'Any', ...sortedChoices(MESSAGE_TYPES, messageName) }],
   ['direction', 'Direction', { '': 'In and out', in: 'In', out: 'Out' }],
   ['sort', 'Order', { '': 'Newest first', asc: 'Oldest first' }],

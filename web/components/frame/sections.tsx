@@ -29,10 +29,12 @@ const LISTS: Readonly<Record<string, string>> = {
   block: 'blocks',
   transaction: 'transactions',
   referendum: 'referenda',
+  validator: 'staked',
 };
 
 export function Sections({ view, id }: Route) {
   const nav = useRef<HTMLElement>(null);
+  const listId = view === 'validator' ? 'validators' : id;
   // On a phone the links scroll sideways, and the current one may be out of sight.
   useLayoutEffect(() => {
     const link = nav.current?.querySelector('[aria-current]')?.getBoundingClientRect();
@@ -41,7 +43,7 @@ export function Sections({ view, id }: Route) {
   return (
     <nav ref={nav} class="sections" aria-label="Explore" aria-busy={usedFeatures.value === null}>
       {SECTIONS.map(([name, linkView, linkId, feature]) => {
-        const isCurrent = linkView === (LISTS[view] ?? view) && (linkId === '' || linkId === id);
+        const isCurrent = linkView === (LISTS[view] ?? view) && (linkId === '' || linkId === listId);
         if (feature !== undefined && !isCurrent && !isUsed(feature)) return null;
         return (
           <a key={name} href={toHref(linkView, linkId)} aria-current={isCurrent ? 'page' : undefined}>

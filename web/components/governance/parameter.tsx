@@ -3,12 +3,13 @@ import { useContext } from 'preact/hooks';
 import { getGovernance, listParamChanges } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { formatParam, formatPeriod, paramMeaning } from '../../../actors/pocket/api/text/params.ts';
 import { HEX_ADDRESS } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { renameToken } from '../../../actors/pocket/chain/encoding/token-name.ts';
 import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
 import { useQuery } from '../../data/api.ts';
-import { summaryCount } from '../../data/live.ts';
-import { formatNumber, formatPokt, UNKNOWN } from '../../text/format.ts';
+import { summaryCount, token } from '../../data/live.ts';
+import { formatNumber, UNKNOWN } from '../../text/format.ts';
 import { Properties } from '../properties.tsx';
-import { Address, ChainText } from '../values.tsx';
+import { Address, ChainText, formatAmount } from '../values.tsx';
 
 /** The block that has settled the messages below it. Undefined while they can still be executed. */
 export const SettledHeight = createContext<number | undefined>(undefined);
@@ -20,11 +21,16 @@ interface ParameterProps {
   readonly intervalMs: number | undefined;
 }
 
+/** Empty for an unknown parameter. */
+export function describeParameter(name: string): string {
+  return renameToken(paramMeaning(name), token.value).replaceAll('`', '');
+}
+
 /** A value with its unit. Amounts and heights follow the user's locale, as everywhere on the page. */
 export function ParameterValue({ name, value, intervalMs = 0 }: ParameterProps) {
   if (HEX_ADDRESS.test(value)) return <Address value={value} isWhole />;
   const unit = /^(?:0|[1-9]\d{0,38})$/.test(value) ? PARAM_SPECS.get(name)?.unit : undefined;
-  if (unit === 'upokt') return `${formatPokt(value)} POKT`;
+  if (unit === 'upokt') return formatAmount(value);
   if (unit !== 'blocks') return <ChainText value={formatParam(name, value)} />;
   const periodMs = Number(value) * intervalMs;
   return (
@@ -42,7 +48,7 @@ export function ParameterChange({
   signer,
 }: Record<'parameter_name' | 'parameter_value' | 'signer', string>) {
   const settled = useContext(SettledHeight);
-  const meaning = paramMeaning(name);
+  const meaning = describeParameter(name);
   const history = useQuery(
     listParamChanges,
     meaning === '' ? null : { param_name: name },
@@ -55,7 +61,7 @@ export function ParameterChange({
     <Properties
       entries={[
         ['Parameter', <ChainText key="name" value={name} />],
-        meaning !== '' && ['Meaning', meaning.replaceAll('`', '')],
+        meaning !== '' && ['Meaning', meaning],
         [
           settled === undefined ? 'Current value' : `Value before block ${formatNumber(settled)}`,
           old === undefined ? (

@@ -6,11 +6,11 @@ import { toHref } from '../../data/route.ts';
 import { command } from '../../text/commands.ts';
 import { shortenBech32, UNKNOWN } from '../../text/format.ts';
 import { type Action, Commands } from '../commands.tsx';
-import { Deadline } from '../deadline.tsx';
 import { CursorButton } from '../results/cursor-button.tsx';
 import { Failure } from '../results/query-result.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address, Amount, formatAddress } from '../values.tsx';
+import { Unbonding } from './unbonding.tsx';
 
 const PER_PAGE = 25;
 
@@ -33,7 +33,8 @@ const COLUMNS: readonly Column<Delegation>[] = [
   { name: 'Value', class: 'end', cell: ({ value }) => <Amount value={value} /> },
   {
     name: 'Unbonding',
-    cell: ({ entries }) => (entries.length === 0 ? UNKNOWN : entries.map((entry, i) => <Entry key={i} {...entry} />)),
+    cell: ({ entries }) =>
+      entries.length === 0 ? UNKNOWN : entries.map((entry, i) => <Unbonding key={i} {...entry} />),
   },
   { name: 'Withdrawable', class: 'end', cell: ({ withdrawable }) => <Amount value={withdrawable} /> },
   {
@@ -69,24 +70,13 @@ export function Delegations({ address, side }: { address: string; side: 'delegat
   );
 }
 
-function toWithdrawal({ validator, withdrawable }: Delegation): Action | false {
+function toWithdrawal({ delegator, validator, withdrawable }: Delegation): Action | false {
   return (
     withdrawable !== '0' && [
       `Withdraw from ${shortenBech32(formatAddress(validator))}`,
       command`stake withdraw KEY ${validator}`,
+      { kind: 'withdraw', validator, delegator },
     ]
-  );
-}
-
-function Entry({ amount, at_risk, slashed, release_height }: Delegation['entries'][number]) {
-  return (
-    <div>
-      <Amount value={slashed ? String(BigInt(amount) - BigInt(at_risk)) : amount} />{' '}
-      <span class="soft">
-        until block <Deadline height={release_height} />
-      </span>{' '}
-      {slashed && <span class="tag down">slashed</span>}
-    </div>
   );
 }
 

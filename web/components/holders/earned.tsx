@@ -1,11 +1,12 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import { getHolding, type Rewards } from '../../../actors/pocket/api/routes/holders/explorer.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import type { CodedError } from '../../../runtime/errors.ts';
 import { api } from '../../data/api.ts';
-import { addEarlierRewards } from '../../data/rewards.ts';
+import { blocks } from '../../data/live.ts';
+import { addEarlierRewards, dailyRate } from '../../data/rewards.ts';
 import { formatMinute, formatNumber } from '../../text/format.ts';
-import { Amount } from '../values.tsx';
+import { Amount, formatAmount } from '../values.tsx';
 
 interface EarnedProps {
   readonly address: string;
@@ -23,6 +24,8 @@ export function Earned({ address, holding, field }: EarnedProps) {
   const { sum, end } = extended ?? { sum: holding[field], end: holding.height };
   const { amount, after_height, after_time_ms } = sum;
   const since = after_height === 0 ? 'genesis' : `block ${formatNumber(after_height)} (${formatMinute(after_time_ms)})`;
+  // With a reward in every block, the sum covers only hours, and says little without a rate.
+  const rate = useMemo(() => dailyRate(holding[field], blocks.value[0]?.timestamp_ms ?? 0), [holding, field]);
 
   async function extend(): Promise<void> {
     const read = async (height: number) =>
@@ -43,6 +46,7 @@ export function Earned({ address, holding, field }: EarnedProps) {
       <span class="soft">
         since {since}
         {extended && `, up to block ${formatNumber(end)}`}
+        {!extended && rate !== null && `, about ${formatAmount(rate)} a day`}
       </span>{' '}
       {after_height > 0 && (
         <>

@@ -1,3 +1,4 @@
+import { useRef } from 'preact/hooks';
 import { getHolding, REWARD_CHANGES } from '../../../actors/pocket/api/routes/holders/explorer.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
@@ -7,6 +8,7 @@ import { type Entry, Properties } from '../properties.tsx';
 import { QueryResult } from '../results/query-result.tsx';
 import { Amount } from '../values.tsx';
 import { Earned } from './earned.tsx';
+import { OwnedValidators } from './validators.tsx';
 
 const LOCKED_PARTS = [
   ['Delegated', 'delegated'],
@@ -17,8 +19,10 @@ const LOCKED_PARTS = [
 
 /** What an account owns, and what staking has earned it. */
 export function Holding({ address, balance }: { address: string; balance: string }) {
-  // It costs the node far more than a balance, so it is not read for every block.
-  const query = useQuery(getHolding, { address }, `${summaryCount.value} ${balance}`);
+  // It costs the node far more than a balance, so it is not read for every block. Rewards can change a balance that often.
+  const isRewarded = useRef(false);
+  const query = useQuery(getHolding, { address }, `${summaryCount.value} ${isRewarded.current || balance}`);
+  isRewarded.current = (query.value?.proposer_rewards.amount ?? '0') !== '0';
   return (
     <>
       {query.value === undefined && query.error !== undefined && (
@@ -27,6 +31,7 @@ export function Holding({ address, balance }: { address: string; balance: string
       <QueryResult query={query} what="holding">
         {(holding) => <Figures address={address} holding={holding} />}
       </QueryResult>
+      {(query.value?.staked ?? '0') !== '0' && <OwnedValidators address={address} />}
     </>
   );
 }

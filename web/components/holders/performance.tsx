@@ -77,8 +77,8 @@ function Definitions({ after_height, height, duration_ms }: Performance) {
       <p>
         Yield is how much a delegation grew after commission, scaled to a year without compounding. It leaves out the
         times of a slash, and those without delegations. If no time remains, it is what a small delegation would have
-        earned from the validator's latest rewards, at today's commission. Rewards come from fees and relays, so a short
-        period says little about the future.
+        earned from the validator's latest rewards, at today's commission. Rewards come from fees, relays and, on some
+        networks, the treasury. They vary, and more stake shares them further, so the yield is no promise.
       </p>
     </details>
   );

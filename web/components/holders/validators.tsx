@@ -1,13 +1,11 @@
 import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { powerShareOf } from '../../data/labels.ts';
-import { command } from '../../text/commands.ts';
+import { useValidators } from '../../data/validators.ts';
 import { formatShare, orUnknown } from '../../text/format.ts';
-import { Commands } from '../commands.tsx';
-import { Properties } from '../properties.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address, Amount } from '../values.tsx';
+import { Commission } from './commission.tsx';
 import { PerformanceNote, Uptime, usePerformance, Yield } from './performance.tsx';
-import { Commission } from './profile.tsx';
 import { StakingStatus } from './staking-status.tsx';
 
 /** The columns about delegation appear only if one of the validators has a profile. */
@@ -38,31 +36,14 @@ export function ValidatorTable({ validators }: { validators: readonly StakedActo
   );
 }
 
-/** A validator's performance, and the commands of its delegators. */
-export function ValidatorOffer({
-  address,
-  commission,
-  unstaking_height,
-  slashed_until,
-  delegated_tokens = '0',
-}: StakedActor) {
-  const figure = { performance: usePerformance(), address };
-  const isOpen = commission !== undefined && unstaking_height < 0 && slashed_until === undefined;
+/** The validators that have this output address. */
+export function OwnedValidators({ address }: { address: string }) {
+  const owned = useValidators().filter((one) => one.output_addr === address && one.address !== address);
+  if (owned.length === 0) return null;
   return (
-    <>
-      <Properties
-        entries={[
-          ['Uptime', <Uptime key="uptime" {...figure} />],
-          commission !== undefined && ['Annual yield', <Yield key="yield" {...figure} />],
-        ]}
-      />
-      <PerformanceNote {...figure} />
-      <Commands
-        actions={[
-          isOpen && ['Delegate', command`stake delegate KEY ${address} AMOUNT`],
-          delegated_tokens !== '0' && ['Undelegate', command`stake undelegate KEY ${address} AMOUNT`],
-        ]}
-      />
-    </>
+    <section aria-label="Own validators">
+      <h2>Own validators</h2>
+      <ValidatorTable validators={owned} />
+    </section>
   );
 }

@@ -1,0 +1,15 @@
+import type { Delegation } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import { Deadline } from '../deadline.tsx';
+import { Amount } from '../values.tsx';
+
+export function Unbonding({ amount, at_risk, slashed, release_height }: Delegation['entries'][number]) {
+  return (
+    <div>
+      <Amount value={slashed ? String(BigInt(amount) - BigInt(at_risk)) : amount} />{' '}
+      <span class="soft">
+        until block <Deadline height={release_height} />
+      </span>{' '}
+      {slashed && <span class="tag down">slashed</span>}
+    </div>
+  );
+}

@@ -1,0 +1,24 @@
+import { signal } from '@preact/signals';
+import type { Intent } from '../wallet/intent.ts';
+import type { mountWallet } from '../wallet/main.tsx';
+import { blocks, health, refreshCount } from './live.ts';
+
+/** File name of the wallet's bundle, next to this one. The build defines it. */
+declare const WALLET: string;
+
+/** The connected account, once it has passed the test signature. */
+export const walletAddress = signal<string | null>(null);
+export const hasWalletFailed = signal(false);
+
+let mounted: ReturnType<typeof mountWallet> | undefined;
+
+/** Loads the wallet's code, and opens its dialog. */
+export async function openWallet(intent: Intent | null = null): Promise<void> {
+  try {
+    const bundle: { mountWallet: typeof mountWallet } = await import(new URL(WALLET, import.meta.url).href);
+    mounted ??= bundle.mountWallet({ blocks, health, refreshCount, walletAddress });
+    mounted.open(intent);
+  } catch {
+    hasWalletFailed.value = true;
+  }
+}

@@ -1,0 +1,120 @@
+import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import { Commands } from '../components/commands.tsx';
+import { Deadline } from '../components/deadline.tsx';
+import { Title } from '../components/frame/title.tsx';
+import { Commission } from '../components/holders/commission.tsx';
+import { Delegations } from '../components/holders/delegations.tsx';
+import { PerformanceNote, Uptime, usePerformance, Yield } from '../components/holders/performance.tsx';
+import { StakingStatus } from '../components/holders/staking-status.tsx';
+import { Properties } from '../components/properties.tsx';
+import { Tile } from '../components/tile.tsx';
+import { Address, Amount, ChainText, formatAmount, Hex } from '../components/values.tsx';
+import { powerShareOf } from '../data/labels.ts';
+import { acceptsDelegations } from '../data/validators.ts';
+import { command } from '../text/commands.ts';
+import { escapeInvisible, formatBasisPoints, formatNumber, formatShare, orUnknown } from '../text/format.ts';
+
+/** What a holder compares before delegating. */
+export function Validator(actor: StakedActor) {
+  const { address, name } = actor;
+  return (
+    <>
+      <section class="validator">
+        <header class="title">
+          <Title>{name ? escapeInvisible(name) : 'Validator'}</Title>
+          <span>
+            {name && <span class="soft">Validator</span>} <StakingStatus actor={actor} />
+          </span>
+        </header>
+        <p class="lead">
+          <Address value={address} name="" isWhole />
+        </p>
+      </section>
+      <Figures {...actor} />
+      <Actions {...actor} />
+      <Details {...actor} />
+      <Delegations address={address} side="validator" />
+    </>
+  );
+}
+
+function Figures(actor: StakedActor) {
+  const { address, commission, pending_commission, voting_power, total_stake = actor.staked_amount } = actor;
+  const figure = { performance: usePerformance(), address };
+  const terms = commission === undefined ? 'It accepts no delegations' : "Of its delegators' rewards";
+  return (
+    <section aria-label="Key figures">
+      <div class="figures four">
+        <Tile
+          name="Voting power"
+          note={voting_power === '0' ? 'Not in the validator set' : `${formatAmount(total_stake)} of stake`}
+        >
+          {orUnknown(powerShareOf(address), formatShare)}
+        </Tile>
+        <Tile name="Commission" note={pending_commission === undefined ? terms : <Commission {...actor} />}>
+          {orUnknown(commission ?? null, formatBasisPoints)}
+        </Tile>
+        <Tile name="Uptime" note="Share of blocks signed">
+          <Uptime {...figure} />
+        </Tile>
+        <Tile name="Annual yield" note="After commission">
+          <Yield {...figure} />
+        </Tile>
+      </div>
+      <PerformanceNote {...figure} />
+    </section>
+  );
+}
+
+function Actions(actor: StakedActor) {
+  const { address: validator, delegated_tokens = '0' } = actor;
+  const hasBond = delegated_tokens !== '0';
+  return (
+    <Commands
+      actions={[
+        acceptsDelegations(actor) && [
+          'Delegate',
+          command`stake delegate KEY ${validator} AMOUNT`,
+          { kind: 'delegate', validator },
+        ],
+        hasBond && ['Undelegate', command`stake undelegate KEY ${validator} AMOUNT`, { kind: 'undelegate', validator }],
+        hasBond && [
+          'Redelegate',
+          command`stake redelegate KEY ${validator} OTHER AMOUNT`,
+          { kind: 'redelegate', validator },
+        ],
+      ]}
+    />
+  );
+}
+
+function Details(actor: StakedActor) {
+  const { website, delegated_tokens, delegators, missed_blocks_limit, leader_weight, leads_from, slashed_until } =
+    actor;
+  return (
+    <section>
+      <h2>Details</h2>
+      <Properties
+        entries={[
+          // Nobody has checked it, so it is no link.
+          !!website && ['Website', <ChainText key="website" value={website} />],
+          ['Self-stake', <Amount key="stake" value={actor.staked_amount} />],
+          delegated_tokens !== undefined && ['Delegated', <Amount key="delegated" value={delegated_tokens} />],
+          delegators !== undefined && ['Delegators', formatNumber(delegators)],
+          ['Output address', <Address key="output" value={actor.output_addr} isWhole />],
+          ['Service URL', <ChainText key="url" value={actor.service_url || 'none'} />],
+          ['Hex address', <Hex key="hex" value={actor.address} what="hex address" isWhole />],
+          ['Public key', <Hex key="key" value={actor.public_key} what="public key" isWhole />],
+          ['Consecutive missed blocks', formatNumber(actor.missed_blocks)],
+          missed_blocks_limit !== undefined && ['Slashed at missed blocks', formatNumber(missed_blocks_limit)],
+          leader_weight === '0' &&
+            leads_from !== undefined && ['Leads from height', <Deadline key="leads" height={leads_from} />],
+          slashed_until !== undefined && [
+            'Stake can be raised from height',
+            <Deadline key="raise" height={slashed_until + 1} />,
+          ],
+        ]}
+      />
+    </section>
+  );
+}

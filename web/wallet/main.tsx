@@ -1,0 +1,40 @@
+import '../data/zod-setup.ts';
+import type { Signal } from '@preact/signals';
+import { render } from 'preact';
+import { labelLoader } from '../data/labels.ts';
+import { blocks, health, refreshCount } from '../data/live.ts';
+import { resumeDelivery } from './delivery.ts';
+import { request, WalletDialog } from './dialog.tsx';
+import type { Intent } from './intent.ts';
+import { discoverWallets, signer } from './session.ts';
+
+interface PageState {
+  readonly blocks: typeof blocks;
+  readonly health: typeof health;
+  readonly refreshCount: typeof refreshCount;
+  readonly walletAddress: Signal<string | null>;
+}
+
+/** This bundle has its own copy of every module. It mirrors the page's state, so that only the page follows the node. */
+export function mountWallet(page: PageState): { open(intent: Intent | null): void } {
+  mirror(page.blocks, blocks);
+  mirror(page.health, health);
+  mirror(page.refreshCount, refreshCount);
+  signer.subscribe((connected) => {
+    page.walletAddress.value = connected?.address ?? null;
+  });
+  discoverWallets();
+  render(<WalletDialog />, document.body.appendChild(document.createElement('div')));
+  return {
+    open(intent) {
+      void labelLoader.refresh();
+      request.value = { intent: resumeDelivery() ? null : intent };
+    },
+  };
+}
+
+function mirror<T>(source: Signal<T>, copy: Signal<T>): void {
+  source.subscribe((value) => {
+    copy.value = value;
+  });
+}

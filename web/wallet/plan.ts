@@ -1,0 +1,86 @@
+import { formatTokens } from '../../actors/pocket/api/text/amounts.ts';
+import { hasGroupPrefix, readRecipient, withNetworkProblem } from '../../actors/pocket/api/text/recipient.ts';
+import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
+import type { DryRun } from '../../sdk/client/queries/types.ts';
+import * as messages from '../../sdk/client/transactions/messages.ts';
+import { parseAmountField } from './amount.ts';
+import { client } from './client.ts';
+import type { Answers, Intent } from './intent.ts';
+
+interface Draft {
+  readonly message: Message;
+  /** The holder must accept it before signing. */
+  readonly warning?: string | undefined;
+}
+
+/** A transaction whose dry run has succeeded. */
+export interface Plan extends Draft {
+  readonly memo: string;
+  readonly maxFee: bigint;
+  readonly dryRun: DryRun;
+}
+
+/** @throws an error whose message is for the holder */
+export async function planTransaction(signer: string, intent: Intent, answers: Answers): Promise<Plan> {
+  const { memo = '' } = answers;
+  const draft = await draftMessage(signer, intent, answers);
+  const transaction = await client.prepare(draft.message, { memo, signsText: true });
+  const dryRun = await client.dryRun(transaction);
+  if (dryRun.resultCode !== 0) throw new Error(`This would fail. ${dryRun.error}`);
+  return { ...draft, memo, maxFee: transaction.maxFee!, dryRun };
+}
+
+async function draftMessage(signer: string, intent: Intent, answers: Answers): Promise<Draft> {
+  const { to = '', amount: typed = '', chosen = '' } = answers;
+  const amount = () => (typed.trim().toLowerCase() === 'all' ? 'all' : parseAmountField(typed));
+  switch (intent.kind) {
+    case 'pay':
+      return draftPayment(signer, to.trim(), parseAmountField(typed));
+    case 'delegate':
+      return draftDelegation(signer, intent.validator ?? chosen, amount());
+    case 'undelegate':
+      return { message: messages.undelegateStake({ ...intent, signer, amount: amount() }) };
+    case 'redelegate':
+      return { message: messages.redelegateStake({ ...intent, signer, amount: amount(), destination: chosen }) };
+    case 'withdraw':
+      return { message: messages.withdrawStake({ ...intent, signer }) };
+    case 'vote':
+      return {
+        message: messages.voteOnReferendum({
+          ...intent,
+          signer,
+          id: BigInt(intent.id),
+          validator: chosen || undefined,
+        }),
+      };
+  }
+}
+
+async function draftPayment(from: string, typed: string, amount: bigint): Promise<Draft> {
+  const recipient = readRecipient(typed, await client.addressPrefix());
+  const { address: to, hasChecksum } = recipient;
+  const hasGroup = hasGroupPrefix(to) && (await client.group(to)) !== null;
+  const isValidator = (await client.actor('validator', to)) !== null;
+  const { problem } = withNetworkProblem(recipient, { hasGroup: () => hasGroup, isValidator: () => isValidator });
+  // A validator's key can spend, and needs funds for its fees.
+  if (problem !== null && problem.kind !== 'validator') throw new Error(`You cannot pay here: ${problem.text}.`);
+  const doubt = problem?.text ?? (hasChecksum ? undefined : 'hex has no checksum, so one wrong digit loses the tokens');
+  return { message: messages.send({ from, to, amount }), warning: doubt && `Check the recipient: ${doubt}.` };
+}
+
+/** Fees come from the balance, so a holder who delegated all of it could not leave. */
+async function draftDelegation(signer: string, validator: string, asked: bigint | 'all'): Promise<Draft> {
+  const terms = { signer, validator, amount: 1n };
+  const vote = messages.voteOnReferendum({ signer, id: 1n, option: 'yes' });
+  const steps = [messages.delegateStake(terms), vote, messages.undelegateStake(terms), messages.withdrawStake(terms)];
+  const prepared = await Promise.all(steps.map((step) => client.prepare(step)));
+  const reserve = prepared.reduce((sum, { maxFee }) => sum + maxFee!, 0n);
+  const available = (await client.balance(signer)) - reserve;
+  if (asked === 'all' && available <= 0n)
+    throw new Error(`Nothing is left to delegate after ${formatTokens(reserve)} for fees.`);
+  const amount = asked === 'all' ? available : asked;
+  return {
+    message: messages.delegateStake({ ...terms, amount }),
+    warning: amount > available ? 'Your balance may not pay the fees to undelegate and withdraw later.' : undefined,
+  };
+}
