@@ -10,6 +10,7 @@ const FILES = [
   'operator/package-lock.json',
   'bench/peers/package-lock.json',
   'test/relays/clients/package-lock.json',
+  'test/wallet/metamask/package-lock.json',
 ];
 
 const faults = FILES.flatMap((file) => {

@@ -73,6 +73,14 @@ export const SCENARIOS: readonly Scenario[] = [
     needs: [chromium],
   },
   {
+    name: 'wallet',
+    summary: "A holder pays, delegates, votes and leaves in Chromium, with MetaMask's signer and a renamed token",
+    command: ['--test-reporter=spec', 'dist/test/wallet/main.js'],
+    cpuSeconds: 80,
+    needs: [chromium],
+    prepare: [preparation('metamask', 'dist/test/wallet/snap.js', 'installMetaMask')],
+  },
+  {
     name: 'payments',
     summary: 'A program that is killed pays exactly once, through a balancer whose nodes lag, restart and prune',
     command: ['dist/test/payments/main.js'],

@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import type { Locator, Page } from 'playwright-core';
+import { findCutContent } from '../page/browser.ts';
+import { DESKTOP, PHONE } from '../page/site.ts';
+import { findAccessibilityViolations } from '../page/views.ts';
+
+const screenshots = process.env.POTOROO_PICTURES ?? '';
+
+/** What a holder does on the page. */
+export class Holder {
+  readonly page: Page;
+  readonly dialog: Locator;
+
+  constructor(page: Page) {
+    this.page = page;
+    this.dialog = page.getByRole('dialog');
+  }
+
+  /** Shows a view, without a reload. */
+  async visit(view: string): Promise<void> {
+    if (await this.dialog.isVisible()) await this.press('Close');
+    await this.page.goto(new URL(`#/${view}`, this.page.url()).href);
+  }
+
+  /** Opens the dialog with a button of the page. */
+  async start(name: string | RegExp): Promise<void> {
+    await this.page.getByRole('button', { name, exact: true }).first().click();
+    await this.dialog.waitFor();
+  }
+
+  async press(...names: string[]): Promise<void> {
+    for (const name of names) await this.dialog.getByRole('button', { name, exact: true }).first().click();
+  }
+
+  async sees(text: string | RegExp): Promise<void> {
+    await this.dialog.getByText(text).filter({ visible: true }).first().waitFor();
+  }
+
+  /** Fills in fields by their labels, and asks for the dry run. */
+  async review(fields: Record<string, string> = {}): Promise<void> {
+    for (const [label, value] of Object.entries(fields))
+      await this.dialog.getByRole('textbox', { name: label }).fill(value);
+    await this.press('Review');
+  }
+
+  async send(): Promise<void> {
+    await this.press('Sign and send');
+    await this.sees(/^Succeeded$/);
+    await this.press('Done');
+  }
+
+  /** The view fits a phone, and has the default token's name in no text or attribute. */
+  async checkView(name: string): Promise<void> {
+    assert.deepEqual(await findCutContent(this.page), [], name);
+    assert.deepEqual((await this.page.content()).match(/.{0,60}pokt.{0,20}/gi), null, name);
+  }
+
+  /** Also checks accessibility. With POTOROO_PICTURES=DIRECTORY, it saves screenshots. */
+  async inspect(name: string): Promise<void> {
+    await this.checkView(name);
+    assert.deepEqual(await findAccessibilityViolations(this.page), [], name);
+    if (screenshots === '') return;
+    const fullPage = !(await this.dialog.isVisible());
+    for (const [size, viewport] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
+      await this.page.setViewportSize(viewport);
+      await this.page.screenshot({ path: join(screenshots, `${size}-${name}.png`), fullPage });
+    }
+  }
+}

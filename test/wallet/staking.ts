@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { collect } from '../../sdk/client/testing/collect.ts';
+import { messages } from '../../sdk/client.ts';
+import { region } from '../page/browser.ts';
+import { commit } from '../page/examples.ts';
+import type { Story } from './story.ts';
+
+const positionsOf = ({ client, own }: Story) => collect(client.delegations({ delegator: own }));
+
+export const STAKING = {
+  async 'the holder delegates everything, and earns'(story: Story) {
+    const { holder, network, client, own } = story;
+    await holder.visit(`validator/${network.node(1).address}`);
+    await holder.start('Delegate');
+    await holder.press('All');
+    await holder.inspect('delegate');
+    await holder.review();
+    await holder.send();
+    const kept = await client.balance(own);
+    assert.ok(kept > 0n && kept < 1_000_000n, `${kept} is left for fees`);
+    const { value } = (await positionsOf(story))[0]!;
+    await network.advanceUntil('a reward', async () => (await positionsOf(story))[0]!.value > value);
+    await holder.visit(`account/${own}`);
+    await region(holder.page, 'Holding')
+      .filter({ hasText: /Rewards less slashes0\.\d+ ACME/ })
+      .waitFor();
+    await holder.inspect('account');
+  },
+
+  async 'the holder votes'(story: Story) {
+    const { holder, network, client } = story;
+    const change = messages.changeParameter({
+      signer: messages.REFERENDUM_ADDRESS,
+      name: 'message_send_fee',
+      value: '5000',
+    });
+    const terms = { title: 'Halve the fee', messages: [change], maxDeposit: 2_000_000_000n };
+    const owner = network.layout.ownerKey;
+    await commit(network, owner, ({ address: signer }) =>
+      messages.changeParameter({ signer, name: 'message_send_fee_owner', value: messages.REFERENDUM_ADDRESS }),
+    );
+    await commit(
+      network,
+      0,
+      ({ address: signer }) => messages.submitReferendum({ ...terms, signer }),
+      'Blocks have room.',
+    );
+    await commit(network, owner, ({ address: signer }) => messages.voteOnReferendum({ signer, id: 1n, option: 'yes' }));
+    await holder.visit('referendum/1');
+    await holder.start('Vote no');
+    await holder.review();
+    await holder.send();
+    assert.ok((await client.referendum(1))!.tally.no > 990_000_000n);
+    await holder.press('Close');
+    await region(holder.page, 'All votes').getByText('no', { exact: true }).waitFor();
+    await holder.inspect('referendum');
+  },
+
+  async 'the holder redelegates, undelegates and withdraws, on the fees that were kept back'(story: Story) {
+    const { holder, network, client, own } = story;
+    await holder.start('Your wallet');
+    await holder.press('Redelegate', 'All');
+    await holder.dialog.getByLabel('New validator').selectOption(network.node(2).address);
+    await holder.review();
+    await holder.send();
+    await holder.sees('Node 2');
+    await holder.inspect('wallet');
+    await holder.press('Undelegate', 'All', 'Review');
+    await holder.send();
+    for (const { entries } of await positionsOf(story)) await network.advanceTo(Number(entries[0]!.releaseHeight));
+    await holder.press('Withdraw', 'Review');
+    await holder.send();
+    await holder.visit(`account/${own}`);
+    await holder.start(/^Withdraw from/);
+    await holder.review();
+    await holder.send();
+    assert.deepEqual(await positionsOf(story), []);
+    assert.ok((await client.balance(own)) > 996_000_000n);
+  },
+};
