@@ -1,4 +1,4 @@
-import { formatTokens } from '../../actors/pocket/api/text/amounts.ts';
+import { formatAmount } from '../components/values.tsx';
 import { hasGroupPrefix, readRecipient, withNetworkProblem } from '../../actors/pocket/api/text/recipient.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { DryRun } from '../../sdk/client/queries/types.ts';
@@ -26,8 +26,14 @@ export async function planTransaction(signer: string, intent: Intent, answers: A
   const draft = await draftMessage(signer, intent, answers);
   const transaction = await client.prepare(draft.message, { memo, signsText: true });
   const dryRun = await client.dryRun(transaction);
-  if (dryRun.resultCode !== 0) throw new Error(`This would fail. ${dryRun.error}`);
+  if (dryRun.resultCode !== 0) throw new Error(`This would fail. ${explainFailure(dryRun)}`);
   return { ...draft, memo, maxFee: transaction.maxFee!, dryRun };
+}
+
+/** The ledger's texts begin with a code, and count in millionths. */
+function explainFailure({ error, balanceBefore }: DryRun): string {
+  if (!error.startsWith('INSUFFICIENT_FUNDS')) return error.replace(/^[A-Z_]+: /, '');
+  return `Your balance of ${formatAmount(balanceBefore)} does not cover it with its fee.`;
 }
 
 async function draftMessage(signer: string, intent: Intent, answers: Answers): Promise<Draft> {
@@ -77,7 +83,7 @@ async function draftDelegation(signer: string, validator: string, asked: bigint 
   const reserve = prepared.reduce((sum, { maxFee }) => sum + maxFee!, 0n);
   const available = (await client.balance(signer)) - reserve;
   if (asked === 'all' && available <= 0n)
-    throw new Error(`Nothing is left to delegate after ${formatTokens(reserve)} for fees.`);
+    throw new Error(`Nothing is left to delegate after ${formatAmount(reserve)} for fees.`);
   const amount = asked === 'all' ? available : asked;
   return {
     message: messages.delegateStake({ ...terms, amount }),
