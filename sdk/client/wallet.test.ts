@@ -18,7 +18,10 @@ function walletWith(sign: (bytes: Uint8Array) => unknown, prompts: string[] = []
     prompts.push(new TextDecoder().decode(input.message));
     return [{ signedMessage: input.message, signature: await sign(input.message) }];
   };
-  const features = { 'standard:connect': { connect: async () => ({ accounts }) }, 'solana:signMessage': { signMessage } };
+  const features = {
+    'standard:connect': { connect: async () => ({ accounts }) },
+    'solana:signMessage': { signMessage },
+  };
   return { name: 'Test', accounts, features };
 }
 
@@ -57,7 +60,8 @@ test('a wallet that fails the test signature gives no signer', async () => {
     () => new Uint8Array(64).fill(255),
     () => undefined,
   ];
-  for (const sign of faults) await assert.rejects(signerFromWallet(walletWith(sign)), { code: 'WALLET_SIGNATURE_INVALID' });
+  for (const sign of faults)
+    await assert.rejects(signerFromWallet(walletWith(sign)), { code: 'WALLET_SIGNATURE_INVALID' });
   const refusing = walletWith(() => Promise.reject({ code: 4001, message: 'Rejected' }));
   await assert.rejects(signerFromWallet(refusing), { code: 'WALLET_REFUSED', message: /Rejected/ });
   await assert.rejects(signerFromWallet({ ...refusing, features: {} }), { code: 'WALLET_UNSUPPORTED' });

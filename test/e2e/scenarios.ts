@@ -79,6 +79,7 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 80,
     needs: [chromium],
     prepare: [preparation('metamask', 'dist/test/wallet/snap.js', 'installMetaMask')],
+    isFullOnly: true,
   },
   {
     name: 'payments',

@@ -19,8 +19,8 @@ export const EXPLORING = {
     const hasText = /Voting power5[\d.]+ %.*Commission10 %.*Uptime100 %.*Annual yield[1-9][\d,.]* %/;
     await region(page, 'Key figures').filter({ hasText }).waitFor();
     await region(page, 'Balance history').getByText('Validator reward').first().waitFor();
-    assert.equal(await page.getByText('Leads from').count(), 0);
     await holder.inspect('validator');
+    assert.equal(await page.getByText(/Leads from|No transactions/).count(), 0);
   },
 
   async "a founder's stake counts among the top holders, and leads to its validator"({ holder, network }: Story) {

@@ -64,6 +64,7 @@ export class Holder {
     const fullPage = !(await this.dialog.isVisible());
     for (const [size, viewport] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
       await this.page.setViewportSize(viewport);
+      await this.page.evaluate(() => scrollTo(0, 0));
       await this.page.screenshot({ path: join(screenshots, `${size}-${name}.png`), fullPage });
     }
   }

@@ -17,6 +17,9 @@ const PLACEHOLDERS = {
   ADDRESS: "your validator's address",
 };
 
+/** A phone has no terminal, so its commands are folded away. */
+const PHONE = matchMedia('(max-width: 47.9rem)');
+
 /** Commands to copy, and a button for each that a wallet can sign. An action that is `false` is left out. */
 export function Commands({ actions }: { actions: readonly (Action | false)[] }) {
   const shown = actions.filter((action) => action !== false);
@@ -24,6 +27,16 @@ export function Commands({ actions }: { actions: readonly (Action | false)[] }) 
   const text = shown.flatMap(([, { literals }]) => literals).join();
   const hints = Object.entries(PLACEHOLDERS).filter(([word]) => text.includes(word));
   const signable = shown.filter(([, , intent]) => intent !== undefined && acceptsWallets.value);
+  const commands = (
+    <>
+      <Properties entries={shown.map(toEntry)} />
+      <p class="soft">
+        This page never asks for a key: run the command in your own terminal.
+        {hints.map(([word, meaning]) => ` ${word} is ${renameToken(meaning, token.value)}.`)}
+      </p>
+    </>
+  );
+  if (signable.length === 0) return <div class="commands">{commands}</div>;
   return (
     <div class="commands">
       <div class="buttons">
@@ -33,12 +46,10 @@ export function Commands({ actions }: { actions: readonly (Action | false)[] }) 
           </button>
         ))}
       </div>
-      <Properties entries={shown.map(toEntry)} />
-      <p class="soft">
-        This page never asks for a key: {signable.length > 0 && 'sign with your wallet, or '}run the command in your own
-        terminal.
-        {hints.map(([word, meaning]) => ` ${word} is ${renameToken(meaning, token.value)}.`)}
-      </p>
+      <details open={!PHONE.matches}>
+        <summary>Without a wallet</summary>
+        {commands}
+      </details>
     </div>
   );
 }

@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks';
 import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
 import { getAccount } from '../../actors/pocket/api/routes/holders/accounts.ts';
 import { listAccountTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
@@ -34,15 +35,15 @@ const PREVIEW_ROWS = 10;
 /** An address. That of a validator gets the validator's page, under either route. */
 export function Account({ id: address, page }: Route) {
   const { value: validator, error } = useQuery(ACTOR_ROUTES.validator.get, { address }, refreshCount.value);
+  const [firstPage] = useState(page);
   if (validator !== undefined)
     return (
       <>
         <Validator {...validator} />
         {/* With another output address, the signing key's account holds little more than fees. */}
-        <details class="own-account" open={validator.output_addr === address || page > 1}>
+        <details class="own-account" open={validator.output_addr === address || firstPage > 1}>
           <summary>Account of the signing key</summary>
           <div>
-            <p class="soft">Delegations are not listed here, but in the accounts of the delegators.</p>
             <Contents address={address} page={page} isValidator />
           </div>
         </details>
@@ -65,8 +66,14 @@ export function Account({ id: address, page }: Route) {
   );
 }
 
+interface AccountProps {
+  readonly address: string;
+  readonly page: number;
+  readonly isValidator: boolean;
+}
+
 /** An account's holding, roles and history. */
-function Contents({ address, page, isValidator }: { address: string; page: number; isValidator: boolean }) {
+function Contents({ address, page, isValidator }: AccountProps) {
   const account = useQuery(getAccount, { address }, refreshCount.value);
   return (
     <QueryResult query={account} what="account">
@@ -89,7 +96,7 @@ function Contents({ address, page, isValidator }: { address: string; page: numbe
               ]}
             />
           )}
-          <History address={address} page={page} />
+          <History address={address} page={page} isValidator={isValidator} />
           <RecentChanges address={address} />
         </>
       )}
@@ -116,8 +123,10 @@ function RecentChanges({ address }: { address: string }) {
   );
 }
 
-function History({ address, page }: { address: string; page: number }) {
+function History({ address, page, isValidator }: AccountProps) {
   const query = useQuery(listAccountTxs, { address, page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
+  // A delegation is in its delegator's history only, so "No transactions" would mislead.
+  if (isValidator && query.value?.total_txs === 0) return null;
   return (
     <section aria-label="Transactions">
       <header class="title">

@@ -1,11 +1,14 @@
-import { formatAmount } from '../components/values.tsx';
 import { hasGroupPrefix, readRecipient, withNetworkProblem } from '../../actors/pocket/api/text/recipient.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { DryRun } from '../../sdk/client/queries/types.ts';
 import * as messages from '../../sdk/client/transactions/messages.ts';
+import { formatAmount } from '../components/values.tsx';
 import { parseAmountField } from './amount.ts';
 import { client } from './client.ts';
 import type { Answers, Intent } from './intent.ts';
+
+/** The votes whose fees stay in the balance of a holder who delegates everything. */
+const RESERVED_VOTES = 20n;
 
 interface Draft {
   readonly message: Message;
@@ -78,9 +81,9 @@ async function draftPayment(from: string, typed: string, amount: bigint): Promis
 async function draftDelegation(signer: string, validator: string, asked: bigint | 'all'): Promise<Draft> {
   const terms = { signer, validator, amount: 1n };
   const vote = messages.voteOnReferendum({ signer, id: 1n, option: 'yes' });
-  const steps = [messages.delegateStake(terms), vote, messages.undelegateStake(terms), messages.withdrawStake(terms)];
+  const steps = [messages.delegateStake(terms), messages.undelegateStake(terms), messages.withdrawStake(terms)];
   const prepared = await Promise.all(steps.map((step) => client.prepare(step)));
-  const reserve = prepared.reduce((sum, { maxFee }) => sum + maxFee!, 0n);
+  const reserve = prepared.reduce((sum, { maxFee }) => sum + maxFee!, RESERVED_VOTES * (await client.fee(vote)));
   const available = (await client.balance(signer)) - reserve;
   if (asked === 'all' && available <= 0n)
     throw new Error(`Nothing is left to delegate after ${formatAmount(reserve)} for fees.`);

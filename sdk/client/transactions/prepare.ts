@@ -1,7 +1,7 @@
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
 import { durationMs, offlineLifetime, VALID_BLOCKS, withinWindow } from '../../../actors/pocket/api/client/lifetime.ts';
+import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
@@ -70,7 +70,8 @@ export async function prepareTransaction(
   );
   // First, because its response also names the network and the height.
   const health = await chain.health(options);
-  const validForBlocks = asked ?? (options.signsLater || options.signsText ? offlineLifetime(health) : withinWindow(VALID_BLOCKS, health));
+  const validForBlocks =
+    asked ?? (options.signsLater || options.signsText ? offlineLifetime(health) : withinWindow(VALID_BLOCKS, health));
   // A short lifetime has no blocks to spare.
   const isShort = validForBlocks < VALID_BLOCKS || durationMs(validForBlocks, health) < SHORT_LIFETIME_MS;
   const height = await (isShort ? node : chain).height(options);
@@ -104,7 +105,10 @@ export async function prepareTransaction(
 async function requireSignedText(node: QueryClient, options: RequestOptions): Promise<void> {
   const { protocol_version: version } = await node.call(getHealth, undefined, options);
   if (version === undefined || hasRule(version, 'signedText')) return;
-  throw new CodedError('TX_UNKNOWN_MESSAGE', 'A wallet needs protocol version 6, which this network does not have yet.');
+  throw new CodedError(
+    'TX_UNKNOWN_MESSAGE',
+    'A wallet needs protocol version 6, which this network does not have yet.',
+  );
 }
 
 function defaultMaxFee(

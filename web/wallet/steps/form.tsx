@@ -71,7 +71,8 @@ function Fields({ address, intent }: FieldProps) {
           {intent.validator === undefined && <ValidatorField label="Validator" />}
           {amount}
           <p class="soft">
-            All keeps enough back for fees. If the validator is slashed, your delegation can be too. <UnbondingPeriod />
+            “All” keeps a little back for fees. If the validator is slashed, your delegation can be too.{' '}
+            <UnbondingPeriod />
           </p>
         </>
       );
