@@ -40,10 +40,7 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
   const created = transaction.created?.filter((id) => !id.startsWith('payee-')) ?? [];
   const { fee, max_fee, memo, nonce, signature, valid_until_height } = tx.txMsg;
   const message = messageOf(transaction);
-  const failed =
-    'messages' in message.fields && message.type !== 'utility.MessageIbc'
-      ? /\bmessage (\d+):/i.exec(error)?.[1]
-      : undefined;
+  const failed = message.type === 'utility.MessageIbc' ? undefined : /\bmessage (\d+):/i.exec(error)?.[1];
   const tokens = tokensOf(message);
   // An amount is shown with its unit, but the name of a voucher is shortened there.
   const fields = Object.entries({ ...message.fields, ...tokens }).filter(
