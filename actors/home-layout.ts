@@ -10,6 +10,8 @@ export interface HomeLayout {
   /** Directory of keys, 0700. */
   readonly keys: string;
   readonly validatorKey: string;
+  /** Only on a local network: the key from which the page pays test funds. */
+  readonly testFundsKey: string;
   readonly signer: string;
   /** Which genesis files the home has had. */
   readonly launchHistory: string;
@@ -65,6 +67,7 @@ export function homeLayout(directory: string): HomeLayout {
     rememberedNetwork: join(home, 'remembered-network.json'),
     keys: join(home, 'keys'),
     validatorKey: join(home, 'keys', 'validator.json'),
+    testFundsKey: join(home, 'test-funds.json'),
     signer: join(home, 'signer'),
     launchHistory: join(home, 'launches.json'),
     launches: join(home, 'launches'),
