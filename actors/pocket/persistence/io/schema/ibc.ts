@@ -15,7 +15,7 @@ const NATIVE_PATH = `'u' || lower(coalesce(${genesisSetting('token')}, '${DEFAUL
 
 /** The path of a denomination. Only the network's own token has no entry. */
 const pathOf = (denom: string, at?: string): string =>
-  `coalesce((select d.facts->>'path' from ${latest('token', `'denom/' || ${denom}`, at)} d), ${NATIVE_PATH})`;
+  `coalesce((select d.facts->>'path' from ${latest('token', `'denom/' || ${denom}`, at)} d), ${NATIVE_PATH}) collate "C"`;
 
 /** The tries `ibc` and `token`. */
 export const IBC = `

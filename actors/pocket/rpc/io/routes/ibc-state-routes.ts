@@ -28,11 +28,7 @@ export function registerIbcStateRoutes(app: FastifyInstance, context: ApiContext
     proofGate.run(() => (height === 0n ? proveAtCheckpoint(persistence, keys) : proveKeys(persistence, keys, height))),
   );
   register(app, listIbcEntries, (request) => queries.ibc.entries(request));
-  register(app, getIbcSummary, async ({ limit }) => {
-    const summary = await queries.ibc.summary(limit);
-    const path = nativePath(token);
-    return { ...summary, escrows: summary.escrows.map((one) => (one.denom === NATIVE_DENOM ? { ...one, path } : one)) };
-  });
+  register(app, getIbcSummary, ({ limit }) => queries.ibc.summary(limit));
   register(app, listRateLimits, (request) => queries.ibc.rateLimits(request, token));
   register(app, listTokenBalances, async ({ address, height: wanted, cursor, limit }) => {
     const height = await queries.resolve(wanted);
