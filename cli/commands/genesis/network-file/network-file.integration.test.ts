@@ -203,7 +203,6 @@ test('a mistake or an ambiguity is refused with its file and line', () => {
     [/network.yaml: line 16: .*unknown parameter/, replace('send_fee', 'sent_fee')],
     [/network.yaml: line 16: /, replace('0.02pokt', '101pokt')],
     [/line 15: .*57\.9 days/, replace('3 days', '90 days')],
-    [/line 14: tx_window_blocks: .*at least 10/, setting('tx_window_blocks: 9')],
     [/acme.yaml: line 1, .*in quotes/, replace('Café', 'Stake:')],
     [/balances.csv: line 2: .*Solana/, replace(HOLDER, 'HAgk14JpMQLgt6rVgv7cBQFJWFto5Dqxi472uT3DKpqk')],
     [
@@ -264,6 +263,7 @@ test('what is valid but dangerous gets a warning', () => {
     [/1,200 times as long/, setting('empty_block_interval_ms: 600000')],
     [/validator_epoch_blocks .*20 hours/, setting('block_interval_ms: 60000')],
     [/the set to 4 validators/, setting('max_block_bytes: 19000')],
+    [/expire before they reach a block.*at least 10/, setting('tx_window_blocks: 9')],
     [/only 25 seconds/, setting('tx_window_blocks: 50')],
     [/another network/, setting('address_prefix: cosmos')],
     [/single key controls/, replace('threshold: 2', 'threshold: 1')],

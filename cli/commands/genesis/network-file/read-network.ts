@@ -53,9 +53,6 @@ type Fields = Record<(typeof NETWORK_KEYS)[number], Field>;
 
 type Settings = ReturnType<typeof readSettings>;
 
-/** A transaction needs this long to reach a proposer, and a few proposers to try. */
-const SHORTEST_WINDOW = { ms: 5_000, blocks: 5 };
-
 export interface NetworkFile extends NewNetwork {
   /** About the way in which the files are written. */
   readonly warnings: readonly string[];
@@ -144,7 +141,8 @@ function readSettings(fields: Fields) {
   const [busyMs, idleMs] = [whole('block_interval_ms'), whole('empty_block_interval_ms')];
   const features = fields.features.items().map((item) => item.read(oneOf(...Object.keys(FEATURES))));
   const version = fields.protocol_version.readIfSet(parseVersion) ?? LATEST_VERSION;
-  const window = whole('tx_window_blocks');
+  // The default leaves time to sign offline, however fast blocks are. Version 5 gives the file of release 0.8.0.
+  const derivesWindow = !fields.tx_window_blocks.isSet && version > RULES_SINCE.delegation;
   return {
     protocol_version: version,
     chain_id: fields.chain_id.read(String),
@@ -155,17 +153,10 @@ function readSettings(fields: Fields) {
     block_interval_ms: busyMs,
     empty_block_interval_ms: fields.empty_block_interval_ms.isSet ? idleMs : Math.max(busyMs, idleMs),
     max_block_bytes: whole('max_block_bytes'),
-    // Version 5 gives the genesis file of release 0.8.0.
-    tx_window_blocks: version === RULES_SINCE.delegation ? window : fitWindow(fields.tx_window_blocks, window, busyMs),
+    tx_window_blocks: derivesWindow
+      ? offlineLifetime({ blockIntervalMs: busyMs, txWindowBlocks: MAX_TX_WINDOW_BLOCKS })
+      : whole('tx_window_blocks'),
   };
-}
-
-/** The default leaves time to sign offline, however fast blocks are. */
-function fitWindow(field: Field, blocks: number, blockIntervalMs: number): number {
-  if (!field.isSet) return offlineLifetime({ blockIntervalMs, txWindowBlocks: MAX_TX_WINDOW_BLOCKS });
-  const fewest = Math.max(SHORTEST_WINDOW.blocks, Math.ceil(SHORTEST_WINDOW.ms / blockIntervalMs));
-  if (blocks >= fewest) return blocks;
-  throw field.invalid(`transactions would expire before they reach a block. Expected at least ${fewest}`);
 }
 
 function validatorEntry({ address, publicKey, announce, stake, output, profile }: Founder): object {

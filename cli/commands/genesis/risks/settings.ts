@@ -25,6 +25,8 @@ const FASTEST_BLOCK_MS = 100;
 const SLOWEST_IBC_BLOCK_MS = 30_000;
 /** The default of `servicer.max_chain_age_ms`. */
 const MAX_CHAIN_AGE_MS = 30_000;
+/** A transaction needs this long to reach a proposer, and a few proposers to try. */
+const SHORTEST_WINDOW = { ms: 5_000, blocks: 5 };
 const SIGNING_MS = 300_000;
 const REACTION_MS = 3_600_000;
 /** As a share of the supply. */
@@ -41,6 +43,7 @@ export function findSettingRisks(network: NewNetwork): string[] {
 function timingRisks(genesis: Genesis): Finding[] {
   const { blockInterval_ms: busyMs, emptyBlockInterval_ms: idleMs, txWindowBlocks } = genesis;
   const windowMs = txWindowBlocks * busyMs;
+  const fewestBlocks = Math.max(SHORTEST_WINDOW.blocks, Math.ceil(SHORTEST_WINDOW.ms / busyMs));
   return [
     idleMs > MAX_IDLE_RATIO * busyMs &&
       `empty_block_interval_ms makes every period up to ${Math.round(idleMs / busyMs).toLocaleString('en-US')} times as long on an idle chain, including unstaking and the owner's delay.`,
@@ -51,6 +54,8 @@ function timingRisks(genesis: Genesis): Finding[] {
       `block_interval_ms is ${busyMs}. Distant validators cannot keep that pace, and a transaction can expire in ${formatPeriod(VALID_BLOCKS * busyMs)}.`,
     busyMs > SLOWEST_IBC_BLOCK_MS &&
       `block_interval_ms makes a payment take up to ${formatPeriod(busyMs)}, and IBC handshakes can time out.`,
+    txWindowBlocks < fewestBlocks &&
+      `tx_window_blocks lets transactions expire before they reach a block. Set it to at least ${fewestBlocks}.`,
     windowMs < SIGNING_MS &&
       `tx_window_blocks leaves only ${formatPeriod(windowMs)} to sign offline or in a wallet. Governance cannot change it.`,
     txWindowBlocks < VALID_BLOCKS &&
