@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homeLayout } from '../../actors/home-layout.ts';
-import { isLocalNetwork } from '../../actors/pocket/api/routes/test-funds.ts';
+import { isLocalNetwork } from '../../actors/pocket/api/test-funds.ts';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';

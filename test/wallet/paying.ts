@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { request } from 'node:http';
 import type { Route } from 'playwright-core';
-import { sendTestFunds, TEST_FUNDS_UPOKT } from '../../actors/pocket/api/routes/test-funds.ts';
+import { sendTestFunds, TEST_FUNDS_UPOKT } from '../../actors/pocket/api/test-funds.ts';
 import { addressToBech32, messages } from '../../sdk/client.ts';
 import type { Story } from './story.ts';
 

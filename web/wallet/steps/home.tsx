@@ -1,5 +1,5 @@
 import type { Delegation } from '../../../actors/pocket/api/routes/holders/delegations.ts';
-import { isLocalNetwork, isLocalOrigin, sendTestFunds } from '../../../actors/pocket/api/routes/test-funds.ts';
+import { isLocalNetwork, isLocalOrigin, sendTestFunds } from '../../../actors/pocket/api/test-funds.ts';
 import { Unbonding } from '../../components/holders/unbonding.tsx';
 import { Properties } from '../../components/properties.tsx';
 import { QueryResult } from '../../components/results/query-result.tsx';

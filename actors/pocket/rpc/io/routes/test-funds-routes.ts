@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { homeLayout } from '../../../../home-layout.ts';
-import { isLocalNetwork, isLocalOrigin, sendTestFunds, TEST_FUNDS_UPOKT } from '../../../api/routes/test-funds.ts';
+import { isLocalNetwork, isLocalOrigin, sendTestFunds, TEST_FUNDS_UPOKT } from '../../../api/test-funds.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { signTransaction } from '../../../chain/transactions/transaction.ts';
 import { loadKey } from '../../../keys/keystore.ts';

@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { addressField } from './fields.ts';
-import { defineRoute } from './route.ts';
-import { broadcastTxSync } from './transactions/broadcast.ts';
+import { addressField } from './routes/fields.ts';
+import { defineRoute } from './routes/route.ts';
+import { broadcastTxSync } from './routes/transactions/broadcast.ts';
 
 /** Small beside a local validator's stake, so that any one of four can still fail after it was delegated. */
 export const TEST_FUNDS_UPOKT = 1_000_000_000n;
 
-/** Only the page calls it, so it is not in the OpenAPI document. */
+/** Only the page calls it, so it is in neither the route table nor the OpenAPI document. */
 export const sendTestFunds = defineRoute({
   operationId: 'sendTestFunds',
   method: 'POST',
