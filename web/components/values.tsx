@@ -113,7 +113,8 @@ export function formatAmount(upokt: string | bigint): string {
 
 /**
  * uPOKT is shown as whole tokens. A voucher is shown in its smallest unit, because only its own chain knows its decimals.
- * @param value as returned by the API. This is what is copied, because commands take the smallest unit
+ * @param value as returned by the API. It is copied with its unit, because a bare number is millionths in a command and
+ * whole tokens in the wallet
  */
 export function Amount({ value, denom = 'upokt' }: { value: string; denom?: string | undefined }) {
   const isNative = denom === 'upokt';
@@ -121,7 +122,10 @@ export function Amount({ value, denom = 'upokt' }: { value: string; denom?: stri
   return (
     <span class="amount number" style={{ '--characters': text.length }}>
       {text} {isNative ? <small>{token.value}</small> : <small title={denom}>{shortenHex(denom)}</small>}
-      <Copy value={value} what={isNative ? `amount in u${token.value}` : 'amount'} />
+      <Copy
+        value={isNative ? `${value}u${token.value.toLowerCase()}` : value}
+        what={isNative ? `amount in u${token.value}` : 'amount'}
+      />
     </span>
   );
 }

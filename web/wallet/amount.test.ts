@@ -7,7 +7,12 @@ test('a typed amount is in whole tokens, with a point or a comma', () => {
   assert.deepEqual(typed.map(parseAmountField), [2_000_000n, 1_500_000n, 1_500_000n, 250_000n, 125_000n, 1n]);
 });
 
+test('a copied amount keeps its unit', () => {
+  assert.equal(parseAmountField('10000upokt'), 10_000n);
+  assert.throws(() => parseAmountField('10000uatom'), /amount/);
+});
+
 test('an amount that could be misread or rounded is refused', () => {
-  for (const typed of ['', '0', '1,000', '1.000,5', '1 000', '-1', '1e3', '0.0000001', '5upokt', '9'.repeat(60)])
+  for (const typed of ['', '0', '1,000', '1.000', '1.000,5', '1 000', '-1', '1e3', '0.0000001', '9'.repeat(60)])
     assert.throws(() => parseAmountField(typed), /amount/, typed);
 });
