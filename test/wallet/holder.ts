@@ -21,6 +21,8 @@ export class Holder {
   async visit(view: string): Promise<void> {
     if (await this.dialog.isVisible()) await this.press('Close');
     await this.page.goto(new URL(`#/${view}`, this.page.url()).href);
+    // The previous view is replaced after the event, before the next frame.
+    await this.page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))));
   }
 
   /** Opens the dialog with a button of the page. */
@@ -41,6 +43,7 @@ export class Holder {
   async review(fields: Record<string, string> = {}): Promise<void> {
     for (const [label, value] of Object.entries(fields))
       await this.dialog.getByRole('textbox', { name: label }).fill(value);
+    await this.dialog.locator('select[aria-busy=true]').waitFor({ state: 'detached' });
     await this.press('Review');
   }
 

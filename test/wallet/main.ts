@@ -25,7 +25,15 @@ const mnemonic = createMnemonic();
 async function recover(index: number): Promise<string> {
   const words = join(directory, 'words');
   writeFileSync(words, mnemonic);
-  const options = ['--index', `${index}`, '--mnemonic-file', words, '--unencrypted', '--keys-dir', join(directory, 'keys')];
+  const options = [
+    '--index',
+    `${index}`,
+    '--mnemonic-file',
+    words,
+    '--unencrypted',
+    '--keys-dir',
+    join(directory, 'keys'),
+  ];
   return String((await potorooJson('keys', 'recover', '--solana', ...options)).address);
 }
 

@@ -1,6 +1,7 @@
 import { listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { MAX_PER_PAGE } from '../../actors/pocket/api/routes/fields.ts';
 import { api, useLoaded } from './api.ts';
+import type { QueryState } from './query.ts';
 
 /** Ten times the largest validator set. */
 const MAX_PAGES = 10;
@@ -16,9 +17,9 @@ export async function readValidators(height = 0): Promise<{ validators: StakedAc
   return { validators, isComplete: false };
 }
 
-/** Empty until they are loaded. */
-export function useValidators(): readonly StakedActor[] {
-  return useLoaded('validators', readValidators).value?.validators ?? [];
+export function useValidators(): QueryState<readonly StakedActor[]> {
+  const { value, error } = useLoaded('validators', readValidators);
+  return { value: value?.validators, error };
 }
 
 export function acceptsDelegations({ commission, unstaking_height, slashed_until }: StakedActor): boolean {

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import type { Intent } from '../wallet/intent.ts';
 import type { mountWallet } from '../wallet/main.tsx';
-import { blocks, health, refreshCount } from './live.ts';
+import { blocks, health, nowMs, refreshCount } from './live.ts';
 
 /** File name of the wallet's bundle, next to this one. The build defines it. */
 declare const WALLET: string;
@@ -16,7 +16,7 @@ let mounted: ReturnType<typeof mountWallet> | undefined;
 export async function openWallet(intent: Intent | null = null): Promise<void> {
   try {
     const bundle: { mountWallet: typeof mountWallet } = await import(new URL(WALLET, import.meta.url).href);
-    mounted ??= bundle.mountWallet({ blocks, health, refreshCount, walletAddress });
+    mounted ??= bundle.mountWallet({ blocks, health, nowMs, refreshCount, walletAddress });
     mounted.open(intent);
   } catch {
     hasWalletFailed.value = true;

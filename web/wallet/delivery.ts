@@ -12,7 +12,7 @@ import { client } from './client.ts';
  */
 
 type Progress =
-  | { readonly state: 'pending' }
+  | { readonly state: 'pending'; readonly refusal?: string }
   | { readonly state: 'committed'; readonly result: CommittedTransaction }
   | { readonly state: 'expired' | 'unknown'; readonly reason: string };
 
@@ -30,14 +30,21 @@ export function deliver(stored: StoredTransaction): void {
 /** Follows the transaction in the outbox, and returns false if there is none. */
 export function resumeDelivery(): boolean {
   const stored = readOutbox(networkId.value!);
-  if (stored !== null) void follow(stored);
+  // Another tab may have dismissed the transaction that this one shows.
+  if (stored === null) stopFollowing();
+  else void follow(stored);
   return stored !== null;
 }
 
 export async function follow(stored: StoredTransaction): Promise<void> {
   waiting.abort();
   waiting = new AbortController();
-  const options = { signal: waiting.signal };
+  const options = {
+    signal: waiting.signal,
+    onRefused(refusal: string): void {
+      if (!options.signal.aborted) delivery.value = { stored, state: 'pending', refusal };
+    },
+  };
   delivery.value = { stored, state: 'pending' };
   const progress = await client.submit(stored, options).then(
     (result): Progress => ({ state: 'committed', result }),
@@ -54,7 +61,11 @@ export function isSettled({ state }: Delivery): boolean {
 }
 
 export function dismiss({ stored }: Delivery): void {
-  waiting.abort();
   clearOutbox(networkId.value!, stored);
+  stopFollowing();
+}
+
+function stopFollowing(): void {
+  waiting.abort();
   delivery.value = null;
 }

@@ -2,7 +2,7 @@ import '../data/zod-setup.ts';
 import type { Signal } from '@preact/signals';
 import { render } from 'preact';
 import { labelLoader } from '../data/labels.ts';
-import { blocks, health, refreshCount } from '../data/live.ts';
+import { blocks, health, networkId, nowMs, refreshCount } from '../data/live.ts';
 import { resumeDelivery } from './delivery.ts';
 import { request, WalletDialog } from './dialog.tsx';
 import type { Intent } from './intent.ts';
@@ -11,6 +11,7 @@ import { discoverWallets, signer } from './session.ts';
 interface PageState {
   readonly blocks: typeof blocks;
   readonly health: typeof health;
+  readonly nowMs: typeof nowMs;
   readonly refreshCount: typeof refreshCount;
   readonly walletAddress: Signal<string | null>;
 }
@@ -20,6 +21,12 @@ export function mountWallet(page: PageState): { open(intent: Intent | null): voi
   mirror(page.blocks, blocks);
   mirror(page.health, health);
   mirror(page.refreshCount, refreshCount);
+  mirror(page.nowMs, nowMs);
+  // The client signs for the first network that it has seen, and a second launch or a reset has another ID.
+  const first = networkId.value;
+  networkId.subscribe((id) => {
+    if (id && first && id !== first) location.reload();
+  });
   signer.subscribe((connected) => {
     page.walletAddress.value = connected?.address ?? null;
   });

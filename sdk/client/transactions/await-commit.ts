@@ -77,9 +77,11 @@ async function followPending(
   const record = (result: SubmitResult): void => {
     isCommitted = result.code === RESULT_COMMITTED;
     shouldWait = isAccepted(result.code);
-    if (result.code === RESULT_MAX_FEE_EXCEEDED && refusal?.code !== result.code)
-      options.onMaxFeeExceeded?.(result.message);
-    if (!isAccepted(result.code) && result.code !== RESULT_EXPIRED) refusal = result;
+    if (isAccepted(result.code) || result.code === RESULT_EXPIRED) return;
+    const isNew = refusal?.code !== result.code;
+    refusal = result;
+    if (isNew) options.onRefused?.(result.message);
+    if (isNew && result.code === RESULT_MAX_FEE_EXCEEDED) options.onMaxFeeExceeded?.(result.message);
   };
   do {
     if (shouldWait && bytes instanceof Uint8Array && !isCommitted) {

@@ -35,4 +35,6 @@ export interface CommitOptions extends RequestOptions {
    * does not, `TX_EXPIRED` has the reason.
    */
   readonly onMaxFeeExceeded?: ((reason: string) => void) | undefined;
+  /** Like `onMaxFeeExceeded`, for every refusal of a repeated submission. Another node may still have the transaction. */
+  readonly onRefused?: ((reason: string) => void) | undefined;
 }

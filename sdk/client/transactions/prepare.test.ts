@@ -72,6 +72,15 @@ test('the sender learns that its transaction was dropped for its maximum fee', a
   assert.deepEqual(reasons, [refusal.message]);
 });
 
+test('the sender learns once of any other refusal, before the transaction expires', async () => {
+  const refusal = { code: 420, message: 'STATE_FULL: no room' };
+  const reasons: string[] = [];
+  const options = { networkId: 'test', validForBlocks: 15, onRefused: (one: string) => void reasons.push(one) };
+  const node = nodeWith(10, 0, [{ code: 0, message: '' }, refusal]);
+  await assert.rejects(node.send(signer, message, options), { code: 'TX_EXPIRED' });
+  assert.deepEqual(reasons, [refusal.message]);
+});
+
 test('a mnemonic is refused as a memo, however it is written, and the error does not quote it', async () => {
   const node = nodeWith(1, 0);
   const words = 'legal winner thank year wave sausage worth useful legal winner thank yellow'.split(' ');

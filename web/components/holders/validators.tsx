@@ -38,7 +38,7 @@ export function ValidatorTable({ validators }: { validators: readonly StakedActo
 
 /** The validators that have this output address. */
 export function OwnedValidators({ address }: { address: string }) {
-  const owned = useValidators().filter((one) => one.output_addr === address && one.address !== address);
+  const owned = (useValidators().value ?? []).filter((one) => one.output_addr === address && one.address !== address);
   if (owned.length === 0) return null;
   return (
     <section aria-label="Own validators">

@@ -136,7 +136,9 @@ function AmountField({ address, intent }: FieldProps) {
 }
 
 function ValidatorField({ label, except }: { label: string; except?: string }) {
-  const open = useValidators().filter((one) => acceptsDelegations(one) && one.address !== except);
+  const { value, error } = useValidators();
+  if (value === undefined) return <MissingValidators hasFailed={error !== undefined} />;
+  const open = value.filter((one) => acceptsDelegations(one) && one.address !== except);
   return (
     <label>
       {label}
@@ -150,7 +152,9 @@ function ValidatorField({ label, except }: { label: string; except?: string }) {
 
 /** An output address has one vote for each of its validators, and one for its delegations. */
 function VoterField({ address }: { address: string }) {
-  const owned = useValidators().filter(({ output_addr }) => output_addr === address);
+  const { value, error } = useValidators();
+  if (value === undefined) return <MissingValidators hasFailed={error !== undefined} />;
+  const owned = value.filter(({ output_addr }) => output_addr === address);
   if (owned.length === 0) return null;
   return (
     <label>
@@ -160,6 +164,15 @@ function VoterField({ address }: { address: string }) {
         <option value="">Your delegations</option>
       </select>
     </label>
+  );
+}
+
+/** A required choice without options, so that the form cannot be submitted before the real one is known. */
+function MissingValidators({ hasFailed }: { hasFailed: boolean }) {
+  return (
+    <select required aria-label="Choices" aria-busy={!hasFailed}>
+      <option value="">{hasFailed ? 'The validators cannot be loaded' : 'Loading the validators…'}</option>
+    </select>
   );
 }
 

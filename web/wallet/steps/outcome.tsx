@@ -41,6 +41,8 @@ export function Outcome({ delivery, onDismiss }: { delivery: Delivery; onDismiss
 function describe(delivery: Delivery): [tone: string, heading: string, text: string] {
   switch (delivery.state) {
     case 'pending':
+      if (delivery.refusal)
+        return ['warn', 'The node refused it. It is sent again until its last block.', delivery.refusal];
       return ['', 'Waiting for a block…', 'You can reload this page. The transaction is executed at most once.'];
     case 'expired':
       return ['warn', 'Expired', delivery.reason];
