@@ -6,7 +6,7 @@ import { ROOT } from '../support/pages.ts';
 import { SCENARIOS } from './scenarios.ts';
 
 /** About an hour on the two slow cores on which the table was measured. */
-const BUDGET_CPU_SECONDS = 6_300;
+const BUDGET_CPU_SECONDS = 6_500;
 
 const programs = SCENARIOS.flatMap(({ command }) => command).filter((word) => /\.m?js$/.test(word));
 

@@ -79,7 +79,6 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 80,
     needs: [chromium],
     prepare: [preparation('metamask', 'dist/test/wallet/snap.js', 'installMetaMask')],
-    isFullOnly: true,
   },
   {
     name: 'payments',
