@@ -77,7 +77,7 @@ function requireRecord({ signer }: NodeConfig, networkId: string): void {
   if (existsSync(record) === isLocal) return;
   const problem = isLocal
     ? 'is missing. Put it back'
-    : "is not with the remote signer. Move it beside that signer's record";
+    : "is not with the remote signer. Never overwrite a record there. If that signer has signed on this network, its own record is newer: move this one to a backup directory. Only if it has not, move this one beside that signer's record";
   throw new CodedError(
     'RELAUNCH_REFUSED',
     `the key could sign twice on ${networkId}: its safety record ${record} ${problem}`,

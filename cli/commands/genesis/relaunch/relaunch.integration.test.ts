@@ -15,6 +15,8 @@ import { temporaryDirectory } from '../../../../runtime/testing/temporary-direct
 import { setConfig } from '../../../../test/support/edit-config.ts';
 import { runCommandWith } from '../../../testing/in-process.ts';
 
+const REMOTE = { signer: { remote: `${'ab'.repeat(32)}@127.0.0.1:1` } };
+
 const readJson = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 
 /** A home that has signed height 9 of first.json. second.json has a new ID, and corrected.json the old one. */
@@ -93,6 +95,13 @@ test('there is no return without the safety record of that launch', async () => 
   await relaunch('second.json');
   rmSync(layout.signer, { recursive: true });
   assert.match((await run('genesis relaunch first.json')).stderr, /RELAUNCH_REFUSED: the key could sign twice/);
+});
+
+test("a record that stayed behind must not replace the remote signer's", async () => {
+  const { layout, run, relaunch } = await launchedHome();
+  setConfig(layout, REMOTE);
+  await relaunch('second.json');
+  assert.match((await run('genesis relaunch first.json')).stderr, /RELAUNCH_REFUSED.*Never overwrite.*is newer/);
 });
 
 test('a genesis file that was replaced by hand is named as the cause', async () => {
