@@ -90,7 +90,7 @@ function readEntry(label: string, entry: Field, context: Context): Founder {
     output: group?.address ?? fields.output.read((text, place) => parseKeyAddress(text, prefix, place).address),
     groups: group?.groups ?? [],
     announce: fields.announce.read(parseEndpoint),
-    stake: fields.stake.read(parseAmountWithUnit),
+    stake: fields.stake.read((text) => parseAmountWithUnit(text, context)),
     stakeField: fields.stake,
     profile: {
       name: fields.name.read(profileText('name')),

@@ -11,6 +11,7 @@ import { REFERENDUM_ADDRESS } from '../../../../actors/pocket/chain/state/refere
 import { wholeNumber } from '../../../terminal/numbers.ts';
 import { type GenesisOwner, groupOwner } from '../owner.ts';
 import { type Field, invalidValue } from './field.ts';
+import type { Notation } from '../../../lists/payments.ts';
 import { parseAmountWithUnit, parseKeyAddress, parsePeriod } from './values.ts';
 
 /** The keys `owner` and `params` of a network file. */
@@ -19,7 +20,7 @@ const DEFAULT_DELAY = '1 day';
 const DEFAULT_VOTING_PERIOD = '7 days';
 
 /** What their values refer to. */
-export interface Context {
+export interface Context extends Pick<Notation, 'decimalMark'> {
   readonly prefix: string;
   readonly blockIntervalMs: number;
   readonly founders: readonly { readonly label: string; readonly address: string; readonly output: string }[];
@@ -85,10 +86,11 @@ export function readParams(field: Field, context: Context, owner: GenesisOwner):
   return Object.fromEntries([...field.entries()].map(([name, value]) => [name, readValue(name, value)]));
 }
 
-function parseValue(name: string, text: string, { blockIntervalMs }: Context): string {
+function parseValue(name: string, text: string, context: Context): string {
+  const { blockIntervalMs } = context;
   const { unit, type } = PARAM_SPECS.get(name)!;
   if (unit !== 'upokt' && unit !== 'blocks') return parseParam(name, text, blockIntervalMs);
-  const value = String(unit === 'upokt' ? parseAmountWithUnit(text) : parsePeriod(text, blockIntervalMs));
+  const value = String(unit === 'upokt' ? parseAmountWithUnit(text, context) : parsePeriod(text, blockIntervalMs));
   if (findTypeFix(type, unit, value) === null) return value;
   throw invalidValue(`expected ${formatRange(name, type, blockIntervalMs)}`);
 }

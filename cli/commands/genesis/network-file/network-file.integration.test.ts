@@ -153,6 +153,7 @@ test('the way in which the files are saved does not change the genesis file', ()
     (text) => text.replace(/\b[0-9a-f]{40,}/g, (hex) => `0x${hex.toUpperCase()}`),
     inBech32,
     replace('100000pokt', '100,000 POKT'),
+    replace('10pokt', '10,000,000 uPOKT'),
     replace('3 days', '518,400 blocks'),
     ...[' 00:00 UTC', 'T00:00Z', ' 01:00:00 +0100', 'T00:00:00.000Z'].map((time) => replace('01-31', `01-31${time}`)),
     csv(`address,amount,denom\n${HOLDER},1234500000,upokt\nAcme,7000000,upokt`),
@@ -171,6 +172,8 @@ test('the way in which the files are saved does not change the genesis file', ()
   const expected = encodeNetwork(readNetwork(save()));
   for (const [index, edit] of edits.entries())
     assert.deepEqual(encodeNetwork(readNetwork(save(edit))), expected, `edit ${index}`);
+  const { balances } = readNetwork(save(replace('10pokt', '1,125 POKT'), setting('decimal_mark: point')));
+  assert.equal(balances.get(MEMBER), 1_125_000_000n);
 });
 
 test('a mistake or an ambiguity is refused with its file and line', () => {
@@ -213,6 +216,13 @@ test('a mistake or an ambiguity is refused with its file and line', () => {
     [/balances.csv: line 1: no row/, csv('address,POKT\n')],
     [/acme.yaml: line 6: .*not a usable/, replace(KEYS[0]!, '01'.padEnd(64, '0'))],
     [/network.yaml: line 12: .*ambiguous/, replace('10pokt', '12.345pokt')],
+    [/network.yaml: line 12: .*ambiguous/, replace('10pokt', '1,125 POKT')],
+    ...['10pokt', '100000pokt', '0.02pokt', '9007199254740993upokt'].map((amount): [RegExp, ...Edit[]] => [
+      /"20,000 POKT" is ambiguous/,
+      replace(amount, '20,000 POKT'),
+      replace('1234.5', '1234'),
+      setting('decimal_mark: comma'),
+    ]),
     [/network.yaml: line 12: .*nobody could/, replace(/10pokt\n.*/, '0')],
     [/network.yaml: line 16: .*empty/, replace(/message_send_fee.*/, 'validator_allow_list: []')],
     [/acme.yaml: line 2: commission/, replace('7.5%', '0.075')],

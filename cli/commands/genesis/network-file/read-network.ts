@@ -25,7 +25,7 @@ import { governingKeys, knownAddresses } from '../custody.ts';
 import { readBalances } from './balances.ts';
 import { Field, invalidValue } from './field.ts';
 import { type Founder, readFounders } from './founders.ts';
-import { readOwner, readParams } from './governance.ts';
+import { type Context, readOwner, readParams } from './governance.ts';
 import { oneOf, parseAmountWithUnit, parseTime } from './values.ts';
 
 export const NETWORK_KEYS = [
@@ -71,8 +71,11 @@ export function readNetwork(file: string): NetworkFile {
   setTokenName(fields.token.readIfSet(parseTokenName));
   const prefix = fields.address_prefix.readIfSet(parsePrefix) ?? DEFAULT_ADDRESS_PREFIX;
   const settings = readSettings(fields);
-  const founders = readFounders(fields.founders, { prefix, blockIntervalMs: settings.block_interval_ms, founders: [] });
-  const genesis = validate(genesisEntries(fields, settings, founders, prefix), root, fields.params);
+  const decimalMark = fields.decimal_mark.readIfSet(oneOf('point', 'comma'));
+  const notation = { prefix, decimalMark, blockIntervalMs: settings.block_interval_ms };
+  const founders = readFounders(fields.founders, { ...notation, founders: [] });
+  const context = { ...notation, founders };
+  const genesis = validate(genesisEntries(fields, settings, founders, context), root, fields.params);
   const minimum = integerParam(genesis.params, 'validator_minimum_stake');
   const small = founders.find(({ stake }) => stake < minimum);
   if (small) throw small.stakeField.invalid(`expected at least validator_minimum_stake, ${formatTokens(minimum)}`);
@@ -80,7 +83,7 @@ export function readNetwork(file: string): NetworkFile {
   const network = {
     genesis,
     keys,
-    balances: withFeeFunds(readListed(fields, genesis, founders, warnings), fields, new Set(keys.values())),
+    balances: withFeeFunds(readListed(fields, genesis, context, warnings), fields, new Set(keys.values()), context),
     founders: new Map(founders.map(({ label, address }) => [label, address])),
   };
   if (supplyOf(network) > MAX_AMOUNT) throw fields.balances.invalid(`the supply exceeds ${formatTokens(MAX_AMOUNT)}`);
@@ -108,9 +111,8 @@ function parseTokenName(text: string): string {
 }
 
 /** The JSON of the genesis file, without accounts. */
-function genesisEntries(fields: Fields, settings: Settings, founders: readonly Founder[], prefix: string): object {
+function genesisEntries(fields: Fields, settings: Settings, founders: readonly Founder[], context: Context): object {
   const { block_interval_ms: blockIntervalMs, protocol_version: version } = settings;
-  const context = { prefix, blockIntervalMs, founders };
   const owner = readOwner(fields.owner, context);
   const chosen = readParams(fields.params, context, owner);
   // Without a list, one vote per validator would let a few minimum stakes halt the chain.
@@ -121,11 +123,16 @@ function genesisEntries(fields: Fields, settings: Settings, founders: readonly F
   const groups = new Map([owner, ...founders].flatMap((one) => one.groups).map((group) => [group.address, group]));
   return {
     ...settings,
-    address_prefix: prefix,
+    address_prefix: context.prefix,
     params: { ...ownerParams(owner.address), ...networkParams(version, { blockIntervalMs, chosen }) },
     token: tokenName(),
     groups: [...groups.keys()].sort().map((address) => groups.get(address)),
-    pools: [{ address: toHex(POOL_DAO), amount: String(fields.treasury.readIfSet(parseAmountWithUnit) ?? 0n) }],
+    pools: [
+      {
+        address: toHex(POOL_DAO),
+        amount: String(fields.treasury.readIfSet((text) => parseAmountWithUnit(text, context)) ?? 0n),
+      },
+    ],
     validators: founders.toSorted((a, b) => (a.address < b.address ? -1 : 1)).map(validatorEntry),
   };
 }
@@ -189,10 +196,9 @@ function nameKeys(founders: readonly Founder[], genesis: FullGenesis): Map<strin
 function readListed(
   fields: Fields,
   genesis: FullGenesis,
-  founders: readonly Founder[],
+  { founders, decimalMark }: Context,
   warnings: Warnings,
 ): Map<string, bigint> {
-  const decimalMark = fields.decimal_mark.readIfSet(oneOf('point', 'comma'));
   if (!fields.balances.isSet) return new Map();
   const names = { get: (name: string) => founders.find(({ label }) => label === name.toLowerCase())?.output };
   const context = { prefix: genesis.addressPrefix, decimalMark, names, known: knownAddresses(genesis), warnings };
@@ -203,8 +209,9 @@ function withFeeFunds(
   balances: Map<string, bigint>,
   fields: Fields,
   feePayers: ReadonlySet<string>,
+  context: Context,
 ): Map<string, bigint> {
-  const feeFunds = fields.fee_funds.readIfSet(parseAmountWithUnit) ?? 0n;
+  const feeFunds = fields.fee_funds.readIfSet((text) => parseAmountWithUnit(text, context)) ?? 0n;
   if (feeFunds > 0n) for (const address of feePayers) balances.set(address, (balances.get(address) ?? 0n) + feeFunds);
   if (balances.size === 0)
     throw fields.fee_funds.invalid(

@@ -4,6 +4,7 @@ import { parseBlocks } from '../../../../actors/pocket/api/text/params.ts';
 import { hasGroupPrefix, type Recipient, readRecipient } from '../../../../actors/pocket/api/text/recipient.ts';
 import { DEFAULT_ADDRESS_PREFIX } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { checkOwner } from '../../../../actors/pocket/chain/state/param-value.ts';
+import type { Notation } from '../../../lists/payments.ts';
 import { type Field, invalidValue } from './field.ts';
 
 /** The values of a network file. A genesis file cannot be corrected, so each amount and period needs its unit. */
@@ -14,14 +15,21 @@ function refuseThousandsPoint(text: string): void {
   throw invalidValue(`"${text}" is ambiguous. For thousands, remove the point. For a fraction, add a zero`);
 }
 
-/** Reads thousands as the summary prints them. Without its space, `1,125pokt` may have a decimal comma, and is left. */
+/** Reads thousands as the summary prints them. */
 function withoutThousandsCommas(text: string): string {
-  const isGrouped = /^[1-9]\d{0,2}(?:,\d{3})+(?:\.\d+)?\s?[a-zµ]*$/i.test(text);
-  return isGrouped && !/^\d+,(?!000)\d+[a-zµ]/i.test(text) ? text.replaceAll(',', '') : text;
+  return /^[1-9]\d{0,2}(?:,\d{3})+(?:\.\d+)?\s?[a-zµ]*$/i.test(text) ? text.replaceAll(',', '') : text;
+}
+
+function refuseDecimalComma(text: string, mark: Notation['decimalMark']): void {
+  const mayBeDecimal =
+    mark === undefined ? /^\d+,(?!000)\d{3}(?![\d,.])/.test(text) : mark === 'comma' && text.includes(',');
+  if (mayBeDecimal)
+    throw invalidValue(`"${text}" is ambiguous. For thousands, remove the comma. For a fraction, use a point`);
 }
 
 /** @returns uPOKT */
-export function parseAmountWithUnit(written: string): bigint {
+export function parseAmountWithUnit(written: string, { decimalMark }: Pick<Notation, 'decimalMark'>): bigint {
+  refuseDecimalComma(written, decimalMark);
   const text = withoutThousandsCommas(written);
   if (/^[1-9]\d*$/.test(text))
     throw invalidValue(withTokenName(`the amount needs a unit: ${text}pokt or ${text}upokt`));
