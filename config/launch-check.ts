@@ -47,8 +47,8 @@ export async function checkLaunch(layout: HomeLayout, { genesis_file, signer }: 
   const isSettled = height === 0 || (height ?? 0) > (current?.replaced_at ?? Infinity);
   const isReplaced = current?.network_id === networkId && !isSettled && !mayBeFileOf(current, file);
   const next = isReplaced
-    ? { replaced_at: height ?? 0, ...current }
-    : { network_id: networkId, genesis_sha256: file.source.sha256 };
+    ? { replaced_at: height ?? 0, ...current, has_run: true }
+    : { network_id: networkId, genesis_sha256: file.source.sha256, has_run: true };
   return {
     file,
     warning: isReplaced

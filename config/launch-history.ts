@@ -25,6 +25,8 @@ const launchSchema = z.object({
 const historySchema = z.object({
   current: launchSchema
     .extend({
+      /** False between a move to a new launch and its first start. */
+      has_run: z.boolean().default(true),
       /** The last signed height when the home first started with another file of this ID. */
       replaced_at: z.int().optional(),
     })

@@ -40,7 +40,9 @@ export async function planMove(
   const { networkId } = genesis;
   const isLeaving = from.network_id !== networkId;
   const returning = history.earlier.find(({ network_id }) => network_id === networkId);
-  const namesake = !isLeaving && hasRun(layout, config, networkId) ? from : returning;
+  // Deleting the data does not take back what the key has signed.
+  const hasStarted = (from === history.current && history.current.has_run) || hasRun(layout, config, from.network_id);
+  const namesake = !isLeaving && hasStarted ? from : returning;
   if (namesake && !mayBeFileOf(namesake, pinGenesis(file))) {
     const problem = `this home has had another genesis file with the chain_id ${networkId}, whose votes and payments would be valid on the new chain`;
     throw new CodedError('RELAUNCH_REFUSED', `${problem}. Change chain_id in the network file, and build it again`);
@@ -59,12 +61,13 @@ export async function planMove(
   for (const directory of [archive.home, layout.launches]) await syncDirectory(directory);
   const others = history.earlier.filter(({ network_id }) => network_id !== networkId && network_id !== from.network_id);
   await writeHistory(layout, {
-    current: { network_id: networkId, genesis_sha256: hash },
+    current: {
+      network_id: networkId,
+      genesis_sha256: hash,
+      has_run: isLeaving ? returning?.has_run === true : hasStarted,
+    },
     earlier: isLeaving
-      ? [
-          ...others,
-          { ...from, has_run: hasRun(layout, config, from.network_id), settings: chainSettings(layout, config) },
-        ]
+      ? [...others, { ...from, has_run: hasStarted, settings: chainSettings(layout, config) }]
       : others,
     pending: { ...(isLeaving && { leaving: from.network_id }), settings },
   });

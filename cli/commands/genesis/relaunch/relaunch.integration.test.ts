@@ -90,6 +90,15 @@ test('an ID keeps its genesis file and its safety record, even when its data is 
   assert.equal(signedHeight(), 9n);
 });
 
+test('a wiped home remembers that its launch has run, and one that never ran can be corrected', async () => {
+  const { layout, run, relaunch } = await launchedHome();
+  for (const path of [layout.signer, dirname(layout.mempoolJournal)]) rmSync(path, { recursive: true });
+  await relaunch('first.json');
+  assert.match((await run('genesis relaunch corrected.json')).stderr, /RELAUNCH_REFUSED.*Change chain_id/);
+  rmSync(layout.launchHistory);
+  for (const name of ['corrected.json', 'first.json']) await relaunch(name);
+});
+
 test('there is no return without the safety record of that launch', async () => {
   const { layout, run, relaunch } = await launchedHome();
   await relaunch('second.json');
