@@ -33,7 +33,14 @@ const historySchema = z.object({
     .optional(),
   earlier: z.array(launchSchema.extend({ has_run: z.boolean(), settings: settingsSchema })).default([]),
   /** The rest of a move to `current`. `leaving` is the ID whose files are not all set aside yet. */
-  pending: z.object({ leaving: z.string().optional(), settings: settingsSchema }).optional(),
+  pending: z
+    .object({
+      leaving: z.string().optional(),
+      /** Set if the home's genesis file is not that of `leaving`. It gets this suffix, and is not archived. */
+      stray_suffix: z.string().optional(),
+      settings: settingsSchema,
+    })
+    .optional(),
 });
 
 export type Settings = z.infer<typeof settingsSchema>;

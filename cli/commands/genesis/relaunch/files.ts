@@ -79,6 +79,11 @@ export async function setAside(layout: HomeLayout, config: NodeConfig, networkId
   }
 }
 
+/** Keeps a genesis file that was put in by hand out of another chain's archive. */
+export async function renameStrayGenesis({ genesis }: HomeLayout, suffix: string): Promise<void> {
+  for (const path of [genesis, genesisStatePath(genesis)]) await move(path, `${path}.${suffix}`);
+}
+
 export async function bringIn(layout: HomeLayout, config: NodeConfig, networkId: string): Promise<void> {
   for (const { live, aside } of dataFiles(layout, config, networkId)) {
     requireOnlyOne(live, aside);

@@ -17,7 +17,7 @@ import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/ato
 import { note } from '../../../terminal/terminal.ts';
 import type { LoadedGenesis } from '../../init/genesis.ts';
 import { installCheckedState } from '../../init/genesis-state.ts';
-import { archiveOf, bringIn, hasRun, needsSchema, requireMovable, setAside } from './files.ts';
+import { archiveOf, bringIn, hasRun, needsSchema, renameStrayGenesis, requireMovable, setAside } from './files.ts';
 import { applySettings, chainSettings, followGenesis, newChainSettings } from './settings.ts';
 
 /**
@@ -47,8 +47,22 @@ export async function planMove(
     const problem = `this home has had another genesis file with the chain_id ${networkId}, whose votes and payments would be valid on the new chain`;
     throw new CodedError('RELAUNCH_REFUSED', `${problem}. Change chain_id in the network file, and build it again`);
   }
+  // Recording this file would assign the data to it, which may be that of another chain.
+  if (!isLeaving && hasStarted && history.current === undefined && installed.source.sha256 === hash) {
+    note(
+      'warning: nothing was moved, because the home already has this genesis file. If it was replaced by hand, the data is still that of the old chain: put the old file back, and run this command with the new one.',
+    );
+    return;
+  }
   if (isLeaving && returning?.has_run) requireRecord(config, networkId);
   if (isLeaving) requireMovable(layout, config, from.network_id);
+  const isReplaced = isLeaving && (installed.genesis.networkId !== from.network_id || !mayBeFileOf(from, installed));
+  if (isReplaced)
+    note(
+      `warning: the genesis file of ${from.network_id} was replaced by hand, so p2p.peers and p2p.announce may still be those of that chain. Check them in config.json.`,
+    );
+  const stray = isReplaced &&
+    config.genesis_file === layout.genesis && { stray_suffix: installed.source.sha256.slice(0, 8) };
   const settings = {
     genesis_file: null,
     ...(isLeaving && (returning?.settings ?? newChainSettings(layout, config, networkId))),
@@ -69,7 +83,7 @@ export async function planMove(
     earlier: isLeaving
       ? [...others, { ...from, has_run: hasStarted, settings: chainSettings(layout, config) }]
       : others,
-    pending: { ...(isLeaving && { leaving: from.network_id }), settings },
+    pending: { ...(isLeaving && { leaving: from.network_id }), ...stray, settings },
   });
 }
 
@@ -99,8 +113,14 @@ function findCurrentLaunch({ signer }: NodeConfig, { current }: LaunchHistory, i
 export async function finishMove(layout: HomeLayout): Promise<void> {
   const { pending, ...history } = readHistory(layout);
   if (pending === undefined) return;
-  const { leaving, settings } = pending;
+  const { leaving, stray_suffix, settings } = pending;
   const config = loadConfig(layout.home);
+  if (stray_suffix !== undefined) {
+    await renameStrayGenesis(layout, stray_suffix);
+    note(
+      `The file that was put in by hand is kept as ${layout.genesis}.${stray_suffix}. A return to ${leaving} needs the original.`,
+    );
+  }
   if (leaving !== undefined) {
     await setAside(layout, config, leaving);
     await writeHistory(layout, { ...history, pending: { settings } });

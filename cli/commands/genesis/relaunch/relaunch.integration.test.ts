@@ -14,6 +14,7 @@ import { prepareNetwork } from '../../../../local-network/setup/network.ts';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { setConfig } from '../../../../test/support/edit-config.ts';
 import { runCommandWith } from '../../../testing/in-process.ts';
+import { archiveOf } from './files.ts';
 
 const REMOTE = { signer: { remote: `${'ab'.repeat(32)}@127.0.0.1:1` } };
 
@@ -114,15 +115,26 @@ test("a record that stayed behind must not replace the remote signer's", async (
 });
 
 test('a genesis file that was replaced by hand is named as the cause', async () => {
-  const { layout, run, relaunch, replaceByHand, signedHeight } = await launchedHome();
+  const { layout, networkId, run, replaceByHand, signedHeight } = await launchedHome();
   const causes = { 'corrected.json': /needs a new chain_id/, 'second.json': /SIGNER_RECORD_FOREIGN.*genesis relaunch/ };
   for (const [name, cause] of Object.entries(causes)) {
     replaceByHand(name);
     for (const command of ['config check', 'signer status']) assert.match((await run(command)).stderr, cause);
     assert.match((await run('status')).stdout, cause);
   }
-  await relaunch(layout.genesis);
+  assert.match((await run(`genesis relaunch ${layout.genesis}`)).stderr, /warning: .*by hand.*p2p\.peers/);
+  assert.ok(!existsSync(archiveOf(layout, networkId).genesis));
   assert.deepEqual([(await run('config check')).code, signedHeight()], [0, undefined]);
+});
+
+test('a home that cannot tell whose data it has says so, and moves once its old file is back', async () => {
+  const { layout, run, relaunch, replaceByHand } = await launchedHome(REMOTE);
+  rmSync(layout.launchHistory);
+  replaceByHand('second.json');
+  assert.match((await run('genesis relaunch second.json')).stderr, /warning: nothing was moved/);
+  replaceByHand('first.json');
+  await relaunch('second.json');
+  assert.ok(!existsSync(layout.mempoolJournal));
 });
 
 test('the warning ends once the key signs on the replaced file', async () => {
