@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { homeLayout } from '../../../actors/home-layout.ts';
 import { decimalsOfUnit, formatTokens, parseTokens, tokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { addressText } from '../../client/address.ts';
@@ -88,8 +88,8 @@ async function writeEntry(file: string, flags: Flags): Promise<void> {
   const { address, publicKey, path } = await ensureValidatorKey(layout, protection);
   if (output === address)
     throw usageError('--output is the validator key, so the stake would be lost with the server. Name another key');
-  // A checksum that is added here would hide an earlier mistake from `genesis build`. Every network reads this prefix.
-  const written = hasChecksum ? toBech32(output, DEFAULT_ADDRESS_PREFIX) : given;
+  // A checksum that is added here would hide an earlier mistake from `genesis build`.
+  const written = hasChecksum ? toBech32(output, prefix) : given;
   writeFileSync(file, formatEntry({ address, publicKey, output: written, announce, stake, profile }), { flag: 'wx' });
   const made = { file, validator: address, key_file: path, output, announce };
   if (flags.json) printJson({ ...made, stake: String(stake), public_key: publicKey });

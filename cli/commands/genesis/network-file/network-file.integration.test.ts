@@ -314,6 +314,13 @@ test("`init` finds the address of a founder's entry and its peers", async () => 
   for (const line of [`${founder} ${HOLDER}`, 'genesis build network.yaml'])
     assert.equal((await runBeside(file, line)).code, 0);
   assert.match((await runBeside(file, `${founder.replace('own', 'hot')} validator`)).stderr, /is the validator key/);
+  for (const prefix of ['acme', 'poto']) {
+    await runBeside(
+      file,
+      `${founder.replace('own', `as-${prefix}`)} ${toBech32(HOLDER, prefix)} --address-prefix acme`,
+    );
+    assert.match(readFileSync(join(file, `../as-${prefix}.yaml`), 'utf8'), /^output: acme1/m);
+  }
 
   const init = (options: string) => runBeside(file, `init --genesis genesis.json --unencrypted --home ${options}`);
   assert.match((await init('home')).stderr, new RegExp(`belongs to ${HOLDER}`));
