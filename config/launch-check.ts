@@ -44,7 +44,9 @@ export async function checkLaunch(layout: HomeLayout, { genesis_file, signer }: 
   const { current } = history;
   const height = record && Number(record.state.height);
   // A key that has signed on since then follows the new file.
-  const isSettled = height === 0 || (height ?? 0) > (current?.replaced_at ?? Infinity);
+  const hasSignedOn = height === 0 || (height ?? 0) > (current?.replaced_at ?? Infinity);
+  // Only a remote signer's own home can tell that, so its node warns at one start.
+  const isSettled = signer.remote === '' ? hasSignedOn : current?.replaced_at !== undefined;
   const isReplaced = current?.network_id === networkId && !isSettled && !mayBeFileOf(current, file);
   const next = isReplaced
     ? { replaced_at: height ?? 0, ...current, has_run: true }

@@ -146,6 +146,14 @@ test('the warning ends once the key signs on the replaced file', async () => {
   assert.equal(await findLaunchProblem(layout), null);
 });
 
+test('with a remote signer, the warning ends once the node has started', async () => {
+  const { layout, networkId, run, sign, replaceByHand } = await launchedHome(REMOTE);
+  replaceByHand('corrected.json');
+  assert.match((await run('status')).stdout, /another genesis file/);
+  await sign(networkId, 9n);
+  assert.doesNotMatch((await run('status')).stdout, /genesis/);
+});
+
 test('after an interruption at any rename, nothing starts with the wrong record, and a repeat completes the move', async (t) => {
   const { layout, networkId, run, sign, relaunch, signedHeight } = await launchedHome({ halt_height: 70 });
   await relaunch('second.json');
