@@ -258,13 +258,18 @@ function editCommand(kind: ActorType): Command {
 
 function stateCommand(kind: ActorType, verb: 'unstake' | 'pause' | 'unpause', description: string): Command {
   const { name } = kind;
-  return withActor(kind, new Command(verb))
+  const selection = { isIrreversible: verb === 'unstake' };
+  return withActor(kind, new Command(verb), selection)
     .description(description)
     .argument('<key>', KEY)
     .examples(`potoroo ${name} ${verb} alice --wait`, `potoroo ${name} ${verb} owner --${name} bob`)
     .action((wanted: string, flags: ActorFlags) =>
-      submitForActor(kind, wanted, flags, (address, signer) =>
-        ({ unstake, pause, unpause })[verb]({ actorType: name, address, signer }),
+      submitForActor(
+        kind,
+        wanted,
+        flags,
+        (address, signer) => ({ unstake, pause, unpause })[verb]({ actorType: name, address, signer }),
+        selection,
       ),
     );
 }

@@ -19,11 +19,15 @@ import { validatorsOwnedBy } from './owned-validators.ts';
 
 export type ActorFlags = SubmitFlags & Partial<Record<ActorType['name'], string>>;
 
-export function withActor({ name }: ActorType, command: Command): Command {
+interface Selection {
+  /** If true, an output key does not stand for its validator. */
+  readonly isIrreversible?: boolean;
+}
+
+export function withActor({ name }: ActorType, command: Command, { isIrreversible }: Selection = {}): Command {
+  const owned = isIrreversible ? '' : ', else the one that <key> owns';
   const standard =
-    name === VALIDATOR.name
-      ? '<key> if it is a validator, else the validator of the home, else the one that <key> owns'
-      : '<key>';
+    name === VALIDATOR.name ? `<key> if it is a validator, else the validator of the home${owned}` : '<key>';
   return withSubmit(command).option(`--${name} <address>`, `address of the ${name} (default: ${standard})`);
 }
 
@@ -43,14 +47,20 @@ export async function defaultActor(
 }
 
 /** As `defaultActor`. An output key that is not staked itself stands for its validator, if it has only one. */
-async function impliedActor(kind: ActorType, flags: SubmitFlags, key: Sender, client: NodeClient): Promise<Uint8Array> {
+async function impliedActor(
+  kind: ActorType,
+  flags: SubmitFlags,
+  key: Sender,
+  client: NodeClient,
+  { isIrreversible }: Selection,
+): Promise<Uint8Array> {
   const standard = await defaultActor(kind, flags, key, client);
   if (kind.name !== VALIDATOR.name || (await client.actor('validator', standard)) !== null) return standard;
   const [first, ...others] = await validatorsOwnedBy(client, key.address);
   if (first === undefined) return standard;
   const address = (await readAddressFormat(client))(first.address);
-  // The home's validator was meant, or the key may be staked before the transaction runs. Unstaking cannot be undone.
-  if (others.length > 0 || toHex(standard) !== key.address || !runsAtOnce(flags)) {
+  // The home's validator was meant, or the key may be staked before the transaction runs.
+  if (isIrreversible || others.length > 0 || toHex(standard) !== key.address || !runsAtOnce(flags)) {
     note(`warning: ${toHex(standard)} is not a validator. Select one that the key owns, as in --validator ${address}`);
     return standard;
   }
@@ -63,11 +73,12 @@ export async function submitForActor(
   wanted: string,
   flags: ActorFlags,
   make: (address: Uint8Array, signer: Uint8Array, client: NodeClient) => Message | Promise<Message>,
+  selection: Selection = {},
 ): Promise<void> {
   const named = await resolveOptionalAddress(flags[kind.name], flags);
   await submitMessage(wanted, flags, async (key, client) => {
     const signer = fromHex(key.address);
-    const address = named === undefined ? await impliedActor(kind, flags, key, client) : fromHex(named);
+    const address = named === undefined ? await impliedActor(kind, flags, key, client, selection) : fromHex(named);
     return {
       message: await make(address, signer, client),
       shown: { [kind.name]: toHex(address), signer: key.address },
