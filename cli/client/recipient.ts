@@ -25,11 +25,16 @@ export async function parseRecipientArgument(given: string, flags: TargetFlags):
 
 /** As `resolveAddress`, with a warning if tokens could be lost there. */
 export async function resolveRecipient(given: string, flags: TargetFlags): Promise<string> {
-  const recipient = await parseRecipientArgument(given, flags);
-  await withClient(resolveNodeUrl(flags), (client) => warnOfRecipients(client, [[recipient.address, recipient]]), {
-    retries: 0,
-  });
-  return recipient.address;
+  return (await resolveRecipients([given], flags))[0]!;
+}
+
+/** As `resolveRecipient`, with one warning for each kind of problem. */
+export async function resolveRecipients(given: readonly string[], flags: TargetFlags): Promise<string[]> {
+  const texts = await Promise.all(given.map((one) => addressText(one, flags)));
+  const prefix = await prefixFor(texts, flags);
+  const named = texts.map((text) => readRecipient(text, prefix)).map((one) => [one.address, one] as const);
+  await withClient(resolveNodeUrl(flags), (client) => warnOfRecipients(client, named), { retries: 0 });
+  return named.map(([address]) => address);
 }
 
 /** @param recipients each with the name that it has in a warning */

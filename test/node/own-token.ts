@@ -48,6 +48,12 @@ const CASES: readonly Case[] = [
   [`governance change-parameter bob message_edit_stake_app_fee 1 --group ${COUNCIL.hex} --wait`, 0, /6000 blocks \(\d/],
   [`group show ${COUNCIL.hex}`, 0, /0 ACME.*6000 blocks \(\d/s],
   [`group show ${COUNCIL.hex} 1`, 0, /uACME/],
+  ...[
+    'group create alice 1 bob',
+    `group propose alice ${COUNCIL.hex} --add`,
+    'governance set-owners bob',
+    'governance change-parameter bob message_send_fee_owner',
+  ].map((line): Case => [`${line} 0x${'ab'.repeat(20)} --generate-only`, 0, /warning: .*Ethereum/]),
   ['referendum show 1', 0, / ACME/],
   ['query account bob', 0, /uacme .* ACME/],
   ['query balances bob', 0, /uacme +uacme/],

@@ -5,9 +5,11 @@ import {
   listSessions,
 } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { hasGroupPrefix } from '../../../actors/pocket/api/text/recipient.ts';
 import { sessionStartFrom } from '../../../actors/pocket/chain/activation/conditions.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
+import { isOwnerParam } from '../../../actors/pocket/chain/state/params.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { missingOwnerError, newOwnerGroupOf } from '../../../actors/pocket/chain/transactions/new-owner.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
@@ -17,6 +19,7 @@ import { AMOUNT_FORMS } from '../../client/amount.ts';
 import { resolveRecipient } from '../../client/recipient.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import { describeTakeover, readTakeoverCost } from '../../client/takeover.ts';
+import { unlessUnavailable } from '../../client/text/optional.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { resolveParamValue, withoutReferendum } from './param-value.ts';
@@ -61,6 +64,7 @@ function changeParameterCommand(): Command {
     .action((wanted: string, name: string, text: string, flags: GovernanceFlags) =>
       submitGovernance(wanted, flags, async (signer, client) => {
         const value = await resolveParamValue(client, name, text.trim(), flags);
+        if (isOwnerParam(name)) await warnOfOwner(text.trim(), value, flags);
         return {
           message: await withExistingOwner(client, messages.changeParameter({ name, value, signer })),
           shown: { name, value },
@@ -77,11 +81,17 @@ function setOwnersCommand(): Command {
     .notes('acl_owner signs, and is replaced too. It needs protocol version 5.')
     .action(async (wanted: string, given: string, flags: GovernanceFlags) => {
       const owner = await resolveAddress(withoutReferendum(given), flags);
+      await warnOfOwner(given, owner, flags);
       return submitGovernance(wanted, flags, async (signer, client) => ({
         message: await withExistingOwner(client, messages.setOwners({ owner, signer })),
         shown: { owner },
       }));
     });
+}
+
+/** It only warns. `withExistingOwner` checks groups and the referendum address. */
+async function warnOfOwner(given: string, owner: string, flags: GovernanceFlags): Promise<void> {
+  if (!hasGroupPrefix(owner)) await unlessUnavailable(resolveRecipient(given, flags));
 }
 
 /** Nodes of earlier releases accept a missing group as an owner. @throws PARAM_VALUE_INVALID */

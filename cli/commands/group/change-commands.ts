@@ -6,6 +6,7 @@ import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { signerAddress } from '../../../sdk/client/transactions/sign.ts';
 import { resolveAddress, resolveAddresses } from '../../client/address.ts';
 import { groupMemoError, readGroup } from '../../client/propose.ts';
+import { resolveRecipients } from '../../client/recipient.ts';
 import { type SubmitFlags, submitMessage, withSigning } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
@@ -32,7 +33,7 @@ export function createCommand(): Command {
     .examples('potoroo group create alice 2 alice bob carol --delay 100 --wait')
     .action(async (wanted: string, threshold: string, members: string[], flags: CreateFlags) => {
       const terms = {
-        members: await resolveAddresses(members, flags),
+        members: await resolveRecipients(members, flags),
         threshold: Number(parseWhole('the threshold', threshold)),
         delayBlocks: parseWhole('--delay', flags.delay),
         votingBlocks: parseWhole('--voting-blocks', flags.votingBlocks),
@@ -87,7 +88,7 @@ export function proposeCommand(): Command {
       }
       if (transaction?.memo !== undefined) throw groupMemoError();
       const members = {
-        add: await resolveAddresses(add ?? [], flags),
+        add: await resolveRecipients(add ?? [], flags),
         remove: await resolveAddresses(remove ?? [], flags),
       };
       return submitMessage(wanted, { ...flags, group }, async (_, client) => {
