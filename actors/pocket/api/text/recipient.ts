@@ -57,7 +57,6 @@ const PUBLISHED_KEYS = new Set([
   'da034209758b78eaea06dd99c07909ab54c99b45',
   // The test vectors of docs/reference/transactions.md and docs/protocol/signed-text.md.
   'bd269de25aabd18550a68c8ccb0d2f1995d5695a',
-  'bd269de25aabd18550a68c8ccb0d2f1995d5695a',
   'bfd3cfb855321b70e8c15df04e20aae57bd83cd3',
   '0d44038d3af8775082843b8d800ec84fd033aa11',
   '07c9c96b7616d4602b44022dae11e0f7e05db1e7',

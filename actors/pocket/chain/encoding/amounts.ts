@@ -14,7 +14,7 @@ const CANONICAL = /^(?:0|[1-9][0-9]*)$/;
 export function parseAmount(text: string): bigint {
   const amount = CANONICAL.test(text) && text.length <= MAX_DIGITS ? BigInt(text) : -1n;
   if (amount < 0n || amount > MAX_AMOUNT) {
-    throw new CodedError('AMOUNT_INVALID', `an amount is a plain whole number from 0 to ${MAX_AMOUNT}, in uPOKT`, {
+    throw new CodedError('AMOUNT_INVALID', `an amount is a plain whole number from 0 to ${MAX_AMOUNT}`, {
       value: text.slice(0, 80),
       length: text.length,
     });

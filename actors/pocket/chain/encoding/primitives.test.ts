@@ -55,7 +55,7 @@ test('every amount has exactly one string form', () => {
     `${MAX_AMOUNT + 1n}`,
     '9'.repeat(1e6),
   ]) {
-    assert.throws(() => parseAmount(text), { code: 'AMOUNT_INVALID' }, text.slice(0, 50));
+    assert.throws(() => parseAmount(text), { code: 'AMOUNT_INVALID', message: /^(?!.*POKT)/ }, text.slice(0, 50));
   }
   for (const amount of [-1n, MAX_AMOUNT + 1n]) assert.throws(() => formatAmount(amount), { code: 'AMOUNT_INVALID' });
 });

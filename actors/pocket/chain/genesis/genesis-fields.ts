@@ -9,7 +9,7 @@ export const AMOUNT = /^(?:0|[1-9][0-9]{0,38})$/;
 
 export const address = userHexSchema(20, 'expected 40 hex digits').transform(fromHex);
 
-const AMOUNT_FIX = `expected a whole number of uPOKT from 0 to ${MAX_AMOUNT} as a string`;
+const AMOUNT_FIX = `expected a whole number from 0 to ${MAX_AMOUNT} as a string, in millionths of the token`;
 export const amount = z
   .string(AMOUNT_FIX)
   .refine((text) => AMOUNT.test(text) && BigInt(text) <= MAX_AMOUNT, { error: AMOUNT_FIX, abort: true })
