@@ -37,7 +37,7 @@ const CASES: readonly Case[] = [
   [`stake delegate bob ${A.hex} 5 --wait`, 1, /0\.000005 ACME.*as in 5acme/],
   ['stake list alice', 0, /owns the stake of validator acme1\w+: [\d,.]+ ACME/],
   ['validator edit alice 1acme 127.0.0.1:1 --dry-run', 1, /using validator acme1.*uACME/s],
-  ['validator unstake alice --dry-run', 1, /--validator acme1.*ACTOR_NOT_FOUND/s],
+  ['validator unstake alice --dry-run', 1, /--validator acme1.*ACTOR_UNKNOWN/s],
   ['validator list', 0, / ACME/],
   [`validator status ${A.hex}`, 0, / ACME/],
   ['servicer stake bob 1acme 0001 http://127.0.0.1:1 --dry-run', 1, /at least \d+ uACME/],

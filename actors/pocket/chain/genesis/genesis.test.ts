@@ -118,10 +118,10 @@ test('the error for an invalid entry gives its name, its value and the fix', () 
     ['empty_block_interval_ms', /block_interval_ms/, (f) => (f.empty_block_interval_ms = 100)],
     ['tx_window_blocks', /whole number/, (f) => (f.tx_window_blocks = 1.5)],
     ['allow_v1_transactions', /true or false/, (f) => (f.allow_v1_transactions = 'yes')],
-    ['accounts[0].amount', /uPOKT/, (f) => (f.accounts[0]!.amount = '01')],
-    ['accounts[0].amount', /uPOKT/, (f) => (f.accounts[0]!.amount = '-1')],
+    ['accounts[0].amount', /millionths/, (f) => (f.accounts[0]!.amount = '01')],
+    ['accounts[0].amount', /millionths/, (f) => (f.accounts[0]!.amount = '-1')],
     ['accounts[0].amount', /string/, (f) => (f.accounts[0]!.amount = 5)],
-    ['accounts[0].amount', /uPOKT/, (f) => (f.accounts[0]!.amount = String(MAX_AMOUNT + 1n))],
+    ['accounts[0].amount', /millionths/, (f) => (f.accounts[0]!.amount = String(MAX_AMOUNT + 1n))],
     ['accounts[0].address', /40 hex/, (f) => (f.accounts[0]!.address = 'ABCD')],
     [
       'pools[1].amount',

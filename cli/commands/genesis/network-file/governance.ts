@@ -8,10 +8,10 @@ import { PARAM_SPECS } from '../../../../actors/pocket/chain/governance/paramete
 import { findPolicyProblem, MAX_POLICY_BLOCKS } from '../../../../actors/pocket/chain/state/groups/group.ts';
 import { isOwnerParam, paramSince } from '../../../../actors/pocket/chain/state/params.ts';
 import { REFERENDUM_ADDRESS } from '../../../../actors/pocket/chain/state/referenda/referendum.ts';
+import type { Notation } from '../../../lists/payments.ts';
 import { wholeNumber } from '../../../terminal/numbers.ts';
 import { type GenesisOwner, groupOwner } from '../owner.ts';
 import { type Field, invalidValue } from './field.ts';
-import type { Notation } from '../../../lists/payments.ts';
 import { parseAmountWithUnit, parseKeyAddress, parsePeriod } from './values.ts';
 
 /** The keys `owner` and `params` of a network file. */

@@ -16,7 +16,9 @@ import { setConfig } from '../../../../test/support/edit-config.ts';
 import { runCommandWith } from '../../../testing/in-process.ts';
 import { archiveOf } from './files.ts';
 
-const REMOTE = { signer: { remote: `${'ab'.repeat(32)}@127.0.0.1:1` } };
+const REMOTE = {
+  signer: { remote: '/ip4/127.0.0.1/tcp/1/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA' },
+};
 
 const readJson = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 
@@ -147,7 +149,7 @@ test('the warning ends once the key signs on the replaced file', async () => {
 });
 
 test('with a remote signer, the warning ends once the node has started', async () => {
-  const { layout, networkId, run, sign, replaceByHand } = await launchedHome(REMOTE);
+  const { networkId, run, sign, replaceByHand } = await launchedHome(REMOTE);
   replaceByHand('corrected.json');
   assert.match((await run('status')).stdout, /another genesis file/);
   await sign(networkId, 9n);
