@@ -14,6 +14,11 @@ import { prepareNetwork } from '../../../../local-network/setup/network.ts';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { setConfig } from '../../../../test/support/edit-config.ts';
 import { runCommandWith } from '../../../testing/in-process.ts';
+import { archiveOf } from './files.ts';
+
+const REMOTE = {
+  signer: { remote: '/ip4/127.0.0.1/tcp/1/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA' },
+};
 
 const readJson = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 
@@ -88,6 +93,15 @@ test('an ID keeps its genesis file and its safety record, even when its data is 
   assert.equal(signedHeight(), 9n);
 });
 
+test('a wiped home remembers that its launch has run, and one that never ran can be corrected', async () => {
+  const { layout, run, relaunch } = await launchedHome();
+  for (const path of [layout.signer, dirname(layout.mempoolJournal)]) rmSync(path, { recursive: true });
+  await relaunch('first.json');
+  assert.match((await run('genesis relaunch corrected.json')).stderr, /RELAUNCH_REFUSED.*Change chain_id/);
+  rmSync(layout.launchHistory);
+  for (const name of ['corrected.json', 'first.json']) await relaunch(name);
+});
+
 test('there is no return without the safety record of that launch', async () => {
   const { layout, run, relaunch } = await launchedHome();
   await relaunch('second.json');
@@ -95,16 +109,34 @@ test('there is no return without the safety record of that launch', async () => 
   assert.match((await run('genesis relaunch first.json')).stderr, /RELAUNCH_REFUSED: the key could sign twice/);
 });
 
+test("a record that stayed behind must not replace the remote signer's", async () => {
+  const { layout, run, relaunch } = await launchedHome();
+  setConfig(layout, REMOTE);
+  await relaunch('second.json');
+  assert.match((await run('genesis relaunch first.json')).stderr, /RELAUNCH_REFUSED.*Never overwrite.*is newer/);
+});
+
 test('a genesis file that was replaced by hand is named as the cause', async () => {
-  const { layout, run, relaunch, replaceByHand, signedHeight } = await launchedHome();
+  const { layout, networkId, run, replaceByHand, signedHeight } = await launchedHome();
   const causes = { 'corrected.json': /needs a new chain_id/, 'second.json': /SIGNER_RECORD_FOREIGN.*genesis relaunch/ };
   for (const [name, cause] of Object.entries(causes)) {
     replaceByHand(name);
     for (const command of ['config check', 'signer status']) assert.match((await run(command)).stderr, cause);
     assert.match((await run('status')).stdout, cause);
   }
-  await relaunch(layout.genesis);
+  assert.match((await run(`genesis relaunch ${layout.genesis}`)).stderr, /warning: .*by hand.*p2p\.peers/);
+  assert.ok(!existsSync(archiveOf(layout, networkId).genesis));
   assert.deepEqual([(await run('config check')).code, signedHeight()], [0, undefined]);
+});
+
+test('a home that cannot tell whose data it has says so, and moves once its old file is back', async () => {
+  const { layout, run, relaunch, replaceByHand } = await launchedHome(REMOTE);
+  rmSync(layout.launchHistory);
+  replaceByHand('second.json');
+  assert.match((await run('genesis relaunch second.json')).stderr, /warning: nothing was moved/);
+  replaceByHand('first.json');
+  await relaunch('second.json');
+  assert.ok(!existsSync(layout.mempoolJournal));
 });
 
 test('the warning ends once the key signs on the replaced file', async () => {
@@ -114,6 +146,14 @@ test('the warning ends once the key signs on the replaced file', async () => {
   assert.notEqual(await findLaunchProblem(layout), null);
   await sign(networkId, 10n);
   assert.equal(await findLaunchProblem(layout), null);
+});
+
+test('with a remote signer, the warning ends once the node has started', async () => {
+  const { networkId, run, sign, replaceByHand } = await launchedHome(REMOTE);
+  replaceByHand('corrected.json');
+  assert.match((await run('status')).stdout, /another genesis file/);
+  await sign(networkId, 9n);
+  assert.doesNotMatch((await run('status')).stdout, /genesis/);
 });
 
 test('after an interruption at any rename, nothing starts with the wrong record, and a repeat completes the move', async (t) => {
