@@ -19,9 +19,9 @@ const PROBLEMS = {
     "the address is a validator's signing key, which is kept on a server. Tokens that go there are not delegated",
 } as const;
 
-export type RecipientKind = keyof typeof PROBLEMS;
+type RecipientKind = keyof typeof PROBLEMS;
 
-export interface RecipientProblem {
+interface RecipientProblem {
   readonly kind: RecipientKind;
   /** Begins in lower case, and has no final full stop. */
   readonly text: string;

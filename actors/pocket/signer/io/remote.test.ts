@@ -149,7 +149,10 @@ describe('a remote signer', () => {
     const again = await client.ask('sign', voteAt(1n));
     assert.deepEqual(again.signature, signature, 'same request, same answer');
     const conflict = client.ask('sign', { ...voteAt(1n), blockHash: new Uint8Array(32) });
-    await assert.rejects(conflict, { code: 'SIGN_CONFLICT', data: { height: 1n, round: 0, step: 2, type: 2 } });
+    await assert.rejects(conflict, {
+      code: 'SIGN_CONFLICT',
+      data: { signedHeight: 1n, height: 1n, round: 0, step: 2, type: 2 },
+    });
     await assert.rejects(client.ask('sign', { ...voteAt(1n), step: STEP_COMMIT }), { code: 'SIGN_INVALID' });
     await assert.rejects(client.ask('witness', { qc: new Uint8Array([1]) }), { code: 'QC_MALFORMED' });
     assert.deepEqual(await client.ask('recognize', { ...voteAt(1n), signature }), { ok: true });
