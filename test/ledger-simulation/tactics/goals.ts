@@ -99,6 +99,8 @@ export function payroll(world: World, random: RandomSource): Tactic {
 /** Referenda own the network. A user submits one if its dry run sees no problem, and executes it after the vote. */
 export function petition(world: World, random: RandomSource): Tactic {
   function* script(): Script {
+    // The owner schedules an upgrade in block 1, and a cost is checked only for a sender's single transaction.
+    if (world.activation !== null) yield* waitUntil(world, 2n);
     yield* achieve(world, changeOf('referendum_blocks', 20, OWNER));
     yield* achieve(world, changeOf('referendum_delay_blocks', random.pick([0, 3]), OWNER));
     yield* achieve(world, { type: 'utility.MessageOwners', owner: REFERENDUM.address, signer: OWNER.address });
