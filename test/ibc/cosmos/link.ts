@@ -135,8 +135,8 @@ export interface Token {
   readonly denom: string;
 }
 
-export function ownToken({ kind, token }: User): Token {
-  return { path: kind === 'potoroo' ? 'uacme' : token, denom: token };
+export function ownToken({ path, token }: User): Token {
+  return { path, denom: token };
 }
 
 /** The voucher that the route's destination mints for a token. */

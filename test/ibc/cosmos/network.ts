@@ -10,7 +10,7 @@ import { cli } from './cli.ts';
 
 /** The blocks of a day, as the relayer counts them. */
 export const DAY_BLOCKS = 86_400_000 / ON_DEMAND.block_interval_ms;
-const GENESIS = { token: 'ACME', params: { validator_unstaking_blocks: String(4 * DAY_BLOCKS) } };
+const GENESIS = { params: { validator_unstaking_blocks: String(4 * DAY_BLOCKS) } };
 
 /** A running Potoroo network that begins without IBC. All requests go to its last node. */
 export class Network {
@@ -18,8 +18,11 @@ export class Network {
   readonly chain: TestNetwork;
   readonly url: string;
   readonly client: NodeClient;
+  /** The name of its token in packets. */
+  readonly tokenPath: string;
 
-  private constructor(chain: TestNetwork) {
+  private constructor(chain: TestNetwork, tokenPath: string) {
+    this.tokenPath = tokenPath;
     this.layout = chain.layout;
     this.chain = chain;
     this.url = chain.nodes.at(-1)!.rpc_url;
@@ -32,7 +35,9 @@ export class Network {
       mode: { script: released },
       genesis: { ...GENESIS, protocol_version: RELEASED_VERSION },
     };
-    return new Network(await TestNetwork.start(directory, { validators, genesis: GENESIS, ...older }));
+    // The release cannot name its token.
+    const options = older || { genesis: { ...GENESIS, token: 'ACME' } };
+    return new Network(await TestNetwork.start(directory, { validators, ...options }), older ? 'upokt' : 'uacme');
   }
 
   async advance(blocks = 1): Promise<void> {

@@ -12,6 +12,8 @@ export interface User {
   readonly address: string;
   /** The chain's own token. */
   readonly token: string;
+  /** Its name in packets. */
+  readonly path: string;
   /** Includes the fees that the user has paid, so that only moved tokens change it. */
   balance(denom: string): Promise<bigint>;
   /** Resolves when the user's chain has committed the transfer. */
@@ -27,6 +29,7 @@ export function potorooUser(network: Network, { address, path }: KeyInfo): User 
     chain: 'potoroo',
     address: addressToBech32(address),
     token: NATIVE_DENOM,
+    path: network.tokenPath,
     advance: () => network.advance(),
     async balance(denom) {
       for await (const one of network.client.tokenBalances(address)) {
@@ -45,5 +48,14 @@ export function potorooUser(network: Network, { address, path }: KeyInfo): User 
 }
 
 export function cosmosUser({ chain, address, balance, transfer }: CosmosPeer): User {
-  return { kind: 'cosmos', chain: chain.name, address, token: 'uatom', balance, transfer, advance: () => chain.wake() };
+  return {
+    kind: 'cosmos',
+    chain: chain.name,
+    address,
+    token: 'uatom',
+    path: 'uatom',
+    balance,
+    transfer,
+    advance: () => chain.wake(),
+  };
 }

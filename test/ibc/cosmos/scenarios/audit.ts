@@ -31,7 +31,7 @@ export async function auditWorld(world: World, checker: string): Promise<void> {
     }
   });
 
-  await stepWithEach(world, 'the escrow of uACME equals the vouchers for it', async ({ links, potoroo }) => {
+  await stepWithEach(world, 'the escrow of our token equals the vouchers for it', async ({ links, potoroo }) => {
     for (const link of links) {
       const { from, to, sent, received } = outbound(link.from(potoroo.user));
       const escrow = summary.escrows.find((one) => one.channel_id === from.channel && one.denom === sent.denom);

@@ -10,11 +10,14 @@ export async function testRateLimits(world: World): Promise<void> {
     await withLimit(network, leg, () => exceedInflow(leg));
     await deliver(homebound(leg), 60n);
   });
-  await stepWithEach(world, 'uACME leaves and returns only within its limits', async ({ links, potoroo }) => {
+  await stepWithEach(world, 'our token leaves and returns only within its limits', async ({ links, potoroo }) => {
     const leg = outbound(links[0].from(potoroo.user));
     await withLimit(network, homebound(leg), async () => {
       await deliver(leg, 200n);
-      await assert.rejects(send(leg, 1n), /lets only 0 uacme leave now\. Send less, or wait about/);
+      await assert.rejects(
+        send(leg, 1n),
+        new RegExp(`lets only 0 ${leg.sent.path} leave now\\. Send less, or wait about`),
+      );
       await exceedInflow(homebound(leg));
     });
     await deliver(homebound(leg), 140n);

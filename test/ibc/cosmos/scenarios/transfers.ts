@@ -8,13 +8,13 @@ import { type Pair, stepWithEach, type World } from '../world.ts';
 const MEMO = '{"note":"<a> & \\"b\\" ü \u2028 🦘"}';
 
 export async function testTransfers(world: World): Promise<void> {
-  await stepWithEach(world, 'uACME and uatom arrive as vouchers', async (pair) => {
+  await stepWithEach(world, 'both tokens arrive as vouchers', async (pair) => {
     for (const leg of legsOf(pair)) await deliver(leg, 1_000n, { memo: MEMO });
   });
   await stepWithEach(world, 'errors and timeouts refund tokens and vouchers, in both directions', async (pair) => {
     for (const leg of legsOf(pair)) await refund([leg, homebound(leg)]);
   });
-  await stepWithEach(world, 'the vouchers return as uACME and uatom, also to a receiver in hex', async (pair) => {
+  await stepWithEach(world, 'the vouchers return as the original tokens, also to a receiver in hex', async (pair) => {
     for (const leg of legsOf(pair).map(homebound)) {
       const { kind, address } = leg.to.user;
       await deliver(leg, 1_000n, { receiver: kind === 'potoroo' ? addressToHex(address) : address });
