@@ -11,7 +11,11 @@ import { govern } from './commands.ts';
 /** Switches a validator to two phases while its remote signer runs a release without them. */
 export async function switchWithOutdatedSigner(context: ScenarioContext, bin: string): Promise<void> {
   const directory = join(context.directory, 'outdated-signer');
-  const network = await TestNetwork.create(directory, { genesis: { protocol_version: RULES_SINCE.twoPhases - 1 } });
+  // A replica ends a failed round. A leader alone would wait for the empty interval, which is long here (rule P11).
+  const network = await TestNetwork.create(directory, {
+    validators: 2,
+    genesis: { protocol_version: RULES_SINCE.twoPhases - 1 },
+  });
   const signer = await MovedSigner.from(network.home(1), join(directory, 'signer'), bin);
   const stop = () => Promise.all([network.stop(), signer.process.end()]);
   context.defer(stop);
@@ -22,7 +26,7 @@ export async function switchWithOutdatedSigner(context: ScenarioContext, bin: st
     return (await network.client(1).call(listBlocks, { per_page: 1, sort: 'desc' })).blocks[0]!.round;
   };
 
-  await network.control('start', 1);
+  await network.control('start', ...network.numbers);
   await network.advance();
   assert.equal(await reports(/SIGNER_OUTDATED/), false);
   const upgrade = await govern(network, network.layout.ownerKey, 'upgrade', String(RULES_SINCE.twoPhases), 'next');
