@@ -90,6 +90,6 @@ export async function govern(network: LocalNetwork): Promise<void> {
   assert.match(output, /would succeed$/m);
   assert.match(output, new RegExp(`^protocol_version +${LATEST_VERSION}$`, 'm'));
   assert.match(output, /^max_state_bytes +2147483648 .*^message_send_fee +20000 /ms);
-  assert.equal(output.match(/committed at height/g)?.length, 4);
+  assert.equal(output.match(/committed at height/g)?.length, 5);
   assert.equal(network.status.governance?.owner, join(network.directory, 'owner.json'));
 }

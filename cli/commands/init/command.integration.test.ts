@@ -203,7 +203,7 @@ describe('potoroo genesis', () => {
     );
     assert.match(
       (await run(other, ...flags, '--owner', account.slice(0, 42), '--protocol-version', '1')).stderr,
-      /^warning: a signing key is the output address.*\nwarning: an output address has too little for the fees.*\n$/,
+      /^warning: 5e9c4ab5.*like Ethereum's.*\nwarning: a signing key is the output address.*\nwarning: an output address has too little for the fees.*\n$/,
     );
     const { params } = readGenesis(other).genesis;
     assert.deepEqual([params.has('protocol_version'), [...params.values()].includes(DEFAULT_OWNER)], [false, false]);

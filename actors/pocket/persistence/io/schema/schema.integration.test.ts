@@ -26,6 +26,8 @@ const CHANGED: readonly string[] = [
   'v_accounts',
   // It unpacks headers.
   'v_blocks',
+  // The network's own token can have another path.
+  ...['v_ibc_escrows', 'v_vouchers', 'vouchers_of'],
   // They skip the old versions of the progress.
   ...['account_rows', 'unfilled_balance'],
   // A transaction can have several payees.
