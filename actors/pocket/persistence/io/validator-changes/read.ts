@@ -25,7 +25,7 @@ export interface ChangeRow extends HeaderRow {
 export function readChangeRows(sql: Sql, from: bigint, count = PAGE.count): Promise<ChangeRow[]> {
   return sql<ChangeRow[]>`
     select height, header, commit_qc as "commitQc", validators,
-      (select n.header from v_blocks n where n.height = c.height + 1 and sha256(n.header) = decode(n.hash, 'hex')) as child,
+      (select h from block n, unpack_header(n.header) h where n.height = c.height + 1 and sha256(h) = n.hash) as child,
       height < coalesce((select height from beginning), 0) as "isPruned"
     from (
       select *, row_number() over (order by height) as position,
