@@ -78,7 +78,7 @@ test('a holder of 33 % gains no reward by timestamps, pausing or stuffing blocks
   };
   const passive = await shareWith();
   assert.ok(Math.abs(passive - 0.33) < 0.04);
-  // A timestamp moves a release by a few blocks, whose proposers differ by chance.
+  // A timestamp shifts a payout by a few blocks, whose proposers are drawn at random.
   for (const tactic of ['stamp-ahead', 'stamp-behind'] as const)
     assert.ok((await shareWith(tactic)) < passive + 0.002, tactic);
   for (const tactic of ['steer', 'stuff'] as const) assert.ok((await shareWith(tactic)) < passive, tactic);
