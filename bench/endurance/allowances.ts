@@ -117,7 +117,3 @@ export const ALLOWANCES: readonly Allowance[] = [
     reason: 'A line for each block. The operator rotates the log',
   },
 ];
-
-export function allowanceOf(kind: Kind, name: string): Allowance | undefined {
-  return ALLOWANCES.find((one) => one.kind === kind && one.name === name);
-}

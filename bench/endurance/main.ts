@@ -1,21 +1,24 @@
-/** Runs a network for an hour under a mixed load, and fails if anything grows without a stated limit. */
+/** Runs a network under load for an hour or a number of blocks, and fails if anything grows without a stated limit. */
 
 import { collectSamples, LONG_RUN_OPTIONS } from '../long-run/run.ts';
 import { writeResult } from '../support/measure.ts';
 import { parseOptions } from '../support/options.ts';
 import { formatReport } from './markdown.ts';
 import { runEndurance } from './run.ts';
-import type { Sample } from './sample.ts';
+import { progressOf, type Sample, type Settings } from './sample.ts';
 import { judge } from './verdict.ts';
 
 /** In a shorter run, caches are still filling in the second half. */
 const COMPLETE_SECONDS = 3_600;
+const COMPLETE_BLOCKS = 100_000;
 const PROGRESS_SECONDS = 60;
 
+const seeksLeaks = process.argv.some((argument) => /^--blocks(=|$)/.test(argument));
 const { out, from, ...settings } = parseOptions({
   ...LONG_RUN_OPTIONS,
   /** The block interval in ms. */
   interval: 200,
+  ...(seeksLeaks && { blocks: COMPLETE_BLOCKS, validators: 1, interval: 1 }),
 });
 
 const shownProblems = new Set<string>();
@@ -33,21 +36,26 @@ function printProgress({ at_s, work, problems }: Sample): void {
   print(totals.join(', '));
 }
 
+function nameOf({ blocks }: Settings): string {
+  return blocks ? 'endurance-blocks' : 'endurance';
+}
+
 /** @returns the exit code */
 function conclude(samples: readonly Sample[]): number {
   const recorded = samples[0]!.settings;
   const verdict = judge(samples);
   const text = formatReport(recorded, verdict);
-  const isFinished = verdict.length_s >= recorded.seconds;
-  if (isFinished && recorded.seconds >= COMPLETE_SECONDS) {
-    writeResult(out, 'endurance', { settings: recorded, ...verdict }, text);
+  const isFinished = progressOf(samples.at(-1)!) >= 1;
+  const isComplete = recorded.blocks ? recorded.blocks >= COMPLETE_BLOCKS : recorded.seconds >= COMPLETE_SECONDS;
+  if (isFinished && isComplete) {
+    writeResult(out, nameOf(recorded), { settings: recorded, ...verdict }, text);
   } else {
     process.stdout.write(text);
-    process.stderr.write(`The run was ${isFinished ? 'shorter than an hour' : 'interrupted'}, so it has no result.\n`);
+    process.stderr.write(`The run was ${isFinished ? 'too short' : 'interrupted'}, so it has no result.\n`);
   }
   process.stderr.write(`faults: ${verdict.faults.length}\n`);
   return isFinished && verdict.faults.length === 0 ? 0 : 1;
 }
 
 const record = (file: string, stop: AbortController) => runEndurance(settings, file, stop, printProgress);
-process.exitCode = conclude(await collectSamples<Sample>('endurance', { out, from }, record));
+process.exitCode = conclude(await collectSamples<Sample>(nameOf(settings), { out, from }, record));

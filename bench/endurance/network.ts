@@ -4,15 +4,21 @@ import { homeLayout } from '../../actors/home-layout.ts';
 import { type LocalnetLayout, localnetLayout } from '../../local-network/files.ts';
 import type { Localnet } from '../../local-network/localnet.ts';
 import { withLocalnet } from '../../local-network/open.ts';
+import type { NetworkOptions } from '../../local-network/setup/network.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { BIN } from '../../test/support/command.ts';
+import { BIN, until } from '../../test/support/command.ts';
 import { editConfig } from '../../test/support/edit-config.ts';
 import type { Settings } from './sample.ts';
+import type { Tally } from './tally.ts';
 
 export const ETHEREUM_SERVICE = '0021';
 /** A new node syncs from a snapshot once the chain is longer. */
 export const SNAPSHOT_THRESHOLD_BLOCKS = 200;
 
+/** The load begins at this height, when every role has a session. */
+const FIRST_HEIGHT = 5;
+/** Enough for the default replay window and two snapshots. */
+const PLAIN_RETENTION_BLOCKS = 2_000;
 const PRELOAD = new URL('./collect-garbage.js', import.meta.url);
 /** History and replay window are full after 500 blocks, and so have turned over many times by the second half. */
 const DATABASE = { retention: 500, snapshot_interval_blocks: 150 };
@@ -35,29 +41,58 @@ const PARAMS = {
   gateway_unstaking_blocks: '300',
 };
 
+type Use = (network: Localnet, layout: LocalnetLayout) => Promise<void>;
+
 /**
- * Runs `use` on a new network of validators with all relay roles, and one full node, which is the last.
+ * Runs `use` on validators with all relay roles, whose threads collect their garbage every minute.
  * @param backendUrl serves ETHEREUM_SERVICE
- * @param onExit is told when a node exits by itself
  */
-export function withNetwork(
+export function withRelayNetwork(settings: Settings, backendUrl: string, tally: Tally, use: Use): Promise<void> {
+  // The nodes inherit this process's environment.
+  process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import ${PRELOAD}`;
+  const genesis = { tx_window_blocks: TX_WINDOW_BLOCKS, params: PARAMS };
+  return withNetwork(
+    settings,
+    { options: { services: { [ETHEREUM_SERVICE]: backendUrl } }, genesis, configure },
+    tally,
+    use,
+  );
+}
+
+/** Runs `use` on nodes with their defaults, except that they prune. */
+export function withPlainNetwork(settings: Settings, tally: Tally, use: Use): Promise<void> {
+  const prune = (home: string): void =>
+    editConfig(homeLayout(home), (config) => ({
+      ...config,
+      database: { ...config.database, retention: PLAIN_RETENTION_BLOCKS },
+    }));
+  return withNetwork(settings, { options: { relays: false }, genesis: {}, configure: prune }, tally, use);
+}
+
+/** Runs `use` on a new network with one full node, which is the last. */
+function withNetwork(
   { validators, interval }: Settings,
-  backendUrl: string,
-  onExit: (text: string) => void,
-  use: (network: Localnet, layout: LocalnetLayout) => Promise<void>,
+  setup: { options: NetworkOptions; genesis: object; configure: (home: string) => void },
+  tally: Tally,
+  use: Use,
 ): Promise<void> {
   const directory = temporaryDirectory();
   const layout = localnetLayout(join(directory, 'network'));
   const genesis = join(directory, 'genesis.json');
-  const intervals = { block_interval_ms: interval, empty_block_interval_ms: interval };
-  writeFileSync(genesis, JSON.stringify({ ...intervals, tx_window_blocks: TX_WINDOW_BLOCKS, params: PARAMS }));
-  const options = { validators, fullNodes: 1, genesis, services: { [ETHEREUM_SERVICE]: backendUrl } };
-  const note = (text: string): void => (text.includes(' exited ') ? onExit(text) : undefined);
-  // The nodes inherit this process's environment.
-  process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import ${PRELOAD}`;
+  writeFileSync(
+    genesis,
+    JSON.stringify({ block_interval_ms: interval, empty_block_interval_ms: interval, ...setup.genesis }),
+  );
+  const options = { validators, fullNodes: 1, genesis, ...setup.options };
+  const note = (detail: string): void =>
+    detail.includes(' exited ') ? tally.report({ what: 'A node exited', detail }) : undefined;
   return withLocalnet(layout, options, { script: BIN, note }, async (network) => {
-    for (const { home } of network.status.nodes) configure(home);
+    for (const { home } of network.status.nodes) setup.configure(home);
     await network.start();
+    for (const { number } of network.status.nodes) {
+      const { observer } = network.member(number);
+      await until('the first blocks', async () => ((await observer.height()) ?? 0) >= FIRST_HEIGHT);
+    }
     await use(network, layout);
   });
 }

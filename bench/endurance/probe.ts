@@ -10,7 +10,7 @@ import { dataOf, memoryOf, type ProcessSample, processSample, serverOf } from '.
 import { parseExposition } from '../support/exposition.ts';
 import { measureFiles, namesIn } from '../support/files.ts';
 import type { ProcessTable } from '../support/processes.ts';
-import { listeners } from '../support/resource-usage.ts';
+import { anonymousMb, listeners } from '../support/resource-usage.ts';
 import type { Gauges, Problem, Work } from './sample.ts';
 
 /** The work that a node counts itself: its metric, and the `state` label if it has one. */
@@ -29,7 +29,7 @@ export interface Reading {
   readonly problems: readonly Problem[];
 }
 
-/** Measures one validator. */
+/** Measures one node. */
 export class Probe {
   readonly #node: NodeStatus;
   readonly #client: NodeClient;
@@ -60,7 +60,7 @@ export class Probe {
     const gauges: Gauges = {
       heap: byName(actors, ({ live_heap_bytes }) => megabytes(live_heap_bytes ?? null)),
       external: byName(actors, ({ external_bytes }) => megabytes(external_bytes)),
-      memory: byName(processes, memoryOf),
+      memory: { ...byName(processes, memoryOf), 'node without file pages': anonymousMb(node.pid!) },
       descriptors: byName(processes, countDescriptors),
       threads: byName(processes, ({ threads }) => threads),
       files: byName(files, ({ bytes }) => megabytes(bytes)),

@@ -1,58 +1,88 @@
 import { cpus } from 'node:os';
 import { homeLayout } from '../../actors/home-layout.ts';
 import { EthereumBackend } from '../../actors/pocket/gateway/testing/ethereum-backend.ts';
+import type { NodeStatus } from '../../local-network/files.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { until } from '../../test/support/command.ts';
 import { recordSamples } from '../long-run/sample-file.ts';
 import { ProcessTable } from '../support/processes.ts';
-import { MixedLoad } from './load.ts';
 import { LogWatcher } from './logs.ts';
-import { withNetwork } from './network.ts';
+import { withPlainNetwork, withRelayNetwork } from './network.ts';
+import { NodeLoad } from './node-load.ts';
 import { Probe } from './probe.ts';
 import { keepRejoining } from './rejoin.ts';
-import type { Sample, Settings, Work } from './sample.ts';
+import { RelayLoad } from './relay-load.ts';
+import { progressOf, type Sample, type Settings, type Work } from './sample.ts';
 import { Tally } from './tally.ts';
 
-/** The load begins at this height, when every role has a session. */
-const FIRST_HEIGHT = 5;
+/** A run ends early once a node has had no block for this long. */
+const STALL_SECONDS = 300;
 
-/** Runs the network under load, and records samples until the time is up or `stop` aborts. */
-export async function runEndurance(
+/** Samples `nodes` until the run ends, and then waits for the loads. */
+type Watch = (
+  nodes: readonly NodeStatus[],
+  logs: readonly LogWatcher[],
+  loads: readonly Promise<void>[],
+) => Promise<void>;
+
+/** Runs the network under load, and records samples until the run is finished or `stop` aborts. */
+export function runEndurance(
   settings: Settings,
   file: string,
   stop: AbortController,
   onSample: (sample: Sample) => void,
 ): Promise<void> {
   const tally = new Tally(stop.signal);
+  const watch: Watch = async (nodes, logs, loads) => {
+    const probes = nodes.map((node) => new Probe(node));
+    let advanced = { blocks: 0, atSeconds: 0 };
+    try {
+      await recordSamples(file, settings.every, stop.signal, async (atSeconds) => {
+        for (const watcher of logs) tally.report(...watcher.read());
+        const sample = { settings, at_s: atSeconds, ...(await measure(probes, tally)) };
+        const { blocks = 0 } = sample.work;
+        if (blocks > advanced.blocks) advanced = { blocks, atSeconds };
+        if (progressOf(sample) >= 1 || atSeconds - advanced.atSeconds > STALL_SECONDS) stop.abort();
+        onSample(sample);
+        return sample;
+      });
+    } finally {
+      stop.abort();
+      await Promise.all([...loads, ...probes.map((probe) => probe.close())]);
+    }
+  };
+  return (settings.blocks ? runPlain : runMixed)(settings, tally, watch);
+}
+
+async function runMixed(settings: Settings, tally: Tally, watch: Watch): Promise<void> {
   const deferred: (() => unknown)[] = [];
   const backend = await new EthereumBackend().start({
     directory: temporaryDirectory(),
     defer: (close) => void deferred.push(close),
   });
-  const onExit = (detail: string): void => tally.report({ what: 'A node exited', detail });
   try {
-    await withNetwork(settings, backend.url, onExit, async (network, layout) => {
-      await until('the first blocks', async () => (await network.topHeight()) >= FIRST_HEIGHT);
+    await withRelayNetwork(settings, backend.url, tally, (network, layout) => {
       const { status } = network;
-      const logs = status.nodes.map(({ number, home }) => new LogWatcher(`node ${number}`, homeLayout(home).logs));
-      const probes = status.nodes.slice(0, settings.validators).map((node) => new Probe(node));
-      const loads = [new MixedLoad(status, layout, backend, tally).run(), keepRejoining(network, logs.at(-1)!, tally)];
-      try {
-        await recordSamples(file, settings.every, stop.signal, async (atSeconds) => {
-          for (const watcher of logs) tally.report(...watcher.read());
-          const sample = { settings, at_s: atSeconds, ...(await measure(probes, tally)) };
-          if (atSeconds >= settings.seconds) stop.abort();
-          onSample(sample);
-          return sample;
-        });
-      } finally {
-        stop.abort();
-        await Promise.all([...loads, ...probes.map((probe) => probe.close())]);
-      }
+      const validators = status.nodes.slice(0, settings.validators);
+      const logs = status.nodes.map(watchLogs);
+      return watch(validators, logs, [
+        new NodeLoad(validators, layout, tally).run(),
+        new RelayLoad(status, backend, tally).run(),
+        keepRejoining(network, logs.at(-1)!, tally),
+      ]);
     });
   } finally {
     await Promise.all(deferred.map((close) => close()));
   }
+}
+
+function runPlain(settings: Settings, tally: Tally, watch: Watch): Promise<void> {
+  return withPlainNetwork(settings, tally, ({ status: { nodes } }, layout) =>
+    watch(nodes, nodes.map(watchLogs), [new NodeLoad(nodes, layout, tally).runWithFixedAccounts()]),
+  );
+}
+
+function watchLogs({ number, home }: NodeStatus): LogWatcher {
+  return new LogWatcher(`node ${number}`, homeLayout(home).logs);
 }
 
 async function measure(probes: readonly Probe[], tally: Tally): Promise<Omit<Sample, 'settings' | 'at_s'>> {

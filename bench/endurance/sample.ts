@@ -14,12 +14,13 @@ export const KINDS = {
 } as const;
 export type Kind = keyof typeof KINDS;
 
-/** The values of one validator, by kind and name. Null means not measured, and an absent name means 0. */
+/** The values of one node, by kind and name. Null means not measured, and an absent name means 0. */
 export type Gauges = Readonly<Record<Kind, Readonly<Record<string, number | null>>>>;
 
 /** The parts of the load, and what each one counts. */
 export const WORK = {
   blocks: 'Blocks',
+  transfers: 'Transfers among a fixed set of accounts',
   accounts: 'Transfers to new accounts',
   expiring: 'Transfers that expire soon after their block',
   expired: 'Expired transfers that were rejected',
@@ -29,8 +30,8 @@ export const WORK = {
   subscriptions: 'Subscriptions to a node',
   relayed_subscriptions: 'Subscriptions through the gateway',
   queries: 'API queries',
-  pruned: 'Pruned blocks, at the validator with the fewest',
-  snapshot_height: 'Height of the latest snapshot, at the validator with the oldest',
+  pruned: 'Pruned blocks, at the node with the fewest',
+  snapshot_height: 'Height of the latest snapshot, at the node with the oldest',
   rejoins: 'Rejoins of the full node after a stop',
   restores: 'Rejoins of the wiped full node from a snapshot',
 } as const;
@@ -39,6 +40,8 @@ export type Work = keyof typeof WORK;
 /** The options of a run. */
 export interface Settings {
   readonly seconds: number;
+  /** Selects the search for leaks, which ends at this height. */
+  readonly blocks?: number;
   readonly validators: number;
   readonly interval: number;
   readonly every: number;
@@ -54,6 +57,7 @@ export interface Sample {
   readonly machine_cpu_s: number;
   /** Totals so far. */
   readonly work: Readonly<Partial<Record<Work, number>>>;
+  /** In the search for leaks, the full node follows them. */
   readonly validators: readonly Gauges[];
   /** Restarts, warnings and failed requests since the previous sample. */
   readonly problems: readonly Problem[];
@@ -63,4 +67,9 @@ export interface Problem {
   /** Equal for repetitions of the same problem. */
   readonly what: string;
   readonly detail: string;
+}
+
+/** The share of the run that is done. */
+export function progressOf({ settings: { blocks, seconds }, at_s, work }: Sample): number {
+  return blocks ? (work.blocks ?? 0) / blocks : at_s / seconds;
 }

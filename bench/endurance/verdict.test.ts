@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '../../runtime/random.ts';
 import { formatReport } from './markdown.ts';
+import { rulesOf } from './rules.ts';
 import { type Gauges, KINDS, type Kind, type Sample, WORK } from './sample.ts';
 import { judge } from './verdict.ts';
 
@@ -135,6 +136,28 @@ test('a load that stops and a problem at any time are faults, and the report sho
 
 test('a run that was interrupted after one sample has a report, and does not pass', () => {
   const verdict = judge(hour('heap', 'p2p', () => 1).slice(0, 1));
-  assert.equal(verdict.faults.length, Object.keys(WORK).length);
+  assert.equal(verdict.faults.length, rulesOf(SETTINGS).work.length);
   assert.doesNotMatch(formatReport(SETTINGS, verdict), /NaN|undefined/);
+});
+
+test('in a run of blocks, memory may rise by 2 % from the third quarter of the blocks to the last', () => {
+  const faultsWith = (memory: (blocks: number) => number) => {
+    // The machine gets faster, so that quarters of the time differ from those of the blocks.
+    const heightAt = (seconds: number) => 100_000 * (seconds / 3_600) ** 2;
+    const samples = hour('memory', 'node', (s) => memory(heightAt(s)) + 50 * sawtooth(50, s)).map((one) => ({
+      ...one,
+      settings: { ...SETTINGS, blocks: 100_000 },
+      work: { ...one.work, blocks: heightAt(one.at_s), relays: 0, rejoins: 0 },
+    }));
+    return judge(samples).faults;
+  };
+  assert.deepEqual(
+    faultsWith((blocks) => 300 + Math.min(blocks, 50_000) / 500),
+    [],
+  );
+  assert.deepEqual(
+    faultsWith((blocks) => 300 + blocks / 5_000),
+    [],
+  );
+  assert.match(faultsWith((blocks) => 300 + blocks / 3_000).join(), /^Memory of processes, node, node 2: rose by/);
 });

@@ -1,7 +1,7 @@
 import { percentile } from '../../local-network/report.ts';
 import { fitSlope, type Point, type Slope } from '../support/slope.ts';
-import { allowanceOf, NOISE } from './allowances.ts';
-import { KINDS, type Kind, type Problem, type Sample, WORK, type Work } from './sample.ts';
+import { rulesOf } from './rules.ts';
+import { KINDS, type Kind, type Problem, progressOf, type Sample, WORK, type Work } from './sample.ts';
 
 /** The floor of a stretch of samples. Unlike the minimum, it ignores a single dip. */
 const FLOOR_PERCENT = 10;
@@ -11,13 +11,13 @@ const HOUR_SECONDS = 3_600;
 /** If other programs take this many more cores at the end, blocks are slower for that reason alone. */
 const DISTURBING_CORES = 0.2;
 
-/** One value of one validator in the second half of the run, in the unit of its kind. */
+/** One value of one node in the second half of the run, in the unit of its kind. */
 export interface Trend {
   readonly kind: Kind;
   readonly name: string;
   /** From 1. */
   readonly node: number;
-  /** The floors of the first and the last third. */
+  /** The floors of the first and the last stretch. */
   readonly from: number;
   readonly to: number;
   readonly max: number;
@@ -42,13 +42,13 @@ export interface Verdict {
 /** Judges growth in the second half of the run, work in its last quarter, and problems in all of it. */
 export function judge(samples: readonly Sample[]): Verdict {
   const [first, last] = [samples[0]!, samples.at(-1)!];
-  const since = (share: number): Sample[] => samples.filter(({ at_s }) => at_s >= share * last.at_s);
-  const work = (Object.keys(WORK) as Work[]).map((part) => ({
+  const since = (share: number): Sample[] => samples.filter((one) => progressOf(one) >= share * progressOf(last));
+  const work = rulesOf(first.settings).work.map((part) => ({
     part,
     total: last.work[part] ?? 0,
     last_quarter: workBetween(since(3 / 4)[0]!, last, part),
   }));
-  const [early, late] = thirdsOf(since(1 / 2));
+  const [early, late] = endsOf(since(1 / 2));
   const disturbed = otherCores(late) - otherCores(early) > DISTURBING_CORES;
   const trends = findTrends(since(1 / 2)).map((one) =>
     disturbed && one.kind === 'block' ? { ...one, fault: null } : one,
@@ -69,10 +69,11 @@ export function judge(samples: readonly Sample[]): Verdict {
   };
 }
 
-/** The first and the last third. */
-function thirdsOf(samples: readonly Sample[]): [Sample[], Sample[]] {
-  const length = Math.ceil(samples.length / 3);
-  return [samples.slice(0, length), samples.slice(-length)];
+/** The first and the last stretch. */
+function endsOf(half: readonly Sample[]): [Sample[], Sample[]] {
+  const [from, to] = [progressOf(half[0]!), progressOf(half.at(-1)!)];
+  const length = (to - from) / rulesOf(half[0]!.settings).stretches;
+  return [half.filter((one) => progressOf(one) <= from + length), half.filter((one) => progressOf(one) >= to - length)];
 }
 
 /** The floor of the CPU cores that other programs used. */
@@ -123,15 +124,16 @@ function trendOf(half: readonly Sample[], kind: Kind, name: string, node: number
       const value = gauges?.[name];
       return gauges === undefined || value === null ? [] : { x: at_s / HOUR_SECONDS, y: value ?? 0 };
     });
-  const [first, last] = thirdsOf(half);
+  const [first, last] = endsOf(half);
   const [early, late] = [pointsOf(first), pointsOf(last)];
   const [from, to] = [floorOf(early), floorOf(late)];
   const points = pointsOf(half);
   const max = Math.max(0, ...points.map(({ y }) => y));
-  const { rate, step = 0, limit } = allowanceOf(kind, name) ?? {};
+  const { allowances, noise } = rulesOf(half[0]!.settings);
+  const { rate, step = 0, limit } = allowances.find((one) => one.kind === kind && one.name === name) ?? {};
   const explained = rate ? (rate.bytes * workBetween(first[0]!, last[0]!, rate.per)) / 1e6 : 0;
   const stepped = Math.min(step, largestStep(points));
-  const allowed = explained + stepped + NOISE[kind].amount + (NOISE[kind].share ?? 0) * from;
+  const allowed = explained + stepped + noise[kind].amount + (noise[kind].share ?? 0) * from;
   const findFault = (): string | null => {
     if (early.length === 0 || late.length === 0) return 'not measured';
     if (limit !== undefined) return max > limit ? `reached ${format(max, kind)}, above ${format(limit, kind)}` : null;

@@ -68,6 +68,11 @@ export function pssMb(pid: number): number {
   return kilobytes(readProc(`${pid}/smaps_rollup`), 'Pss');
 }
 
+/** Resident memory without the pages of files, which the kernel may reclaim and so hide a leak. */
+export function anonymousMb(pid: number): number {
+  return kilobytes(readProc(`${pid}/status`), 'RssAnon');
+}
+
 export function sumUsage(all: readonly ResourceUsage[]): ResourceUsage {
   return all.reduce(
     (a, b) => ({

@@ -1,0 +1,34 @@
+import { ALLOWANCES, type Allowance, NOISE } from './allowances.ts';
+import { type Settings, WORK, type Work } from './sample.ts';
+
+/** How a run is judged. */
+export interface Rules {
+  /** The parts of the load, which must all work until the end. */
+  readonly work: readonly Work[];
+  /** The second half is cut into this many stretches, and the floors of the first and the last are compared. */
+  readonly stretches: number;
+  readonly noise: typeof NOISE;
+  readonly allowances: readonly Allowance[];
+}
+
+const HOUR: Rules = {
+  work: (Object.keys(WORK) as Work[]).filter((part) => part !== 'transfers'),
+  stretches: 3,
+  noise: NOISE,
+  allowances: ALLOWANCES,
+};
+
+const BLOCKS: Rules = {
+  work: ['blocks', 'transfers', 'expired', 'subscriptions', 'queries', 'pruned', 'snapshot_height'],
+  stretches: 2,
+  // V8's own collections overstate a live heap by up to 2 MB.
+  noise: { ...NOISE, heap: { amount: 2 }, memory: { amount: 0, share: 0.02 } },
+  // The others are for new accounts and relays.
+  allowances: ALLOWANCES.filter(
+    ({ name, rate }) => ['database', 'write-ahead log', 'logs'].includes(name) && rate?.per !== 'accounts',
+  ),
+};
+
+export function rulesOf({ blocks }: Settings): Rules {
+  return blocks ? BLOCKS : HOUR;
+}
