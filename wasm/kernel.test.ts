@@ -1,3 +1,4 @@
+// @own-process: it shares the kernels with every later thread.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';

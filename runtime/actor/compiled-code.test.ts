@@ -1,3 +1,4 @@
+// @own-process: it sets a global variable.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledOf, isIntegration } from './select.mjs';
 
-/** A file that changes or measures its whole process gets its own. */
-const PROCESS_STATE =
-  /process\.env\S* = |assign\(process\.env|process\.(on|chdir|memoryUsage)\(|globalThis|syncBuiltinESMExports|queryObjects|shareKernels/;
+/** With this line, a file that changes or measures its whole process asks for its own. */
+const OWN_PROCESS = /^\/\/ @own-process\b/m;
 const MODULE = /^(actors\/pocket\/[^/]+|(actors|test)\/[^/]+|[^/]+)/;
 
 /** A unit file joins the first group that matches. Apart from `runtime`, the groups take about equally long. */
@@ -44,7 +43,7 @@ export function shareProcesses(files, directory) {
   const { groupOf, most } = files.some(isIntegration) ? INTEGRATION : UNIT;
   const groups = new Map();
   for (const file of files) {
-    const name = PROCESS_STATE.test(readFileSync(compiledOf(file), 'utf8')) ? file : groupOf(file);
+    const name = OWN_PROCESS.test(readFileSync(file, 'utf8')) ? file : groupOf(file);
     groups.set(name, [...(groups.get(name) ?? []), file]);
   }
   return [...groups].flatMap(([name, all]) => {

@@ -1,3 +1,4 @@
+// @own-process: it counts all promises.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { queryObjects } from 'node:v8';

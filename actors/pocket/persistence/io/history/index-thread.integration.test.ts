@@ -1,3 +1,4 @@
+// @own-process: it watches every new thread.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from '../../../../../test/support/command.ts';
