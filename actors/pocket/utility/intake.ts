@@ -1,12 +1,11 @@
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { concatBytes } from '../../../wasm/slices.ts';
 import { type ByteList, countItems } from '../chain/encoding/byte-list.ts';
-import { HASH_BYTES } from '../chain/encoding/sizes.ts';
 import { encodedWeight } from '../chain/transactions/weight.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
 import type { GossipIntake } from './gossip-intake.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
-import { MAX_SUBMITTED, type SubmitReply } from './protocol.ts';
+import { MAX_SUBMITTED, type SubmitReply, sliceReply } from './protocol.ts';
 
 /** The weight of a full submission queue: about a second of work, which is far less than the request's deadline. */
 const MAX_WAITING = 40_000;
@@ -189,14 +188,10 @@ export class Intake {
 }
 
 /** Gives each submission its part of the batch's reply. */
-function answer(submissions: readonly Submission[], { hashes, refusals }: SubmitReply): void {
+function answer(submissions: readonly Submission[], reply: SubmitReply): void {
   let first = 0;
   for (const { count, resolve } of submissions) {
-    const own = refusals.filter(({ index }) => index >= first && index < first + count);
-    resolve({
-      hashes: hashes.subarray(first * HASH_BYTES, (first + count) * HASH_BYTES),
-      refusals: own.map(({ index, code, message }) => ({ index: index - first, code, message })),
-    });
+    resolve(sliceReply(reply, first, count));
     first += count;
   }
 }

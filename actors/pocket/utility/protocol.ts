@@ -2,6 +2,7 @@ import { defineProtocol, message, request } from '../../../runtime/messaging/pro
 import type { BeaconProof } from '../chain/blocks/block.ts';
 import type { ByteList } from '../chain/encoding/byte-list.ts';
 import { type HashList, hexHashes } from '../chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '../chain/encoding/sizes.ts';
 import type { Charges } from '../chain/transactions/charges.ts';
 
 /** The most `dryRun` requests that may be in flight. */
@@ -38,6 +39,16 @@ export function submitResults({ hashes, refusals }: SubmitReply): SubmitResult[]
   const results = hexHashes(hashes).map((hash) => ({ code: 0, hash, message: '' }));
   for (const { index, code, message } of refusals) results[index] = { code, hash: results[index]!.hash, message };
   return results;
+}
+
+/** The part of a reply that concerns `count` transactions from position `start` on. */
+export function sliceReply({ hashes, refusals }: SubmitReply, start: number, count: number): SubmitReply {
+  return {
+    hashes: hashes.subarray(start * HASH_BYTES, (start + count) * HASH_BYTES),
+    refusals: refusals
+      .filter(({ index }) => index >= start && index < start + count)
+      .map((refusal) => ({ ...refusal, index: refusal.index - start })),
+  };
 }
 
 /** What a transaction would do as the first of the next block. */

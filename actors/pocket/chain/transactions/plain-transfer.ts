@@ -24,7 +24,7 @@ const TYPE_URL = new TextEncoder().encode('type.googleapis.com/utility.MessageSe
 const URL_FIELD = viewOf(Uint8Array.of(0x0a, TYPE_URL.length, ...TYPE_URL));
 const URL_FIELD_BYTES = URL_FIELD.byteLength;
 
-/** Offsets from the start of the transaction. */
+/** Offsets from the start of the transaction. Stored pages depend on those of the addresses. */
 const URL_FIELD_AT = 2;
 const SEND_FIELD_AT = URL_FIELD_AT + URL_FIELD_BYTES;
 export const FROM_AT = SEND_FIELD_AT + 4;

@@ -2,6 +2,7 @@ import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
 import { copyBytes, copyWords, equalWords, type Slices, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import { FROM_AT, TO_AT } from '../../../chain/transactions/plain-transfer.ts';
 import {
   HEIGHT_BYTES,
   PARTIES_BYTES,
@@ -27,10 +28,8 @@ const DETAIL_HEAD_BYTES = 11;
 const TRANSFER = 'utility.MessageSend';
 const TRANSFER_URL = Buffer.from(`type.googleapis.com/${TRANSFER}`);
 const URL_VIEW = viewOf(TRANSFER_URL);
-/** Offsets in the bytes of a transfer. */
+/** Its offset in the bytes of a transfer. */
 const URL_AT = 4;
-const SIGNER_AT = URL_AT + TRANSFER_URL.length + 4;
-const RECIPIENT_AT = SIGNER_AT + ADDRESS_BYTES + 2;
 
 const FOREVER = 2n ** 63n - 1n;
 
@@ -122,10 +121,10 @@ function encodePage(
 /** True if a transfer has its fields at the usual offsets. A very long amount shifts them. */
 function hasUsualLayout(source: DataView, start: number, end: number, parties: DataView, index: number): boolean {
   return (
-    start + RECIPIENT_AT + ADDRESS_BYTES <= end &&
+    start + TO_AT + ADDRESS_BYTES <= end &&
     equalWords(source, start + URL_AT, URL_VIEW, 0, TRANSFER_URL.length) &&
-    equalWords(source, start + SIGNER_AT, parties, index * PARTIES_BYTES, ADDRESS_BYTES) &&
-    equalWords(source, start + RECIPIENT_AT, parties, index * PARTIES_BYTES + ADDRESS_BYTES, ADDRESS_BYTES)
+    equalWords(source, start + FROM_AT, parties, index * PARTIES_BYTES, ADDRESS_BYTES) &&
+    equalWords(source, start + TO_AT, parties, index * PARTIES_BYTES + ADDRESS_BYTES, ADDRESS_BYTES)
   );
 }
 
@@ -169,8 +168,8 @@ function decodePlain(data: Uint8Array, start: number, length: number): Content {
   copyBytes(data, start, start + URL_AT, bytes, 0);
   bytes.set(TRANSFER_URL, URL_AT);
   bytes.set(data.subarray(start + URL_AT, start + length - TRANSFER_URL.length), URL_AT + TRANSFER_URL.length);
-  const signer = bytes.subarray(SIGNER_AT, SIGNER_AT + ADDRESS_BYTES);
-  const recipient = bytes.subarray(RECIPIENT_AT, RECIPIENT_AT + ADDRESS_BYTES);
+  const signer = bytes.subarray(FROM_AT, FROM_AT + ADDRESS_BYTES);
+  const recipient = bytes.subarray(TO_AT, TO_AT + ADDRESS_BYTES);
   return { bytes, code: 0, error: '', signer, recipient, messageType: TRANSFER };
 }
 

@@ -85,13 +85,3 @@ export function resultsJson({ hashes, refusals }: SubmitReply, search?: Search):
   }
   return json;
 }
-
-/** The part of a reply that concerns `count` transactions from position `start` on. */
-export function sliceReply({ hashes, refusals }: SubmitReply, start: number, count: number): SubmitReply {
-  return {
-    hashes: hashes.subarray(start * HASH_BYTES, (start + count) * HASH_BYTES),
-    refusals: refusals
-      .filter(({ index }) => index >= start && index < start + count)
-      .map((refusal) => ({ ...refusal, index: refusal.index - start })),
-  };
-}

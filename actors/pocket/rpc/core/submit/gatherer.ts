@@ -4,9 +4,8 @@ import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import type { ByteList } from '../../../chain/encoding/byte-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import type { SubmitReply } from '../../../utility/protocol.ts';
+import { type SubmitReply, sliceReply } from '../../../utility/protocol.ts';
 import { Limiter } from '../limiter.ts';
-import { sliceReply } from './encoding.ts';
 
 /** This many transactions or bytes are worth a request of their own. */
 const LARGE_COUNT = 32;
