@@ -6,7 +6,7 @@ import type { ListLimits } from '../list.ts';
 
 /** A gossip message costs about the same at any size: unbatched gossip takes four times the CPU time. */
 export const BATCH_BYTES = 64 * 1024;
-/** The time between partial batches: the default `rpc.submit_interval_ms`. After a pause, one is due at once. */
+/** The time between partial batches, so that a trickle shares wake-ups. After a pause, one is due at once. */
 export const BATCH_DELAY_MS = 120;
 
 export interface Batch {
