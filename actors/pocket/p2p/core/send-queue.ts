@@ -1,3 +1,4 @@
+import { invariant } from '../../../../runtime/errors.ts';
 import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/formats/frame.ts';
 import { MAX_QC_BYTES } from '../../chain/consensus/consensus.ts';
 import { LENGTH_BYTES, listBytes, writeList } from '../../chain/encoding/byte-list.ts';
@@ -116,7 +117,8 @@ export class SendQueue {
   }
 
   #nextPart(): Uint8Array[] {
-    const { frame, next } = encodeFragment(this.#leaving!, this.#taken);
+    invariant(this.#leaving !== undefined, 'a fragment belongs to the message in flight');
+    const { frame, next } = encodeFragment(this.#leaving, this.#taken);
     this.#taken = next;
     this.#wasPart = true;
     return [frame];
@@ -137,7 +139,8 @@ export class SendQueue {
   }
 
   #shift(): Uint8Array {
-    const message = this.#messages[this.#first]!;
+    const message = this.#messages[this.#first];
+    invariant(message !== undefined, 'no message is taken from an empty send queue');
     this.#first++;
     this.#bytes -= message.length;
     // Compact the array only when half of it is consumed: dequeuing stays cheap and sent messages are released.

@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { FRAME_FILL_BYTES, type SendQueueLimits } from '../send-queue.ts';
 import { type Envelope, envelopeBytes } from './envelope.ts';
 
@@ -43,7 +44,8 @@ export class FairQueue {
     // A lane that has had its turn moves to the end, where this loop meets it again.
     for (const [source, lane] of this.#lanes) {
       if (smallBytes >= FRAME_FILL_BYTES) break;
-      const bytes = envelopeBytes(lane.items[0]!);
+      invariant(lane.items[0] !== undefined, 'an empty lane has no turn');
+      const bytes = envelopeBytes(lane.items[0]);
       if (bytes <= FRAME_FILL_BYTES) smallBytes += bytes;
       else if (hasRoomForLarge) hasRoomForLarge = false;
       else continue;

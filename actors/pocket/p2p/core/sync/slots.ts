@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { MAX_SERVED_BYTES } from '../sync-response.ts';
 
 interface Usage {
@@ -58,6 +59,7 @@ export class SyncSlots {
     for (const usage of slot.isValidator ? [this.#total] : [this.#total, this.#observers]) {
       usage.reads += next.reads - slot.reads;
       usage.bytes += next.bytes - slot.bytes;
+      invariant(usage.reads >= 0 && usage.reads <= LIMIT.reads, 'the reads of sync requests stay within their limit');
     }
     Object.assign(slot, next);
   }
