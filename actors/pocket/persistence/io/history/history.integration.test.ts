@@ -52,7 +52,15 @@ async function assertSameRows(queries: readonly string[], actual: string, expect
 
 const bytesOf = (n: number): string => createHash('sha256').update(String(n)).digest('hex');
 
-it('converts the rows of earlier releases, also when killed halfway, and returns the same rows', async () => {
+const SAMPLE = {
+  addresses: [0, 1, 500, 1_008, 1_090].map((n) => bytesOf(n).slice(0, 40)),
+  hashes: [700, 751, 752, 753, 754, 33_599].map(bytesOf),
+  heights: [-1, 0, 5, 44, 99],
+};
+
+/** Writes one chain of an earlier release into two new schemas: `paged` to convert, and `rows` to compare with. */
+async function createEarlierChain(): Promise<void> {
+  await sql`drop schema if exists rows, paged cascade`;
   await migrateSchema(server.url, 'rows', ROW_VERSION);
   await migrateSchema(server.url, 'paged', ROW_VERSION);
   const hash = (n: string) => `sha256((${n})::text::bytea)`;
@@ -71,10 +79,13 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
       where h % 3 > 0;
     insert into rows.account select ${account('n')}, h, case when h = 5 then 2::numeric ^ (n % 128) else n * h * (h % 4) end
       from generate_series(0, 48) h, generate_series(0, 1100) n where (n + h) % 3 > 0 and n < 800 + 7 * h;
-    create role reader; grant usage on schema paged to reader; grant select on all tables in schema paged to reader;
     ${['block', 'tx', 'account'].map((table) => `insert into paged.${table} select * from rows.${table};`).join('')}`);
+}
 
+it('keeps the views and grants of an operator, and converts nothing while a view uses an old table', async () => {
+  await createEarlierChain();
   await sql.unsafe(`
+    create role reader; grant usage on schema paged to reader; grant select on all tables in schema paged to reader;
     create view totals as select (select count(*) from paged.v_transactions) as transactions, sum(amount) from paged.v_accounts;
     grant select on totals to reader; create view on_table as select hash from paged.tx`);
   const totals = [...(await sql`select * from totals`)];
@@ -85,6 +96,16 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
   assert.equal((await sql`select from paged.migration`).length, ROW_VERSION, 'the earlier release can still open it');
   await sql`drop view on_table`;
 
+  await migrateSchema(server.url, 'paged');
+  await sql.begin('read only', async (reader) => {
+    await reader`set local role reader`;
+    assert.deepEqual([...(await reader`select * from totals`)], totals);
+    for (const query of queriesOf(SAMPLE)) await reader.unsafe(`${query.replaceAll(/[@#]/g, 'paged')} limit 1`);
+  });
+});
+
+it('converts the rows of earlier releases, also when killed halfway, and returns the same rows', async () => {
+  await createEarlierChain();
   // The second batch waits for a lock that this connection holds.
   await migrateSchema(server.url, 'paged', ROW_VERSION + 1);
   await sql.unsafe(`
@@ -103,24 +124,25 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
   const segments = await sql`select id from paged.index_segment order by id`;
   assert.deepEqual([segments.length, segments[0]?.id], [2, first?.id], 'it continued after the first batch');
 
-  const addresses = [0, 1, 500, 1_008, 1_090].map((n) => bytesOf(n).slice(0, 40));
-  const sample = { addresses, hashes: [700, 751, 752, 753, 754, 33_599].map(bytesOf), heights: [-1, 0, 5, 44, 99] };
-  const queries = queriesOf(sample);
-  await assertSameRows(queries, 'paged', 'rows');
+  await assertSameRows(queriesOf(SAMPLE), 'paged', 'rows');
+});
+
+it('pages through a converted history from any position', async () => {
+  await createEarlierChain();
+  await migrateSchema(server.url, 'paged');
   // Positions within a block, at its ends, in both segments, and beyond the chain.
   const wrongPages = await sql`
-    select a, h, i from string_to_table(${addresses.join()}, ',') a, unnest('{0,1,20,43,44,47,999999999999999}'::bigint[]) h,
+    select a, h, i from string_to_table(${SAMPLE.addresses.join()}, ',') a, unnest('{0,1,20,43,44,47,999999999999999}'::bigint[]) h,
       unnest('{0,1,340,99999999}'::int[]) i
     where array(select l from paged.latest_before(a, h, i, 50) l)::text
       <> array(select l from rows.latest_of(a, null) l where (l.height, l.index) < (h, i) limit 50)::text`;
   assert.deepEqual([...wrongPages], []);
-  await sql.begin('read only', async (reader) => {
-    await reader`set local role reader`;
-    assert.deepEqual([...(await reader`select * from totals`)], totals);
-    for (const query of queries) await reader.unsafe(`${query.replaceAll(/[@#]/g, 'paged')} limit 1`);
-  });
+});
 
-  // Pruning cuts a segment, whose rewrite takes several steps.
+it('prunes within a converted segment, whose rewrite takes several steps', async () => {
+  await createEarlierChain();
+  await migrateSchema(server.url, 'paged');
+  const [first] = await sql`select id from paged.index_segment order by id`;
   await withDatabase(server.url, 'paged', async (database) => {
     await writeBalanceCheckpoint(database, 23n);
     await database.transaction(Number.POSITIVE_INFINITY, (tx) => dropHistoryBelow(tx(), 23n));
@@ -131,7 +153,7 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
     delete from paged.block_page where height <= 23; delete from rows.tx where height <= 23;
     delete from rows.account a where exists (
       select from rows.account n where n.address = a.address and n.height > a.height and n.height <= 23)`);
-  await assertSameRows(queriesOf({ ...sample, heights: [23, 24, 48] }).slice(1), 'paged', 'rows');
+  await assertSameRows(queriesOf({ ...SAMPLE, heights: [23, 24, 48] }).slice(1), 'paged', 'rows');
 });
 
 it('returns the rows of each commit at once, while segments are merged and after a rollback', async () => {
