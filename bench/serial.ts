@@ -1,8 +1,7 @@
 import { formatSerialTimes, measureSerialTime, type SerialTime } from './cluster/comparison/serial.ts';
 import { medianOf } from './cluster/median.ts';
-import { potoroo } from './cluster/validator.ts';
 import { WORKLOAD_OPTIONS, Workload } from './cluster/workload.ts';
-import { COMPARISON_OPTIONS, chooseComparison, pairOf, SIDES } from './support/comparison.ts';
+import { COMPARISON_OPTIONS, chooseComparison, comparedSystem, pairOf, SIDES } from './support/comparison.ts';
 import { writeResult } from './support/measure.ts';
 import { parseOptions } from './support/options.ts';
 
@@ -13,7 +12,7 @@ const workload = new Workload(flags.accounts);
 const runs: SerialTime[] = [];
 for (let left = flags.runs; left > 0; left--) {
   for (const side of SIDES) {
-    const run = await measureSerialTime(side, potoroo([builds[side]]), workload);
+    const run = await measureSerialTime(side, comparedSystem([builds[side]]), workload);
     process.stderr.write(`${formatSerialTimes([run])}\n`);
     runs.push(run);
   }

@@ -1,9 +1,9 @@
 import { withNetwork } from '../cluster/network.ts';
 import { measureUnderLoad } from '../cluster/under-load.ts';
-import { type Build, potoroo } from '../cluster/validator.ts';
+import type { Build } from '../cluster/validator.ts';
 import type { ValidatorUsage } from '../cluster/window.ts';
 import { SATURATION_OPTIONS, Workload } from '../cluster/workload.ts';
-import { type Pair, pairOf, SETTLE_SECONDS, type Side } from '../support/comparison.ts';
+import { comparedSystem, type Pair, pairOf, SETTLE_SECONDS, type Side } from '../support/comparison.ts';
 import { sumByPart } from '../support/parts.ts';
 
 /** Transfers per second. */
@@ -27,13 +27,13 @@ interface Plan {
 
 /** A build's first start writes V8's code cache. Without this, only one of the builds might have to compile. */
 export function fillCodeCaches({ baseline, candidate }: Pair<Build>): Promise<void> {
-  const plan = { system: potoroo([baseline, candidate]), workload: new Workload(1), validators: 2 };
+  const plan = { system: comparedSystem([baseline, candidate]), workload: new Workload(1), validators: 2 };
   return withNetwork(plan, () => Promise.resolve());
 }
 
 /** Measures a new chain at rising loads, so that no load leaves memory or indexing to a smaller one. */
 export function measureNetwork(places: readonly Side[], { builds, workload, window }: Plan): Promise<NetworkRun> {
-  return withNetwork({ system: potoroo(places.map((side) => builds[side])), workload }, async (network) => {
+  return withNetwork({ system: comparedSystem(places.map((side) => builds[side])), workload }, async (network) => {
     const measure = async (rate: number): Promise<Phase> => {
       const run = { ...SATURATION_OPTIONS, workload, windows: [rate === 0 ? IDLE_WINDOW : window] };
       const { validators, payments_per_s = 0 } = (await measureUnderLoad(network, { rate, others: 0 }, run))[0]!;

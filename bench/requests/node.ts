@@ -6,9 +6,9 @@ import type { Client } from '../../sdk/client/client.ts';
 import type { Signer } from '../../sdk/client/signer.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { withNetwork } from '../cluster/network.ts';
-import { type Build, potoroo } from '../cluster/validator.ts';
+import type { Build } from '../cluster/validator.ts';
 import type { Workload } from '../cluster/workload.ts';
-import { SETTLE_SECONDS } from '../support/comparison.ts';
+import { comparedSystem, SETTLE_SECONDS } from '../support/comparison.ts';
 
 const WALLETS = 100;
 export const READERS = 8;
@@ -43,7 +43,7 @@ export async function withNode<T>(
   const entry = pathToFileURL(join(build.checkout, 'dist', 'client', 'index.js'));
   const library = (await import(entry.href)) as typeof import('../../sdk/client.ts');
   return withNetwork(
-    { system: potoroo([build]), workload, validators: 1 },
+    { system: comparedSystem([build]), workload, validators: 1 },
     async ({ validators, processes, signer }) => {
       const { url } = validators[0]!;
       const wallets = loadAccounts(signer.seed)

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { checkoutOf } from '../../test/e2e/releases.ts';
+import { checkoutOf, RELEASED_VERSION } from '../../test/e2e/releases.ts';
 import { LATEST_RELEASE } from '../../test/e2e/scenarios.ts';
 import { findBuild } from '../cluster/systems.ts';
-import type { Build } from '../cluster/validator.ts';
+import { type Build, potoroo, type System } from '../cluster/validator.ts';
 import { describeMachine, ROOT, today } from './measure.ts';
 
 /** The options of the benchmarks that compare two builds. bench/README.md describes them. */
@@ -26,6 +26,11 @@ interface Comparison extends Pair<Build> {
 
 export function pairOf<T>(value: (side: Side) => T): Pair<T> {
   return { baseline: value('baseline'), candidate: value('candidate') };
+}
+
+/** Validators of these builds, at a protocol version that the last release has too. */
+export function comparedSystem(builds: readonly Build[]): System {
+  return Object.assign(potoroo(builds), { protocolVersion: RELEASED_VERSION });
 }
 
 export function chooseComparison(flags: Pair<string | undefined> & { node: string }): Comparison {
