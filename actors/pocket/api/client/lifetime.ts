@@ -2,7 +2,7 @@ import type { Health } from '../routes/node.ts';
 
 /** How long a sender keeps its transactions valid, and waits for them, on a given network. */
 
-/** Two settings of the genesis file. /v1/health omits each at its default. */
+/** Two settings of the genesis file. /v1/health omits each at its default, and both before protocol version 6. */
 export interface NetworkTiming {
   /** How far ahead the last valid height of a transaction may be. Absent if that is 1,000 blocks. */
   readonly txWindowBlocks?: number | undefined;

@@ -70,13 +70,13 @@ const health = z
       .min(1)
       .max(100_000)
       .optional()
-      .describe('As in its genesis file; absent if that is 1000.'),
+      .describe('As in its genesis file; absent if that is 1000, and before protocol version 6.'),
     block_interval_ms: z
       .int()
       .min(1)
       .max(3_600_000)
       .optional()
-      .describe('As in its genesis file; absent if that is 500.'),
+      .describe('As in its genesis file; absent if that is 500, and before protocol version 6.'),
     params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
     state_size: stateSize,
     diagnostics: z.boolean().optional().describe('Present and false if `rpc.diagnostics` is off.'),

@@ -1,6 +1,7 @@
 import { DEFAULT_TIMING } from '../../api/client/lifetime.ts';
 import type { Health } from '../../api/routes/node.ts';
 import { DEFAULT_TOKEN, renameToken } from '../../chain/encoding/token-name.ts';
+import { hasRule } from '../../chain/governance/versions.ts';
 import type { ConsensusState } from '../../consensus/protocol.ts';
 import { isForeignOutput } from '../../relay/chain/output-monitor.ts';
 import type { DeliveryStatus } from '../../utility/protocol.ts';
@@ -36,27 +37,37 @@ export function createNodeState(context: ApiContext): NodeState {
   const delivery = latestDelivery(context);
   const warnings = cached(clock, WARNINGS_CACHE_MS, () => askWarnings(context));
   const inOwnToken = (text: string): string => renameToken(text, context.token);
+  // The last that is known, because persistence may be too busy to answer.
+  let version = 1;
   return {
     health: cached(clock, HEALTH_CACHE_MS, async () => {
       const [health, found] = await Promise.all([
         askHealth(context, validator, delivery()),
         warnings().catch(() => []),
       ]);
+      version = health.protocol_version ?? version;
       return {
         ...health,
         reasons: health.reasons.map(inOwnToken),
         network_id: context.networkId,
         address_prefix: context.addressPrefix,
         ...(context.token !== DEFAULT_TOKEN && { token: context.token }),
-        ...(context.txWindowBlocks !== DEFAULT_TIMING.txWindowBlocks && { tx_window_blocks: context.txWindowBlocks }),
-        ...(context.blockIntervalMs !== DEFAULT_TIMING.blockIntervalMs && {
-          block_interval_ms: context.blockIntervalMs,
-        }),
+        ...(hasRule(version, 'announcedTiming') && unusualTiming(context)),
         ...(!context.config.diagnostics && { diagnostics: false }),
         ...(found.length > 0 && { warnings: found.map(inOwnToken) }),
       };
     }),
     consensus: cached(clock, STATE_CACHE_MS, () => consensus.ask('state', {})),
+  };
+}
+
+function unusualTiming({
+  txWindowBlocks,
+  blockIntervalMs,
+}: ApiContext): Pick<Health, 'tx_window_blocks' | 'block_interval_ms'> {
+  return {
+    ...(txWindowBlocks !== DEFAULT_TIMING.txWindowBlocks && { tx_window_blocks: txWindowBlocks }),
+    ...(blockIntervalMs !== DEFAULT_TIMING.blockIntervalMs && { block_interval_ms: blockIntervalMs }),
   };
 }
 

@@ -50,7 +50,6 @@ export const HEALTH = {
   sync_state: 'pacemaker',
   network_id: 'test',
   address_prefix: 'test',
-  tx_window_blocks: 100,
 };
 
 export interface TestNode {
