@@ -18,6 +18,7 @@ import { collectReplies, type Reply } from './tracker/replies.ts';
 import { mayFindArchive } from './tracker/suitability.ts';
 import { notePoll, trackCalls } from './tracker/track.ts';
 import type { TrackedCall } from './tracker/tracked-call.ts';
+import { isTracked, listUntrackedCalls } from './untracked-calls.ts';
 
 /** Tries per pass, including hedges. Each goes to another owner. As many backends may be probed in vain. */
 const MAX_TRIES = 3;
@@ -60,7 +61,8 @@ export class Dispatcher {
     else if (fallback === undefined && !delivery.seats.some(({ address }) => address === call.servicer))
       throw gatewayError('GATEWAY_SERVICER_UNKNOWN');
     const backends = fallback === undefined ? delivery.seats : [...delivery.seats, fallback];
-    await trackCalls(delivery, backends, this.heads, clock.monotonicMs());
+    if (isTracked(delivery)) await trackCalls(delivery, backends, this.heads, clock.monotonicMs());
+    else delivery.calls = listUntrackedCalls(delivery, backends[0]?.tracker);
     const router = new Router(this.#routing, delivery);
     if (router.affinity?.isAfterWrite) await router.awaitCatchUp();
     try {

@@ -6,14 +6,14 @@ import { findSubject, isOnChain } from './tracker/core/requirement.ts';
 
 /**
  * The value of the `relay-guarantees` header, or undefined if every answer is checked against the chain.
- * @param hasHeights see `ChainTracker`
+ * @param isTracked true if the service has `track_chain`, and its tracker has heights
  */
 export function describeGuarantees(
   { request, isClientsChoice }: RelayCall,
-  hasHeights: boolean,
+  isTracked: boolean,
 ): 'none' | 'partial' | undefined {
   const { method, path, rpc } = request;
-  if (isClientsChoice || !hasHeights || method !== 'POST') return 'none';
+  if (isClientsChoice || !isTracked || method !== 'POST') return 'none';
   const checked = rpc.calls.filter((call) => isChecked(call, path)).length;
   if (checked === 0) return 'none';
   return checked < rpc.calls.length ? 'partial' : undefined;

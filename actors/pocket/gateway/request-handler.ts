@@ -127,7 +127,7 @@ export class RequestHandler implements Handler {
   }
 
   async #relay(incoming: IncomingMessage, head: ClientHead, call: ClientCall, begunMs: number): Promise<ServerReply> {
-    const { handler, picker, metrics, clock } = this.#options;
+    const { handler, metrics, clock } = this.#options;
     const { response, servicer, record, stream, resourceLength, cacheStatus } = await handler.relay(call);
     if (stream !== undefined) holdStream(call, stream);
     const { status, headers, body } = await compressResponse(response, incoming.headers['accept-encoding']?.toString());
@@ -140,14 +140,16 @@ export class RequestHandler implements Handler {
     if (cacheStatus !== undefined) list.push('relay-cache', cacheStatus);
     if (head.method === 'HEAD' && resourceLength !== undefined) list.push('content-length', resourceLength);
     // Only checked answers are cached.
-    const guarantees =
-      cacheStatus === 'hit'
-        ? undefined
-        : describeGuarantees(call, picker.findTracker(call.service)?.hasHeights ?? true);
+    const guarantees = cacheStatus === 'hit' ? undefined : describeGuarantees(call, this.#isTracked(call.service));
     if (guarantees !== undefined) list.push('relay-guarantees', guarantees);
     if (record !== undefined) list.push('relay-record', Buffer.from(record).toString('base64'));
     const reply = this.#reply(incoming, status, list, body);
     return stream === undefined ? reply : { ...reply, stream };
+  }
+
+  #isTracked(service: string): boolean {
+    const { settings, picker } = this.#options;
+    return settings.service(service).track_chain && (picker.findTracker(service)?.hasHeights ?? true);
   }
 
   #reply(

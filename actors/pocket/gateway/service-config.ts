@@ -54,6 +54,12 @@ export const serviceConfigSchema = z.strictObject({
     .min(0)
     .optional()
     .describe("The Ethereum chain ID. If set, a paid probe checks each servicer's backend before it gets traffic."),
+  track_chain: z
+    .boolean()
+    .default(true)
+    .describe(
+      'If false, calls, filters and WebSockets reach a backend as they were written, and answers are not checked against the chain, cached or shared. Use it for a development node.',
+    ),
   coalesce: z.boolean().default(true).describe('If true, equal JSON-RPC reads that are in progress share one relay.'),
   cache: z.boolean().default(false).describe('If true, Ethereum answers that cannot change are cached.'),
   cache_ttl_ms: z

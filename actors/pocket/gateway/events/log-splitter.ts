@@ -36,8 +36,9 @@ export class LogSplitter {
   }
 
   relay(call: RelayCall): Promise<RelayResult> {
+    const { handler, settings } = this.#options;
     const hasLogs = call.servicer === undefined && call.request.rpc.calls.some(isForLogs);
-    return hasLogs ? this.#answer(call) : this.#options.handler.relay(call);
+    return hasLogs && settings.service(call.service).track_chain ? this.#answer(call) : handler.relay(call);
   }
 
   async #answer(given: RelayCall): Promise<RelayResult> {

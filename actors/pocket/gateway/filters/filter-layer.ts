@@ -32,7 +32,7 @@ export class FilterLayer {
   relay(call: RelayCall): Promise<RelayResult> {
     const { method, rpc } = call.request;
     const hasFilters = method === 'POST' && call.servicer === undefined && rpc.calls.some(isFilterCall);
-    return hasFilters && call.account !== undefined
+    return hasFilters && call.account !== undefined && this.#options.settings.service(call.service).track_chain
       ? this.#answer(call, call.account)
       : this.#options.handler.relay(call);
   }

@@ -128,7 +128,8 @@ export class ClientSocketServer {
     await admission.admit(account, head.service, handshake);
     const dialer = new BackendDialer(this.#options, account, head, signal);
     // Only the backend can accept a path or select a subprotocol.
-    const isTunnel = head.path !== '/' || request.headers['sec-websocket-protocol'] !== undefined;
+    const needsBackend = head.path !== '/' || request.headers['sec-websocket-protocol'] !== undefined;
+    const isTunnel = needsBackend || !settings.service(head.service).track_chain;
     if (!isTunnel) return { head, account, dialer, signal, backend: undefined };
     const withoutQuery = { ...handshake, path: head.path.split('?', 1)[0]! };
     const refusals = new HandshakeRefusals(this.#knownPaths.has(head.service, withoutQuery));
