@@ -23,7 +23,7 @@ const CODES: Readonly<Record<string, ServicerErrorCode>> = {
 export interface BatchHandlerOptions {
   /** Key seeds, by hex address. */
   readonly keys: ReadonlyMap<string, Uint8Array>;
-  /** By service ID. */
+  /** By service ID, or by `ID/ADDRESS` for one key. */
   readonly backends: ReadonlyMap<string, Backend>;
   readonly sessions: SessionCache;
   readonly store: RelayStore;
@@ -69,9 +69,10 @@ export class BatchHandler {
   /** @throws one of SERVICER_ERRORS, which rejects the whole batch. Nothing has been executed then. */
   async accept(batch: RelayBatch): Promise<AcceptedRelay[]> {
     const { keys, backends, sessions } = this.#options;
-    const seed = keys.get(toHex(batch.servicer));
+    const address = toHex(batch.servicer);
+    const seed = keys.get(address);
     if (seed === undefined) throw createServicerError('RELAY_WRONG_SERVICER');
-    const backend = backends.get(batch.service);
+    const backend = backends.get(`${batch.service}/${address}`) ?? backends.get(batch.service);
     if (backend === undefined) throw createServicerError('RELAY_SERVICE_UNKNOWN');
     const session = await sessions.getServedSession(batch);
     session.requireSigner(batch.signer);

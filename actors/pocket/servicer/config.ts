@@ -1,6 +1,5 @@
 import * as z from 'zod';
 import { valkeyUrlSchema } from '../../../runtime/io/valkey/url.ts';
-import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { nodeUrlSchema } from '../relay/chain/config.ts';
 import { hasHttpScheme, metricsPortSchema, passwordFileSchema, type RoleStart } from '../relay/chain/role-config.ts';
 import { namePatternsSchema } from '../relay/wire/name-patterns.ts';
@@ -15,6 +14,13 @@ const socketUrl = z
   .refine(
     (text) => text === '' || (URL.canParse(text) && /^(?:ws|http)s?:$/.test(new URL(text).protocol)),
     'must be a URL such as ws://127.0.0.1:8546',
+  );
+
+const backendNameSchema = z
+  .string()
+  .regex(
+    /^[0-9A-Za-z]{4}(?:\/[0-9a-f]{40})?$/,
+    'must be a service ID: four letters or digits, or ID/ADDRESS for one key',
   );
 
 const backendSchema = z.strictObject({
@@ -117,9 +123,11 @@ export const servicerConfigSchema = z.strictObject({
     "File that contains the keys' password (mode 0600), relative to the home. Leave empty if the keys are not encrypted.",
   ),
   services: z
-    .record(serviceIdSchema, backendSchema)
+    .record(backendNameSchema, backendSchema)
     .default({})
-    .describe('The backend of each service, by service ID: {"0021": {"url": "http://127.0.0.1:8545"}}.'),
+    .describe(
+      'The backend of each service, by service ID: {"0021": {"url": "http://127.0.0.1:8545"}}. A further entry "0021/ADDRESS" gives the key with that hex address a backend of its own.',
+    ),
   valkey_url: valkeyUrlSchema.describe(
     'URL of a Valkey server or cluster through which several relayers serve the same keys. If empty, relays are logged to files, and only one process may serve a key.',
   ),
