@@ -57,7 +57,7 @@ export function classifyError(method: string | null, error: unknown): ErrorKind 
 
 /** These may quote the caller or a contract, so they are recognized first. */
 function classifyCallError(code: unknown, text: string): ErrorKind | undefined {
-  if (wordings.EXECUTION.test(text) && !LIMIT_EXCEEDED.has(code)) return 'call';
+  if (wordings.EXECUTION.test(text) && (!LIMIT_EXCEEDED.has(code) || wordings.GAS_LIMIT.test(text))) return 'call';
   if (wordings.MISTAKE.test(text)) return 'invalid';
   if (wordings.MALFORMED.test(text)) return INVALID_CALL.has(code) ? 'invalid' : 'unknown';
   return undefined;
@@ -74,6 +74,12 @@ export function findError(method: string | null, { result, error }: JsonObject):
   if (!isObject(response) || !response.code) return error ?? undefined;
   const kind = classifyError(method, response.log);
   return kind === 'pruned' || kind === 'no-block' || kind === 'syncing' ? response.log : undefined;
+}
+
+/** For an error of the kind `range`: true if another range of the same length may be accepted. */
+export function isAboutResultSize(error: unknown): boolean {
+  const text = `${describeError(error)} ${describeError(isObject(error) && error.data)}`;
+  return wordings.RESULT_SIZE.test(text.toLowerCase());
 }
 
 /** The beginning of an error's message. */

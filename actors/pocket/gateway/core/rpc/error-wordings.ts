@@ -11,13 +11,16 @@ export const EXECUTION = anyOf(
   /invalid (?:opcode|jump|code:)|stack (?:underflow|limit reached)|max call depth|write protection/,
   /return data out of bounds|uint64 overflow|address collision|code size exceeded|during memory expansion/,
   /nonce (?:too|has max)|underpriced|already known|tx already exists|sender (?:is )?not an eoa/,
-  /(?:fee per (?:blob )?gas|fee cap) (?:less|higher) than/,
+  /(?:fee per (?:blob )?gas|fee cap) (?:less|higher) than|gas price below current|upfront (?:gas )?cost exceeds/,
 );
+
+/** Besu gives these the code that providers use for a spent quota. */
+export const GAS_LIMIT = /^transaction gas limit/;
 
 /** Whatever their code, these are the client's mistake. */
 export const MISTAKE = anyOf(
   /^invalid block range(?: params)?$|greater than to block|negative block number/,
-  /exceeds? (?:the )?max(?:imum of \d+)? (?:topics|addresses)|too many (?:addresses|topics)/,
+  /exceeds? (?:the )?max(?:imum of \d+)? (?:topics|addresses)|too many (?:addresses|topics)|address count exceeds/,
   /can(?:'t|not) specify .{0,30}blockhash/,
   /^both gasprice and|^maxfeepergas \S+ < maxpriority|has both 'state' and|is not a precompile|chainid does not match/,
   /^block (?:numbers|timestamps) must be in order|^invalid reward percentile|^genesis is not traceable/,
@@ -38,7 +41,7 @@ export const NO_BLOCK = anyOf(
   /^(?:block )?(?:\d+|0x[0-9a-f]+|latest|safe|finalized) could not be found|blockoutofrange|block is out of range/,
   /(?:beyond|after|greater than|later than|exceeds) (?:the )?(?:current |last |latest )?(?:head|accepted|block height|latest)/,
   /unfinalized data|current blockchain height|height in the future|future epoch|> latest \(/,
-  /context slot|not (?:yet )?available for slot/,
+  /context slot|not (?:yet )?available for slot|block \d+ is not executed/,
 );
 
 export const PRUNED = anyOf(
@@ -52,6 +55,9 @@ export const RANGE = anyOf(
   /range|blocks distance|limited to \S+ blocks|too many (?:logs|blocks|results)|more than \S+ (?:results|logs|blocks)/,
   /max(?:imum)? (?:results|logs)|(?:response|result) (?:size|is too|too)|too (?:large|big|wide)/,
 );
+
+/** A refusal of a range with these words is about its result, even if it suggests a shorter range. */
+export const RESULT_SIZE = /result|response|\blogs\b/;
 
 export const UNSUPPORTED = anyOf(
   /method\b.{0,80}(?:not (?:found|supported|available|allowed|enabled|implemented|whitelisted)|does not exist|disabled)/,
@@ -69,4 +75,5 @@ export const NEEDS_ARCHIVE = /archive/;
 export const SYNCING = anyOf(
   /not (?:yet |fully )?synced|syncing|out of sync|catching up|node is (?:behind|unhealthy|still)|indexing is in/,
   /healthy to serve traffic|backend offline|wait for first block|incorrect head block/,
+  /initial sync is still|transaction pool not enabled/,
 );

@@ -26,6 +26,20 @@ const NODES = {
   nethermind: { reads: 'proof_call proof_getProofWithMeta proof_getTransactionReceipt', writes: 'eth_sendTransaction' },
   proxyd: { reads: 'consensus_getReceipts proxyd_healthz', writes: 'eth_sendRawTransaction' },
   'Cosmos EVM': { reads: 'eth_coinbase eth_getPendingTransactions eth_getTransactionLogs', writes: 'eth_resend' },
+  besu: { reads: 'linea_estimateGas', writes: 'eth_sendRawTransaction' },
+  nitro: {
+    reads: 'arbtrace_block arbtrace_callMany arbtrace_replayTransaction',
+    writes: 'eth_sendRawTransactionConditional',
+  },
+  zksync: {
+    reads: 'zks_L1BatchNumber zks_L1ChainId zks_estimateFee zks_estimateGasL1ToL2 zks_getBlockDetails zks_getProof',
+    writes: 'zks_sendRawTransactionWithDetailedOutput',
+  },
+  'ERC-4337 bundler': {
+    reads:
+      'eth_estimateUserOperationGas eth_getUserOperationByHash eth_getUserOperationReceipt eth_supportedEntryPoints',
+    writes: 'eth_sendUserOperation',
+  },
   lotus: {
     reads: `eth_getMessageCidByTransactionHash eth_getTransactionHashByCid Filecoin.ChainGetTipSet Filecoin.ChainHead
       Filecoin.EthCall Filecoin.GasEstimateMessageGas Filecoin.StateGetActor Filecoin.WalletBalance`,

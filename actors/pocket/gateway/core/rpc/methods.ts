@@ -76,6 +76,9 @@ const OPAQUE_READS = {
     debug_getAccessibleState debug_getBadBlocks debug_getModifiedAccounts* debug_intermediateRoots debug_preimage
     debug_printBlock debug_traceBadBlock debug_traceCallMany trace_rawTransaction erigon_blockNumber erigon_get*
     ots_get* ots_search* proof_get* bor_get* parity_pendingTransactions consensus_getReceipts proxyd_healthz`),
+  bundlers: words(`
+    eth_estimateUserOperationGas eth_getUserOperationByHash eth_getUserOperationReceipt eth_supportedEntryPoints`),
+  rollups: words('arbtrace_* linea_estimateGas zks_estimate* zks_get* zks_L1BatchNumber zks_L1ChainId'),
   filecoin: words(`
     ChainGet* ChainHasObj ChainHead ChainReadObj GasEstimate* MpoolGetNonce MpoolPending MsigGet* State* Version
     WalletBalance EthBlockNumber EthCall EthChainId EthEstimateGas EthFeeHistory EthGasPrice EthGetBalance EthGetBlock*

@@ -45,6 +45,7 @@ export const NODE_ERRORS: Readonly<Record<string, readonly Sample[]>> = {
     ['invalid', 'eth_getLogs', -32_602, 'query exceeds the maximum of 1000 addresses or topics per search position'],
     ['no-block', 'eth_getLogs', -32_000, 'begin (6) > latest (5)', 'block not found 11185311'],
     ['no-block', 'eth_getLogs', -32_000, 'requested block range [5, 6] is beyond latest executed block 5'],
+    ['no-block', 'eth_call', -32_000, 'block 6 is not executed (last executed: 5)'],
     ['pruned', 'eth_getLogs', -32_000, 'seek with txNum=1 but data before txNum=2 is not available'],
     ['pruned', 'eth_getLogs', -32_000, 'old data not available due to pruning: from tx: 1, min tx: 2'],
     ['range', 'eth_getLogs', -32_602, 'query block range exceeds server limit, narrow your filter: 1000'],
@@ -58,6 +59,29 @@ export const NODE_ERRORS: Readonly<Record<string, readonly Sample[]>> = {
     ['pruned', 'eth_getLogs', -32_001, "Receipt not available for 'From' block '5'."],
     ['pruned', 'trace_block', 4_444, 'Block 5 pruned history unavailable'],
     ['syncing', 'eth_call', -32_603, 'Incorrect head block'],
+  ],
+  // ethereum/api/…/jsonrpc/internal/response/RpcErrorType.java
+  besu: [
+    ['call', 'eth_sendRawTransaction', -32_005, 'Transaction gas limit exceeds block gas limit'],
+    ['call', 'eth_sendRawTransaction', -32_005, 'Transaction gas limit cap exceeded'],
+    ['call', 'eth_call', -32_003, 'Intrinsic gas exceeds gas limit'],
+    ['call', 'eth_call', -32_004, 'Upfront gas cost exceeds account balance'],
+    ['call', 'eth_call', -32_009, 'Gas price below current base fee'],
+    ['invalid', 'eth_getLogs', -32_005, 'Filter address count exceeds limit'],
+    ['no-block', 'eth_call', -32_000, 'Block not found'],
+    ['no-block', 'eth_getBlockByNumber', -39_001, 'Unknown block'],
+    ['pruned', 'eth_call', -32_000, 'World state unavailable'],
+    ['quota', 'eth_subscribe', -32_005, 'Maximum number of active subscriptions exceeded'],
+    ['range', 'eth_getLogs', -32_005, 'Requested range exceeds maximum RPC range limit'],
+    ['syncing', 'eth_sendRawTransaction', -32_008, 'Initial sync is still in progress'],
+    [
+      'syncing',
+      'eth_sendRawTransaction',
+      -32_002,
+      'Transaction pool not enabled. (Either txpool explicitly disabled, or node not yet in sync).',
+    ],
+    ['unsupported', 'trace_block', -32_604, 'Method not enabled'],
+    ['unknown', 'eth_call', -32_603, 'Timeout expired'],
   ],
   // proxyd/backend.go
   proxyd: [
