@@ -70,10 +70,17 @@ test('an open response that reaches the size limit becomes a stream, unless it a
 
 test('the head of a request that is never repeated may take longer than one try', async (t) => {
   const { url, post } = await start(t, { try_timeout_ms: 100 });
-  const { fetching, response } = await post('{"prompt":"hello"}');
-  assert.equal((await fetch(`${url}/unanswered`)).status, 502);
-  response.end('late');
-  assert.equal(await (await fetching).text(), 'late');
+  const [write, receipt] = ['{"id":1,"method":"eth_sendRawTransactionSync"}', '{"id":1,"result":{}}'];
+  for (const [body, answer] of [
+    ['{"prompt":"hello"}', 'late'],
+    [write, receipt],
+    [`[${write}]`, `[${receipt}]`],
+  ]) {
+    const { fetching, response } = await post(body!);
+    assert.equal((await fetch(`${url}/unanswered`)).status, 502);
+    response.end(answer);
+    assert.equal(await (await fetching).text(), answer);
+  }
 });
 
 test('thousands of messages just before a close all arrive', async (t) => {

@@ -169,9 +169,9 @@ export class BackendCaller {
   }
 }
 
-/** A prompt or a long poll is slow and is never sent twice, so no time is kept for another try. */
-function tryTimeoutMs({ isRead, call, settings }: Delivery): number {
-  return isRead || call.request.rpc.form === 'json-rpc' ? settings.try_timeout_ms : settings.timeout_ms;
+/** A write, a prompt or a long poll is never sent again after a timeout, so no time is kept for another try. */
+function tryTimeoutMs({ hasWrite, settings }: Delivery): number {
+  return hasWrite ? settings.timeout_ms : settings.try_timeout_ms;
 }
 
 /** A backend may have executed the request. An earlier refusal would tell the client that none has. */

@@ -125,7 +125,9 @@ export const gatewayConfigSchema = z.strictObject({
       'Loopback, private and link-local servicer addresses that the gateway may connect to on a public network, such as "127.0.0.1:8900" or "10.1.0.0/16". Not needed if no validator has a public address.',
     ),
   timeout_ms: timeoutSchema.default(30_000).describe('Timeout for a request, including all retries.'),
-  try_timeout_ms: timeoutSchema.default(12_000).describe('Timeout for one attempt with one servicer.'),
+  try_timeout_ms: timeoutSchema
+    .default(12_000)
+    .describe('Timeout for one attempt of a read with one servicer. A write has all of timeout_ms.'),
   drain_timeout_ms: z
     .int()
     .min(0)

@@ -4,7 +4,7 @@ import { nodeUrlSchema } from '../relay/chain/config.ts';
 import { hasHttpScheme, metricsPortSchema, passwordFileSchema, type RoleStart } from '../relay/chain/role-config.ts';
 import { namePatternsSchema } from '../relay/wire/name-patterns.ts';
 
-/** Applies if a backend has no `timeout_ms`. */
+/** Without `timeout_ms`, a request that has been sent can outlast the first limit, up to the second. */
 export const DEFAULT_TIMEOUT_MS = 10_000;
 export const MAX_TIMEOUT_MS = 600_000;
 
@@ -44,7 +44,7 @@ const backendSchema = z.strictObject({
     .max(MAX_TIMEOUT_MS)
     .optional()
     .describe(
-      'Timeout for one backend request, or for the head of a stream. By default a JSON-RPC call has 10 s, and another request as long as the gateway waits.',
+      'Timeout for one backend request, or for the head of a stream. By default a request lasts as long as the gateway waits, up to 10 minutes, and half of `connections` can wait beyond 10 s.',
     ),
   max_answer_bytes: z
     .int()

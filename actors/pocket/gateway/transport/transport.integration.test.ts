@@ -1,3 +1,4 @@
+// @own-process: it counts all timers.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';

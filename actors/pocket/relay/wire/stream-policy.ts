@@ -40,7 +40,7 @@ export function streamPolicyFor(request: { readonly method: string; readonly bod
   };
 }
 
-export function isJsonRpc(body: Uint8Array | null): boolean {
+function isJsonRpc(body: Uint8Array | null): boolean {
   return body !== null && parseRpcBody(body).form === 'json-rpc';
 }
 

@@ -1,3 +1,4 @@
+// @own-process: it counts all timers.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -283,13 +284,17 @@ test('a stream arrives event by event, masked, without blocking other calls, and
   assert.equal(backend.streams, 0);
 });
 
-test('the default timeout ends a JSON-RPC call, but another request lasts while the gateway waits', async (t) => {
+test('by default, any request on either transport lasts while the gateway waits', async (t) => {
   const held: ServerResponse[] = [];
   const { host } = await listen(t, (response) => held.push(response));
   const timers = t.mock.method(globalThis, 'setTimeout');
-  const passTimeout = async ({ call }: ReturnType<typeof open>, body = '{"prompt":"hello"}') => {
+  const passTimeout = async (
+    { call }: ReturnType<typeof open>,
+    body = '{"prompt":"hello"}',
+    options: CallOptions = {},
+  ) => {
     timers.mock.resetCalls();
-    const outcome = call({ body }, { canStream: true });
+    const outcome = call({ body }, options);
     const timer = timers.mock.calls.find(({ arguments: [, delayMs] }) => delayMs === DEFAULT_TIMEOUT_MS)!;
     clearTimeout(timer.result);
     const response = await until('the request', () => held.pop());
@@ -304,8 +309,17 @@ test('the default timeout ends a JSON-RPC call, but another request lasts while 
   const first = await passTimeout(usual);
   assert.equal(await answer(await passTimeout(usual)), ANSWER.BACKEND_TIMEOUT, 'half of the connections stay free');
   assert.equal(await answer(first), ANSWER.SERVED);
-  assert.equal(await answer(await passTimeout(usual)), ANSWER.SERVED);
-  assert.equal(await answer(await passTimeout(usual, rpc('eth_call', '1'))), ANSWER.BACKEND_TIMEOUT);
+  for (const body of ['{}', rpc('eth_call', '1'), `[${rpc('eth_sendRawTransactionSync', '1')}]`]) {
+    for (const canStream of [true, false])
+      assert.equal(await answer(await passTimeout(usual, body, { canStream })), ANSWER.SERVED);
+    for (let i = 0; i < 5; i++) {
+      const gateway = new AbortController();
+      const { outcome } = await passTimeout(usual, body, { signal: gateway.signal });
+      gateway.abort();
+      assert.equal((await outcome).code, ANSWER.BACKEND_TIMEOUT);
+    }
+    assert.equal(usual.backend.health.cause, 'HTTP_TIMEOUT', 'a node that hangs is noticed');
+  }
   const configured = open(t, { url: `http://${host}`, timeout_ms: DEFAULT_TIMEOUT_MS });
   assert.equal(await answer(await passTimeout(configured)), ANSWER.BACKEND_TIMEOUT);
 });

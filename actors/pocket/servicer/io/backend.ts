@@ -8,7 +8,7 @@ import { ANSWER, encodeHttpResponse, type HttpRequest } from '../../chain/relays
 import { findRequestProblem } from '../../relay/wire/http-policy.ts';
 import { parseRequest, toRpcRequest } from '../../relay/wire/json-rpc.ts';
 import { MethodPolicy } from '../../relay/wire/method-policy.ts';
-import { isJsonRpc, streamPolicyFor } from '../../relay/wire/stream-policy.ts';
+import { streamPolicyFor } from '../../relay/wire/stream-policy.ts';
 import { type BackendConfig, DEFAULT_TIMEOUT_MS, MAX_TIMEOUT_MS } from '../config.ts';
 import type { BackendHealth } from '../core/backend-health.ts';
 import { BackendClient, type BackendRequest } from './backend-client.ts';
@@ -30,9 +30,9 @@ export interface BackendOutcome {
 }
 
 export interface CallOptions {
-  /** Aborts the backend's request or stream. */
+  /** Aborts the backend's request or stream, as when the gateway stops waiting. */
   readonly signal?: CancelSignal | undefined;
-  /** True if the response may be a stream, and the gateway cancels the relay when it stops waiting. */
+  /** True if the response may be a stream. */
   readonly canStream?: boolean;
 }
 
@@ -169,8 +169,7 @@ export class Backend {
       timeoutMs = Math.max(1, timeoutMs - Math.round(performance.now() - startMs));
     }
     const { signal, canStream } = options;
-    if (!canStream) return this.#client.send(request, { timeoutMs, signal });
-    const { isStream, becomesStream } = streamPolicyFor(request);
+    const { isStream, becomesStream } = canStream ? streamPolicyFor(request) : {};
     const extendTimeoutMs = (): number => this.#extendTimeoutMs(request);
     try {
       return await this.#client.send(request, { timeoutMs, signal, isStream, becomesStream, extendTimeoutMs });
@@ -180,12 +179,12 @@ export class Backend {
   }
 
   /**
-   * Language models and long polls take their time, and only the gateway knows how long its client will wait. They get
+   * Traces, prompts and long polls take their time, and only the gateway knows how long its client will wait. They get
    * half of the connections, so that they cannot lock out other requests.
    */
   #extendTimeoutMs(request: BackendRequest): number {
     const { timeout_ms, connections } = this.config;
-    if (timeout_ms !== undefined || 2 * this.#extended.size >= connections || isJsonRpc(request.body)) return 0;
+    if (timeout_ms !== undefined || 2 * this.#extended.size >= connections) return 0;
     this.#extended.add(request);
     return MAX_TIMEOUT_MS - DEFAULT_TIMEOUT_MS;
   }
