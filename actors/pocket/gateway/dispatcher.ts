@@ -27,7 +27,7 @@ const PASS_WAITS_MS = [100, 250, 650];
 /** If every servicer rejects the session, the gateway's node or theirs may be about to catch up. */
 const SESSION_RETRY_MS = 200;
 const MAX_SESSION_RETRIES = 15;
-/** With a fallback URL, the wait for an unreachable node. */
+/** With a fallback URL, the wait for an unreachable node. It counts from the first lookup of the outage. */
 const SESSION_WAIT_BEFORE_FALLBACK_MS = 1_000;
 
 /** Fixes each call's requirement, and then tries backends until an answer meets it. */
@@ -81,7 +81,7 @@ export class Dispatcher {
     const { call, hasFallback, servicersUntilMs } = delivery;
     const untilMs = Math.min(
       servicersUntilMs,
-      hasFallback ? clock.monotonicMs() + SESSION_WAIT_BEFORE_FALLBACK_MS : Infinity,
+      hasFallback ? (picker.nodeSilentSinceMs ?? clock.monotonicMs()) + SESSION_WAIT_BEFORE_FALLBACK_MS : Infinity,
     );
     try {
       delivery.seats = await picker.seats(call.application, call.service, { untilMs, signal: call.signal });

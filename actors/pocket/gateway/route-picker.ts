@@ -9,6 +9,7 @@ import { blame, type Circumstances, Scoreboard } from './core/scoreboard.ts';
 import { type Candidate, type SelectionOptions, selectServicer } from './core/selection.ts';
 import type { ServiceSettings } from './core/settings.ts';
 import { GATEWAY_ERRORS } from './errors.ts';
+import { RangeLimits } from './events/core/range-limits.ts';
 import { isNodeOutage, type SessionCache } from './io/session-cache.ts';
 import type { CommonOptions } from './options.ts';
 import type { BackendView } from './tracker/core/backend-view.ts';
@@ -32,7 +33,7 @@ const AVOIDED = 'a servicer failed; it is avoided until it recovers';
 const MIN_VOTING_SCORE = 50;
 
 export interface RoutePickerOptions extends CommonOptions {
-  readonly sessions: Pick<SessionCache, 'cached' | 'current' | 'hasEnded'>;
+  readonly sessions: Pick<SessionCache, 'cached' | 'current' | 'hasEnded' | 'unansweredSinceMs'>;
   readonly keys: readonly LoadedKey[];
 }
 
@@ -71,6 +72,7 @@ export interface SessionWait {
 /** Picks the servicer for a request, and learns from what is reported about it. */
 export class RoutePicker {
   readonly assignments = new Assignments();
+  readonly rangeLimits = new RangeLimits();
   readonly #options: RoutePickerOptions;
   readonly #scoreboard = new Scoreboard();
   readonly #seats = new WeakMap<Session, { readonly settings: ServiceSettings; readonly seats: readonly Seat[] }>();
@@ -131,6 +133,11 @@ export class RoutePicker {
     if (seats !== cached?.seats) this.#seats.set(session, { settings, seats });
     this.#configureTracker(service, seats);
     return seats;
+  }
+
+  /** When the wait for the node began, if it has not answered since. */
+  get nodeSilentSinceMs(): number | undefined {
+    return this.#options.sessions.unansweredSinceMs;
   }
 
   /** The fallback URL, as a last backend with a view of its own. */

@@ -20,6 +20,8 @@ export interface LogRange {
   readonly minBlock: MinBlock;
   /** True if a backend has refused the whole range already. */
   readonly isRefused?: boolean;
+  /** The length of the first parts. By default it is that of the range, or half of a refused one. */
+  readonly span?: bigint | undefined;
   /** If true, the pages end as soon as the range is known to need too many calls. */
   readonly isAllOrNothing?: boolean;
   /** Parts that end at or below `last` may also come from this client, whose backend must be `depth` past them. */
@@ -38,6 +40,15 @@ export function isRangeError(kind: string): boolean {
   return kind === 'range' || kind === 'unknown';
 }
 
+/**
+ * The span for a range that would be refused, unless that needs too many calls. The backends' limit is somewhere below
+ * the refused length. Each further refusal takes off a quarter, so the span ends within a quarter of the limit.
+ */
+export function chooseSpan(length: bigint, refusedLength: bigint): bigint | undefined {
+  const span = (3n * refusedLength) / 4n;
+  return length >= refusedLength && length <= span * BigInt(MAX_CALLS) ? span : undefined;
+}
+
 /** Decides which parts of a range are fetched next. */
 class PagePlan {
   readonly #range: LogRange;
@@ -53,7 +64,7 @@ class PagePlan {
     const length = range.last - range.first + 1n;
     this.#range = range;
     this.#from = range.first;
-    this.#span = this.#maxSpan = range.isRefused ? (length + 1n) / 2n : length;
+    this.#span = this.#maxSpan = range.span ?? (range.isRefused ? (length + 1n) / 2n : length);
   }
 
   /** Empty at the end of the range or of the calls. */

@@ -11,13 +11,16 @@ import { RpcClient, readAtOneBackend } from '../rpc-client.ts';
 import { reaches } from '../tracker/core/height.ts';
 import { findSubject, toRequirement } from '../tracker/core/requirement.ts';
 import { type Block, ensureUnchanged, fetchBlock, fetchNeighbours } from './blocks.ts';
-import { fetchLogPages, isRangeError, type LogRange } from './log-pages.ts';
+import { measureLogRange } from './core/range-limits.ts';
+import { chooseSpan, fetchLogPages, isRangeError, type LogRange } from './log-pages.ts';
 import { MistakeCheck, mayFollow } from './mistake-check.ts';
 
 /** Further refused calls of a batch keep their errors. */
 const MAX_SPLITS_PER_BATCH = 4;
 /** All splits together hold at most this many times `max_answer_bytes`. */
 const MAX_HELD_ANSWERS = 2;
+/** A split that begins without a refusal leaves the rest of the time to get one for the client. */
+const EARLY_SPLIT_TIME_SHARE = 0.9;
 /** A narrower range would not help with these. */
 const CLIENT_ERRORS = ['GATEWAY_CANCELLED', 'GATEWAY_BUDGET_SPENT', 'GATEWAY_KEY_UNKNOWN'];
 
@@ -26,7 +29,7 @@ export interface LogSplitterOptions extends CommonOptions {
   readonly picker: RoutePicker;
 }
 
-/** A layer that fetches a refused `eth_getLogs` in parts. If that fails, the client gets the refusal. */
+/** A layer that fetches an `eth_getLogs` in parts if backends refuse it. If that fails, the client gets the refusal. */
 export class LogSplitter {
   readonly #options: LogSplitterOptions;
   #heldBytes = 0;
@@ -41,24 +44,41 @@ export class LogSplitter {
     return hasLogs && settings.service(call.service).track_chain ? this.#answer(call) : handler.relay(call);
   }
 
-  async #answer(given: RelayCall): Promise<RelayResult> {
-    const { handler, settings, clock } = this.#options;
+  #answer(given: RelayCall): Promise<RelayResult> {
+    const { settings, clock } = this.#options;
     const { request, service } = given;
-    const call = { ...given, untilMs: given.untilMs ?? clock.monotonicMs() + settings.service(service).timeout_ms };
-    const check = new MistakeCheck(handler, call);
+    const nowMs = clock.monotonicMs();
+    const call = { ...given, untilMs: given.untilMs ?? nowMs + settings.service(service).timeout_ms };
+    const one = request.rpc.calls[0]!;
+    if (request.rpc.isBatch || this.#findSpan(call, one) === undefined) return this.#splitIfRefused(call);
+    const untilMs = nowMs + EARLY_SPLIT_TIME_SHARE * (call.untilMs - nowMs);
+    return this.#split({ ...call, untilMs }, one).then((whole) =>
+      whole === undefined ? this.#splitIfRefused(call) : toResult(call, whole),
+    );
+  }
+
+  /** The length of the parts, if backends are known to refuse the call's range. */
+  #findSpan({ clientId, service, request }: RelayCall, one: RpcCall): bigint | undefined {
+    const { picker, settings, clock } = this.#options;
+    const tracker = picker.findTracker(service);
+    if (clientId === undefined || tracker === undefined) return undefined;
+    const refused = picker.rangeLimits.findRefusedLength(clientId, tracker.rules.hasOneOwner, clock.monotonicMs());
+    if (refused === undefined) return undefined;
+    const requirement = toRequirement(findSubject(one, request.path), tracker, settings.service(service));
+    const length = measureLogRange(requirement, requirement.target);
+    return length === undefined ? undefined : chooseSpan(length, refused);
+  }
+
+  async #splitIfRefused(call: RelayCall): Promise<RelayResult> {
+    const { request } = call;
+    const check = new MistakeCheck(this.#options.handler, call);
     const result = await check.relay().catch((error: unknown) => {
       if (request.rpc.isBatch || !hasCode(error, 'GATEWAY_ANSWER_TOO_LARGE')) throw error;
       return undefined;
     });
     if (result === undefined || (result.response.status === 413 && !request.rpc.isBatch)) {
-      const one = request.rpc.calls[0]!;
-      const whole = await this.#split(call, one);
-      if (whole !== undefined)
-        return {
-          servicer: whole.servicer,
-          answers: new Map([[one, whole]]),
-          response: joinResponses(request, [whole]),
-        };
+      const whole = await this.#split(call, request.rpc.calls[0]!);
+      if (whole !== undefined) return toResult(call, whole);
       if (result === undefined) throw gatewayError('GATEWAY_ANSWER_TOO_LARGE');
       return result;
     }
@@ -72,7 +92,7 @@ export class LogSplitter {
 
   /** Returns undefined if the range cannot be fetched within the limits. */
   async #split(call: RelayCall, one: RpcCall, isMistake?: () => Promise<boolean>): Promise<Answer | undefined> {
-    const { handler, picker, settings, metrics } = this.#options;
+    const { handler, picker, settings } = this.#options;
     const subject = findSubject(one, '/');
     const { tag, agreed, finalityDepth } = toRequirement(
       subject,
@@ -102,6 +122,7 @@ export class LogSplitter {
         last,
         minBlock: end ?? { number: last + finalityDepth },
         isRefused: true,
+        span: this.#findSpan(call, one),
         isAllOrNothing: true,
         final,
       };
@@ -122,8 +143,15 @@ export class LogSplitter {
         throw error;
       return undefined;
     });
-    metrics.logSplits.inc({ result: answer === undefined ? 'abandoned' : 'complete' });
+    this.#noteSplit(call, answer !== undefined);
     return answer;
+  }
+
+  #noteSplit({ clientId }: RelayCall, isComplete: boolean): void {
+    const { picker, metrics } = this.#options;
+    metrics.logSplits.inc({ result: isComplete ? 'complete' : 'abandoned' });
+    // The refusals may have had another cause than the length.
+    if (!isComplete && clientId !== undefined) picker.rangeLimits.forget(clientId);
   }
 
   async #join(rpc: RpcClient, filter: JsonObject, range: LogRange): Promise<string | undefined> {
@@ -143,6 +171,11 @@ export class LogSplitter {
       this.#heldBytes -= bytes;
     }
   }
+}
+
+function toResult({ request }: RelayCall, whole: Answer): RelayResult {
+  const answers = new Map([[request.rpc.calls[0]!, whole]]);
+  return { servicer: whole.servicer, answers, response: joinResponses(request, [whole]) };
 }
 
 function isForLogs({ method }: RpcCall): boolean {

@@ -30,6 +30,8 @@ export function isNodeOutage(code: string): boolean {
 
 /** Caches the current session of each application and service. The next is fetched while the old one still serves. */
 export class SessionCache {
+  /** When the first lookup began that no usable node has answered since. */
+  unansweredSinceMs?: number | undefined;
   readonly #api: NodeApi;
   readonly #chain: ChainView;
   readonly #clock: Clock;
@@ -109,6 +111,7 @@ export class SessionCache {
     };
     const fetching = fetchSession(this.#api, application, service, 0n, { isBehind });
     this.#pending.set(key, fetching);
+    this.unansweredSinceMs ??= nowMs;
     try {
       const session = await fetching;
       this.#outage = undefined;
@@ -122,6 +125,7 @@ export class SessionCache {
       throw error;
     } finally {
       this.#pending.delete(key);
+      if (this.#outage === undefined) this.unansweredSinceMs = undefined;
     }
   }
 }

@@ -2,9 +2,10 @@ import { words } from '../../relay/wire/name-patterns.ts';
 import { findSessionId } from '../core/affinity/request-traits.ts';
 import { KnownRequests } from '../core/known-requests.ts';
 import { classifyResponse, OUTAGES } from '../core/response-check.ts';
-import { BACKEND_ERRORS, describeError, isBackendError } from '../core/rpc/error-kind.ts';
+import { BACKEND_ERRORS, describeError, isAboutResultSize, isBackendError } from '../core/rpc/error-kind.ts';
 import { blame } from '../core/scoreboard.ts';
 import type { Delivery } from '../delivery.ts';
+import { measureLogRange } from '../events/core/range-limits.ts';
 import type { CommonOptions } from '../options.ts';
 import { type Backend, isSeat, type RoutePicker, type Seat } from '../route-picker.ts';
 import type { TrackedCall } from '../tracker/tracked-call.ts';
@@ -80,6 +81,7 @@ export class Scorer {
     if (outcome === 'result' && attempts.length === 1 && backend.reputation.methods.size === 0) return;
     const topic = topicOf(delivery, backend, call);
     if (failed.includes(topic) || verdict === 'reject' || outcome === 'unknown') return;
+    if (attempts.some((one) => one.reply.summary.outcome === 'range')) this.#noteRangeLimit(delivery, tracked);
     if (isBackendError(outcome)) {
       failed.push(topic);
       this.#scoreBackendError(delivery, backend, topic, outcome, describeError(reply.json.error));
@@ -87,6 +89,18 @@ export class Scorer {
     }
     backend.reputation.recordMethodSuccess(topic, this.#options.clock.monotonicMs());
     if (!reply.json.error) this.#scoreCorrected(tracked, backend, topic);
+  }
+
+  /** Learns from the latest try of a range that some backend has refused. */
+  #noteRangeLimit({ call: { clientId } }: Delivery, { requirement, attempts }: TrackedCall): void {
+    const { picker, clock } = this.#options;
+    const { backend, reply, rule } = attempts.at(-1)!;
+    const length = measureLogRange(requirement, reply.evidence.pinned);
+    if (clientId === undefined || length === undefined) return;
+    if (!reply.json.error) picker.rangeLimits.noteAcceptance(clientId, length, clock.monotonicMs());
+    // Under another rule than N2, the backend may have lacked the last block.
+    if (reply.summary.outcome === 'range' && rule === 'N2' && !isAboutResultSize(reply.json.error))
+      picker.rangeLimits.noteRefusal(clientId, backend.owner, length, clock.monotonicMs());
   }
 
   /** A result shows that earlier errors were about their backends. */
