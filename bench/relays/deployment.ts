@@ -29,12 +29,18 @@ export const MINED_SERVICE = '0010';
 export const CACHED_SERVICE = '0011';
 const PLAIN = fileURLToPath(new URL('./plain.js', import.meta.url));
 
-/**
- * Runs a backend, a plain proxy, and the real servicer and gateway commands, each as a process of its own.
- * @param profiles if set, the servicer and the gateway leave CPU profiles in its subdirectories of those names when
- * they exit
- */
-export async function withDeployment<T>(use: (deployment: Deployment) => Promise<T>, profiles?: string): Promise<T> {
+interface DeploymentOptions {
+  /** If set, the servicer and the gateway leave CPU profiles in its subdirectories of those names when they exit. */
+  readonly profiles?: string;
+  /** The `potoroo` command. By default it is this checkout's. */
+  readonly bin?: string;
+}
+
+/** Runs a backend, a plain proxy, and the real servicer and gateway commands, each as a process of its own. */
+export async function withDeployment<T>(
+  use: (deployment: Deployment) => Promise<T>,
+  { profiles, bin = BIN }: DeploymentOptions = {},
+): Promise<T> {
   const directory = temporaryDirectory();
   const children: RunningProcess[] = [];
   const node = await StandInNode.start();
@@ -63,7 +69,7 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
       JSON.stringify({ log: { level: 'error' }, [role]: { port: 0, node_url: node.url, ...section } }),
     );
     const profiling = profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profiles, role)}`];
-    const { pid } = run(...profiling, BIN, role, 'start', '--home', layout.home);
+    const { pid } = run(...profiling, bin, role, 'start', '--home', layout.home);
     const url = await until(addressFile, () => existsSync(addressFile) && readFileSync(addressFile, 'utf8').trim());
     return { url, pid };
   };

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { percentile } from '../../local-network/report.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { describeMachine, writeResult } from '../support/measure.ts';
 import { parseOptions } from '../support/options.ts';
-import { ProcessTable } from '../support/processes.ts';
 import { table } from '../support/table.ts';
+import { compareBuilds } from './compare-builds.ts';
 import { type Deployment, withDeployment } from './deployment.ts';
-import { nowUs, type Period, type ProfileRow, summarizeProfiles } from './profile.ts';
+import { type Figures, measure, pickMedian, round } from './measure.ts';
+import { type Period, type ProfileRow, summarizeProfiles } from './profile.ts';
 import {
   AT_ONCE,
   CACHED,
@@ -22,6 +22,7 @@ const {
   count,
   'warm-up': warmUp,
   rounds,
+  baseline,
   out,
 } = parseOptions({
   /** Calls per measurement. */
@@ -29,6 +30,8 @@ const {
   /** Calls before measuring, so that the code is optimized as in a long-running process. */
   'warm-up': 20_000,
   rounds: 3,
+  /** A built checkout. If set, only paid calls and cache hits are measured, in that build and in this one. */
+  baseline: undefined,
 });
 
 const WORKLOADS = [
@@ -37,48 +40,6 @@ const WORKLOADS = [
 ];
 const PROFILED = [CONCURRENT.gateway, SEQUENTIAL.gateway, LOGS.gateway, CACHED.gateway, SERVICER_WORKLOADS[1]!];
 const PROFILE_ROWS = 15;
-
-interface Figures {
-  readonly name: string;
-  /** CPU time per relay, in total and for each process. */
-  readonly cpu_us: number;
-  readonly cpu_us_by_process: Readonly<Record<string, number>>;
-  /** Relays per second and core. */
-  readonly per_core: number;
-  /** Actual throughput on this machine, which also runs the client and the backend. */
-  readonly per_second: number;
-  readonly p50_ms: number;
-  readonly p99_ms: number;
-}
-
-const round = (value: number, digits: number): number => Number(value.toFixed(digits));
-
-async function measure(
-  deployment: Deployment,
-  { name, roles, prepare }: Workload,
-  calls = count,
-): Promise<{ figures: Figures; period: Period }> {
-  const { relays, run } = prepare(deployment, calls);
-  const before = new ProcessTable();
-  const startUs = nowUs();
-  const latenciesMs = (await run()).sort((a, b) => a - b);
-  const endUs = nowUs();
-  const after = new ProcessTable();
-  const cpuUs = roles.map(
-    (role) => ((after.cpuOf(deployment[role].pid) - before.cpuOf(deployment[role].pid)) * 1e6) / relays,
-  );
-  const totalUs = cpuUs.reduce((sum, one) => sum + one);
-  const figures = {
-    name,
-    cpu_us: round(totalUs, 1),
-    cpu_us_by_process: Object.fromEntries(roles.map((role, i) => [role, round(cpuUs[i]!, 1)])),
-    per_core: Math.round(1e6 / totalUs),
-    per_second: Math.round((relays * 1e6) / (endUs - startUs)),
-    p50_ms: round(percentile(latenciesMs, 50), 2),
-    p99_ms: round(percentile(latenciesMs, 99), 2),
-  };
-  return { figures, period: { startUs, endUs } };
-}
 
 /** The workloads take turns, so a change in the machine's speed affects them all. Round 0 only warms up the code. */
 async function measureAll(deployment: Deployment): Promise<Figures[]> {
@@ -90,7 +51,7 @@ async function measureAll(deployment: Deployment): Promise<Figures[]> {
       if (turn > 0) runs[i]!.push(figures);
     }
   }
-  return runs.map((figures) => figures.sort((a, b) => a.cpu_us - b.cpu_us)[figures.length >> 1]!);
+  return runs.map(pickMedian);
 }
 
 /** The profiler slows a process down, so it runs in a deployment of its own. */
@@ -98,12 +59,15 @@ async function profileAll(): Promise<{ name: string; rows: ProfileRow[] }[]> {
   process.stderr.write('profiling\n');
   const directory = temporaryDirectory();
   const periods: Period[] = [];
-  await withDeployment(async (deployment) => {
-    for (const workload of PROFILED) {
-      await measure(deployment, workload, warmUp);
-      periods.push((await measure(deployment, workload)).period);
-    }
-  }, directory);
+  await withDeployment(
+    async (deployment) => {
+      for (const workload of PROFILED) {
+        await measure(deployment, workload, warmUp);
+        periods.push((await measure(deployment, workload, count)).period);
+      }
+    },
+    { profiles: directory },
+  );
   return PROFILED.flatMap(({ name, roles }, i) =>
     roles.map((role) => ({
       name: `The ${role}: ${name}`,
@@ -112,16 +76,20 @@ async function profileAll(): Promise<{ name: string; rows: ProfileRow[] }[]> {
   );
 }
 
-function formatRow(one: Figures): (string | number)[] {
-  const ratio = one.cpu_us / figuresOf(CONCURRENT.proxy).cpu_us;
+function formatRow(one: Figures, proxy: Figures): (string | number)[] {
+  const ratio = one.cpu_us / proxy.cpu_us;
   return [one.name, one.cpu_us, ratio.toFixed(2), one.per_core, one.per_second, one.p50_ms, one.p99_ms];
 }
 
-function formatComparison({ name, backend, proxy, gateway }: (typeof comparisons)[number]): (string | number)[] {
+function formatComparison({
+  backend,
+  proxy,
+  gateway,
+}: Record<'backend' | 'proxy' | 'gateway', Figures>): (string | number)[] {
   const shares = Object.entries(gateway.cpu_us_by_process).map((share) => share.join(' '));
   const addedMs = ({ p50_ms }: Figures): number => round(p50_ms - backend.p50_ms, 2);
   return [
-    name,
+    gateway.name,
     `${gateway.cpu_us} (${shares.join(', ')})`,
     proxy.cpu_us,
     (gateway.cpu_us / proxy.cpu_us).toFixed(2),
@@ -137,16 +105,17 @@ function formatProfile({ name, rows }: { name: string; rows: readonly ProfileRow
   return `### ${name}\n\n${table(['Source', '%'], lines)}`;
 }
 
-const measured = await withDeployment(measureAll);
-const figuresOf = (workload: Workload): Figures => measured[WORKLOADS.indexOf(workload)]!;
-const profiles = await profileAll();
-const comparisons = COMPARISONS.map(({ name, backend, proxy, gateway }) => ({
-  name,
-  backend: figuresOf(backend),
-  proxy: figuresOf(proxy),
-  gateway: figuresOf(gateway),
-}));
-const text = `# Relays
+async function writeReport(): Promise<void> {
+  const measured = await withDeployment(measureAll);
+  const figuresOf = (workload: Workload): Figures => measured[WORKLOADS.indexOf(workload)]!;
+  const profiles = await profileAll();
+  const comparisons = COMPARISONS.map(({ name, backend, proxy, gateway }) => ({
+    name,
+    backend: figuresOf(backend),
+    proxy: figuresOf(proxy),
+    gateway: figuresOf(gateway),
+  }));
+  const text = `# Relays
 
 \`npm run bench -- relays\` on ${describeMachine()}
 
@@ -172,7 +141,7 @@ The cached calls repeat 20 reads. With one servicer, no second owner confirms an
 
 ${table(
   ['', 'CPU time per request, µs', '× plain proxy', 'requests/s per core', 'requests/s measured', 'p50, ms', 'p99, ms'],
-  SERVICER_WORKLOADS.map(figuresOf).map(formatRow),
+  SERVICER_WORKLOADS.map((one) => formatRow(figuresOf(one), figuresOf(CONCURRENT.proxy))),
 )}
 Each row is the median of ${rounds} rounds. ${AT_ONCE} requests or batches are in flight at a time, and a batch takes as long as its slowest relay. All
 processes share the machine, so the rate per core is calculated from CPU time. The WebSocket and POST rows count all threads of the servicer's
@@ -183,4 +152,8 @@ process. The servicer joins concurrent calls of \`eth_getBalance\` into one back
 Shares of the samples in which a thread of the process was not idle, by source file, package or native function, without callees.
 
 ${profiles.map(formatProfile).join('\n')}`;
-writeResult(out, 'relays', { comparisons, results: SERVICER_WORKLOADS.map(figuresOf), profiles }, text);
+  writeResult(out, 'relays', { comparisons, results: SERVICER_WORKLOADS.map(figuresOf), profiles }, text);
+}
+
+if (baseline === undefined) await writeReport();
+else process.stdout.write(await compareBuilds(baseline, { count, warmUp, rounds }));
