@@ -7,11 +7,11 @@ import { gatewayError } from '../errors.ts';
 import type { CommonOptions } from '../options.ts';
 import type { Answer, CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import type { RoutePicker } from '../route-picker.ts';
+import { measureLogRange } from '../routing/range-limits.ts';
 import { RpcClient, readAtOneBackend } from '../rpc-client.ts';
 import { reaches } from '../tracker/core/height.ts';
 import { findSubject, toRequirement } from '../tracker/core/requirement.ts';
 import { type Block, ensureUnchanged, fetchBlock, fetchNeighbours } from './blocks.ts';
-import { measureLogRange } from './core/range-limits.ts';
 import { chooseSpan, fetchLogPages, isRangeError, type LogRange } from './log-pages.ts';
 import { MistakeCheck, mayFollow } from './mistake-check.ts';
 

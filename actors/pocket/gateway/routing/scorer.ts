@@ -5,11 +5,11 @@ import { classifyResponse, OUTAGES } from '../core/response-check.ts';
 import { BACKEND_ERRORS, describeError, isAboutResultSize, isBackendError } from '../core/rpc/error-kind.ts';
 import { blame } from '../core/scoreboard.ts';
 import type { Delivery } from '../delivery.ts';
-import { measureLogRange } from '../events/core/range-limits.ts';
 import type { CommonOptions } from '../options.ts';
 import { type Backend, isSeat, type RoutePicker, type Seat } from '../route-picker.ts';
 import type { TrackedCall } from '../tracker/tracked-call.ts';
 import type { RelayFailure, RelaySuccess } from '../transport/types.ts';
+import { measureLogRange } from './range-limits.ts';
 import { topicOf } from './topic.ts';
 
 const TIMEOUTS: ReadonlySet<string> = new Set(['HTTP_TIMEOUT', 'RELAY_BACKEND_TIMEOUT']);

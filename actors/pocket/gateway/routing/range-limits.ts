@@ -1,6 +1,6 @@
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
-import { min } from '../../../chain/encoding/bigint.ts';
-import type { Requirement } from '../../tracker/core/requirement.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
+import { min } from '../../chain/encoding/bigint.ts';
+import type { Requirement } from '../tracker/core/requirement.ts';
 
 const MAX_CLIENTS = 1_024;
 const MAX_OWNERS = 64;
