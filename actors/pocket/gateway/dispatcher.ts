@@ -18,6 +18,7 @@ import { collectReplies, type Reply } from './tracker/replies.ts';
 import { mayFindArchive } from './tracker/suitability.ts';
 import { notePoll, trackCalls } from './tracker/track.ts';
 import type { TrackedCall } from './tracker/tracked-call.ts';
+import { isTracked, listUntrackedCalls } from './untracked-calls.ts';
 
 /** Tries per pass, including hedges. Each goes to another owner. As many backends may be probed in vain. */
 const MAX_TRIES = 3;
@@ -26,7 +27,7 @@ const PASS_WAITS_MS = [100, 250, 650];
 /** If every servicer rejects the session, the gateway's node or theirs may be about to catch up. */
 const SESSION_RETRY_MS = 200;
 const MAX_SESSION_RETRIES = 15;
-/** With a fallback URL, the wait for an unreachable node. */
+/** With a fallback URL, the wait for an unreachable node. It counts from the first lookup of the outage. */
 const SESSION_WAIT_BEFORE_FALLBACK_MS = 1_000;
 
 /** Fixes each call's requirement, and then tries backends until an answer meets it. */
@@ -60,7 +61,8 @@ export class Dispatcher {
     else if (fallback === undefined && !delivery.seats.some(({ address }) => address === call.servicer))
       throw gatewayError('GATEWAY_SERVICER_UNKNOWN');
     const backends = fallback === undefined ? delivery.seats : [...delivery.seats, fallback];
-    await trackCalls(delivery, backends, this.heads, clock.monotonicMs());
+    if (isTracked(delivery)) await trackCalls(delivery, backends, this.heads, clock.monotonicMs());
+    else delivery.calls = listUntrackedCalls(delivery, backends[0]?.tracker);
     const router = new Router(this.#routing, delivery);
     if (router.affinity?.isAfterWrite) await router.awaitCatchUp();
     try {
@@ -79,7 +81,7 @@ export class Dispatcher {
     const { call, hasFallback, servicersUntilMs } = delivery;
     const untilMs = Math.min(
       servicersUntilMs,
-      hasFallback ? clock.monotonicMs() + SESSION_WAIT_BEFORE_FALLBACK_MS : Infinity,
+      hasFallback ? (picker.nodeSilentSinceMs ?? clock.monotonicMs()) + SESSION_WAIT_BEFORE_FALLBACK_MS : Infinity,
     );
     try {
       delivery.seats = await picker.seats(call.application, call.service, { untilMs, signal: call.signal });
