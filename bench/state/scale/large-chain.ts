@@ -37,7 +37,7 @@ export interface Cost {
 
 /** A stopped validator with that state, and a full node. The chain makes no empty blocks. */
 export async function withLargeChain<T>(
-  checkout: string,
+  { checkout, version }: { checkout: string; version: number },
   size: StateSize,
   use: (network: TestNetwork) => Promise<T>,
 ): Promise<T> {
@@ -47,7 +47,7 @@ export async function withLargeChain<T>(
   const network = await TestNetwork.create(directory, {
     mode: { script: join(checkout, 'bin', 'potoroo') },
     fullNodes: 1,
-    genesis: { params: { max_state_bytes: String(LARGEST_STATE_BYTES) } },
+    genesis: { protocol_version: version, params: { max_state_bytes: String(LARGEST_STATE_BYTES) } },
     config: {
       supervision: { stall_timeout_ms: nodeConfigSchema.parse({ version: 1 }).supervision.stall_timeout_ms },
       database: { snapshot_interval_blocks: SNAPSHOT_HEIGHT },

@@ -1,9 +1,11 @@
 /** What an operator does with a node, on a state of a given size. */
+
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { genesisStatePath } from '../../../actors/home-layout.ts';
 import { AdminClient } from '../../../actors/nodes/admin.ts';
 import { getRetention } from '../../../actors/pocket/api/routes/node.ts';
+import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import { BIN, outputOf, pauseBetweenPolls, retryUntil } from '../../../test/support/command.ts';
 import type { StateSize } from '../../../test/support/networks/large-genesis.ts';
 import type { TestNetwork } from '../../../test/support/networks/test-network.ts';
@@ -39,7 +41,7 @@ export function measureLifeCycle(size: StateSize): Promise<LifeCycle> {
     steps[name] = await costOf(work);
     process.stderr.write(`${size.accounts} accounts: ${name}: ${JSON.stringify(steps[name])}\n`);
   };
-  return withLargeChain(ROOT, size, async (network) => {
+  return withLargeChain({ checkout: ROOT, version: LATEST_VERSION }, size, async (network) => {
     const { home } = network.node(1);
     await step('first start, from the genesis file', () => network.control('start', 1));
     await network.json('referendum', 'submit', network.accounts[0]!, 'A poll', '--wait');

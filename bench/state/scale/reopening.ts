@@ -1,4 +1,5 @@
 /** What it costs a build to open a large state again. */
+import { RELEASED_VERSION } from '../../../test/e2e/releases.ts';
 import type { StateSize } from '../../../test/support/networks/large-genesis.ts';
 import type { TestNetwork } from '../../../test/support/networks/test-network.ts';
 import { medianOf } from '../../cluster/median.ts';
@@ -37,7 +38,7 @@ function medianCpu(
   size: StateSize,
   reopen: (network: TestNetwork) => Promise<Cost>,
 ): Promise<number> {
-  return withLargeChain(checkout, size, async (network) => {
+  return withLargeChain({ checkout, version: RELEASED_VERSION }, size, async (network) => {
     await network.control('start', 1);
     const seconds: number[] = [];
     while (seconds.length < RUNS) {
