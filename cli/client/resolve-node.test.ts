@@ -1,3 +1,4 @@
+// @own-process: it changes the environment.
 import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

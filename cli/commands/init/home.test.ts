@@ -1,3 +1,4 @@
+// @own-process: it changes the environment.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';

@@ -1,3 +1,4 @@
+// @own-process: it replaces functions of Node's modules.
 import assert from 'node:assert/strict';
 import fs, {
   chmodSync,

@@ -1,3 +1,4 @@
+// @own-process: it replaces functions of Node's modules.
 import assert from 'node:assert/strict';
 import fs, { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
