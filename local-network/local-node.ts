@@ -1,11 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, statSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { MALLOC_SETTINGS } from '../actors/nodes/malloc.ts';
 import { NODE_STOP_MS, type NodeNotice, type StopRequest } from '../actors/nodes/parent.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { exponentialDelayMs } from '../runtime/util/backoff.ts';
+import { rotateLog } from './log-file.ts';
 
 /** A node that takes longer is stuck, or its relay roles are still draining. */
 const STOP_DEADLINE_MS = NODE_STOP_MS + 5_000;
@@ -13,8 +14,7 @@ const STOP_DEADLINE_MS = NODE_STOP_MS + 5_000;
 const BACKOFF_MS = 500;
 const BACKOFF_CAP_MS = 10_000;
 const QUIET_MS = 60_000;
-/** A log above this size is rotated when its node starts. One old log is kept. */
-const MAX_LOG_BYTES = 64 * 1024 * 1024;
+const LOG_CHECK_MS = 60_000;
 const LOG_TAIL_BYTES = 8_000;
 
 /** The status fields that this module needs. */
@@ -86,6 +86,8 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     this.#startedMs = systemClock.monotonicMs();
     const child = this.#spawn();
     this.#child = child;
+    const rotation = setInterval(() => rotateLog(this.#status.log), LOG_CHECK_MS).unref();
+    child.once('close', () => clearInterval(rotation));
     this.#set({ state: 'starting', pid: child.pid ?? null });
     await this.#untilUp(child);
     this.#set({ ...this.#options.published?.(this.#status), state: 'running' });
@@ -203,7 +205,7 @@ function exited(child: ChildProcess): Promise<void> {
 
 function openLog(path: string): number {
   mkdirSync(dirname(path), { recursive: true });
-  if (existsSync(path) && statSync(path).size > MAX_LOG_BYTES) renameSync(path, `${path}.1`);
+  rotateLog(path);
   return openSync(path, 'a', 0o644);
 }
 

@@ -1,0 +1,17 @@
+import { copyFileSync, statSync, truncateSync } from 'node:fs';
+
+export const MAX_LOG_BYTES = 64 * 1024 * 1024;
+
+/**
+ * Empties a log that is too large, and keeps one copy. It is not renamed, because a running node could not reopen its
+ * standard error. Lines that are written during the copy may be lost.
+ */
+export function rotateLog(path: string): void {
+  try {
+    if (statSync(path).size <= MAX_LOG_BYTES) return;
+    copyFileSync(path, `${path}.1`);
+    truncateSync(path);
+  } catch {
+    // A missing log or a full disk must not stop the network. The next call tries again.
+  }
+}
