@@ -100,7 +100,7 @@ export type NodeStatus = z.infer<typeof nodeSchema>;
 const relayEndpointSchema = z.strictObject({ node: z.int().min(1), address: z.string(), port });
 /** The servicers, gateway and services of a local network. */
 const relaysSchema = z.strictObject({
-  /** Backends by service ID. An empty value means the API of the servicer's own node. */
+  /** The first URL that was given for each service ID. An empty value means the API of the servicer's own node. */
   services: z.record(z.string(), z.string()),
   servicers: z.array(relayEndpointSchema),
   /** The gateway has the application's address: the application signs its own relays. */
@@ -123,6 +123,8 @@ const statusSchema = z.strictObject({
   nodes: z.array(nodeSchema),
   /** Absent in networks that were created before relays existed. */
   relays: relaysSchema.optional(),
+  /** Only in a network of `gateway local`. */
+  local_gateway: z.literal(true).optional(),
   /** The key file and address of the owner of every parameter. Absent in networks that began at protocol version 1. */
   governance: z.strictObject({ owner: z.string(), address: z.string() }).optional(),
   /** Only in a rehearsal: the real network, and the names of the keys. The founders come first, in the order of their nodes. */

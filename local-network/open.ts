@@ -17,7 +17,7 @@ export async function withLocalnet<T>(
 ): Promise<T> {
   const release = acquireLock(layout.lock, `the local network in ${layout.directory}`);
   try {
-    const network = new Localnet(layout, await prepareNetwork(layout, options), host);
+    const network = new Localnet(layout, await prepareNetwork(layout, options, host.note), host);
     const control = await serveControl(layout, (command) => network.execute(command));
     // However this process exits, it leaves no node running.
     const lastResort = (): void => network.killNow();

@@ -14,7 +14,7 @@ const LAST_PORT = 32_000;
 const MAX_TRIES = 256;
 
 /** True if nothing listens on the port of the loopback interface. */
-function isFree(port: number): Promise<boolean> {
+export function isFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', () => resolve(false));

@@ -16,7 +16,7 @@ import {
 } from '../../config/devnet.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
 import { createHome, writeConfig } from '../../config/home.ts';
-import { loadConfig, parseConfig, readConfigText } from '../../config/load.ts';
+import { loadConfig } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { parseJson } from '../../runtime/formats/text.ts';
@@ -36,13 +36,16 @@ import {
 } from '../files.ts';
 import { loadAccounts } from '../load/accounts.ts';
 import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from '../ports.ts';
+import { MAX_BACKENDS, parseServices, type ServiceBackends, type ServiceUrls } from './backend-urls.ts';
+import { assignBackends } from './backends.ts';
 import { scaledTimeouts, slowdownOf } from './crowding.ts';
 import { fishermanConfig, withSampled } from './fisherman.ts';
 import { type IbcSide, withIbc } from './ibc.ts';
+import { withFixedPort, withLastingConfig, withLastingStakes } from './local-gateway.ts';
 import { type LocalGenesis, type Rehearsal, writeRehearsal } from './rehearsal.ts';
 import {
+  OWN_SERVICE,
   planRelays,
-  RELAY_PORTS,
   type RelayKeys,
   relayConfig,
   relayKeys,
@@ -51,6 +54,7 @@ import {
 } from './relays.ts';
 import { writeTestFundsKeys } from './test-funds.ts';
 import { peerConfig, planRoles, withRole } from './topology.ts';
+import { readWrittenConfig } from './written-config.ts';
 
 /** Enough for a few thousand pools and parameters. */
 const ENTRIES_BYTES_MAX = 16_000_000;
@@ -73,7 +77,9 @@ export interface NetworkOptions {
   /** Undefined keeps the existing network, or means the latest version for a new one. */
   readonly protocolVersion?: number | undefined;
   /** Relay backends by service ID, in addition to the network's own API. */
-  readonly services?: Readonly<Record<string, string>> | undefined;
+  readonly services?: Readonly<Record<string, ServiceUrls>> | undefined;
+  /** Present for `gateway local`, which serves only `services`. Without a port, the existing one is kept. */
+  readonly localGateway?: { readonly port?: number | undefined } | undefined;
   /** False for a new network without servicers and gateway. */
   readonly relays?: boolean | undefined;
   /** False for a new network without a fisherman. */
@@ -92,10 +98,19 @@ export interface NetworkOptions {
 
 /**
  * Opens the directory's network, creating it on first use, and assigns free ports.
- * @throws LOCALNET_MISMATCH, LOCALNET_UNREADABLE, PORTS_EXHAUSTED, CONFIG_UNREADABLE, CONFIG_INVALID
+ * @param note reports the settings that new URLs remove or change
+ * @throws USAGE, LOCALNET_MISMATCH, LOCALNET_UNREADABLE, PORT_BUSY, PORTS_EXHAUSTED, CONFIG_UNREADABLE, CONFIG_INVALID
  */
-export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
-  const made = existsSync(layout.status) ? existing(layout, options) : await create(layout, options);
+export async function prepareNetwork(
+  layout: LocalnetLayout,
+  options: NetworkOptions,
+  note?: (text: string) => void,
+): Promise<LocalnetStatus> {
+  const { localGateway } = options;
+  const services = parseServices(options.services);
+  const made = existsSync(layout.status)
+    ? existing(layout, options, services)
+    : await create(layout, options, services);
   await nameAccounts(layout);
   const relays = withSampled(made.relays, options.sampled);
   const ports = await choosePorts(
@@ -108,10 +123,13 @@ export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOpt
     pid: null,
     control: null,
     nodes: made.nodes.map(atRest(ports)),
-    ...(relays && { relays: await withGatewayPort(relays, ports) }),
+    ...(relays && {
+      relays: await (localGateway ? withFixedPort(made, localGateway.port) : withGatewayPort(relays, ports)),
+    }),
   };
   const peers = await Promise.all(status.nodes.map(pinnedAddress));
   for (const node of status.nodes) updateConfig(status, node, peerConfig(status.nodes, node, peers), options.tree);
+  assignBackends(status, services, { isNew: false, note });
   await writeTestFundsKeys(layout, status);
   writeStatus(layout, status);
   return status;
@@ -123,10 +141,11 @@ async function withGatewayPort(relays: LocalRelays, ports: readonly NodePorts[])
   return { ...relays, gateway: { ...gateway, port: await reusePort(gateway.port, ports) } };
 }
 
-function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStatus {
+function existing(layout: LocalnetLayout, options: NetworkOptions, services: ServiceBackends): LocalnetStatus {
   const status = readStatus(layout);
+  requireSameCommand(layout, status, options);
   requireSameRehearsal(layout, status, options);
-  const { validators, databaseUrl, genesis, services = {} } = options;
+  const { validators, databaseUrl, genesis } = options;
   const differs = (option: string, is: unknown): CodedError =>
     new CodedError(
       'LOCALNET_MISMATCH',
@@ -153,14 +172,39 @@ function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStat
   if (unknown !== undefined) {
     throw differs(`the services ${Object.keys(status.relays?.services ?? {}).join(', ') || 'none'}, not`, unknown);
   }
+  const servicers = status.relays?.servicers.length ?? 0;
+  if (countMostBackends(services) > servicers)
+    throw differs(`${servicers} servicers, too few for the URLs of`, '--service');
   if (options.relays === false && status.relays !== undefined)
     throw differs('servicers and a gateway, not', '--no-relays');
   if (options.fisherman === false && status.relays?.fisherman) throw differs('a fisherman, not', '--no-fisherman');
-  const relays = status.relays && { ...status.relays, services: { ...status.relays.services, ...services } };
+  const relays = status.relays && {
+    ...status.relays,
+    services: { ...status.relays.services, ...firstUrlsOf(services) },
+  };
   // The directory may have been moved.
   const nodes = status.nodes.map((node) => ({ ...node, ...endpointsOf(layout, node.number) }));
   const governance = status.governance && { ...status.governance, owner: layout.ownerKey };
   return { ...status, nodes, ...(relays && { relays }), ...(governance && { governance }) };
+}
+
+function countMostBackends(services: ServiceBackends): number {
+  return Math.max(0, ...Object.values(services).map(({ length }) => length));
+}
+
+function firstUrlsOf(services: ServiceBackends): Record<string, string> {
+  return Object.fromEntries(Object.entries(services).map(([id, [first]]) => [id, first!.url]));
+}
+
+/** @throws LOCALNET_MISMATCH */
+function requireSameCommand(
+  { directory }: LocalnetLayout,
+  { local_gateway = false }: LocalnetStatus,
+  options: NetworkOptions,
+): void {
+  if (local_gateway === (options.localGateway !== undefined)) return;
+  const message = `The network in ${directory} was created by \`potoroo ${local_gateway ? 'gateway local' : 'localnet'}\`. Use that command, or another --dir.`;
+  throw new CodedError('LOCALNET_MISMATCH', message, { option: '--dir' });
 }
 
 /** @throws LOCALNET_MISMATCH */
@@ -194,7 +238,11 @@ function atRest(ports: readonly NodePorts[]) {
   };
 }
 
-async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
+async function create(
+  layout: LocalnetLayout,
+  options: NetworkOptions,
+  services: ServiceBackends,
+): Promise<LocalnetStatus> {
   const { validators = 4, rehearsal, token } = options;
   const given = options.genesis === undefined ? NO_ENTRIES : readEntries(options.genesis);
   const entries: GenesisEntries = { ...given, values: { ...given.values, ...(token && { token }) } };
@@ -208,8 +256,11 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   const networkId = `${rehearsal ? 'rehearsal' : 'localnet'}-${randomBytes(4).toString('hex')}`;
   const version = Number(entries.values.protocol_version ?? options.protocolVersion ?? LATEST_VERSION);
   const hasFisherman = options.fisherman !== false && hasRule(version, 'reports');
+  const isLocalGateway = options.localGateway !== undefined;
   const serving =
-    options.relays === false ? undefined : await planServing(validators, ports, hasFisherman, options.services);
+    options.relays === false
+      ? undefined
+      : await planServing(validators, ports, services, { hasFisherman, isLocalGateway });
   const owner = hasRule(version, 'governance') && !rehearsal ? await createOwner(layout) : undefined;
   const status: LocalnetStatus = {
     version: 1,
@@ -225,6 +276,7 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
       return { ...node, ...(role && { role }), ...blank, ...endpointsOf(layout, index + 1) };
     }),
     ...(serving && { relays: serving.relays }),
+    ...(isLocalGateway && { local_gateway: true }),
     ...(owner && { governance: { owner: layout.ownerKey, address: owner } }),
     ...(rehearsal && {
       rehearsal: {
@@ -239,12 +291,13 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
     const { p2p } = ports[roles[index] === 'hidden-validator' ? roles.indexOf('sentry') : index]!;
     return { ...key, serviceUrl: `127.0.0.1:${p2p}` };
   });
-  const participants = { validators: founders, serving, version, owner, ibc: options.ibc };
+  const participants = { validators: founders, serving, version, owner, ibc: options.ibc, isLocalGateway };
   const files = rehearsal
     ? await writeRehearsal(layout, networkId, rehearsal, founders)
     : { text: await writeGenesis(layout, networkId, participants, entries), state: null };
   await createHomes(status, keys, files, options);
   if (serving) await writeRelayKeys(serving.keys, serving.relays, layout.home);
+  assignBackends(status, services, { isNew: true });
   writeStatus(layout, status);
   rmSync(layout.unfinished);
   return status;
@@ -258,7 +311,8 @@ async function createHomes(
 ): Promise<void> {
   const slowdown = slowdownOf(options.ibc ? 2 * keys.length : keys.length);
   for (const [index, key] of keys.entries()) {
-    const own = nodeConfig(status, status.nodes[index]!);
+    const managed = nodeConfig(status, status.nodes[index]!);
+    const own: NodeConfigInput = status.local_gateway ? withLastingConfig(managed) : managed;
     const database = { ...own.database, ...(options.sqlRows && index === 0 && { sql_rows: true }) };
     const output = outputs?.[index];
     const config = { ...own, database, ...scaledTimeouts(slowdown), ...(output && { output_addresses: [output] }) };
@@ -284,11 +338,13 @@ interface Serving {
 async function planServing(
   validators: number,
   taken: readonly NodePorts[],
-  hasFisherman: boolean,
-  services = {},
+  backends: ServiceBackends,
+  { hasFisherman, isLocalGateway }: { hasFisherman: boolean; isLocalGateway: boolean },
 ): Promise<Serving> {
-  const keys = relayKeys(hasFisherman);
-  const ports = await chooseAdditionalPorts(taken, RELAY_PORTS);
+  // Spare servicers let a later start add URLs without a transaction.
+  const keys = relayKeys(isLocalGateway ? MAX_BACKENDS : countMostBackends(backends), hasFisherman);
+  const ports = await chooseAdditionalPorts(taken, Math.min(validators, keys.servicers.length) + 1);
+  const services = { ...(!isLocalGateway && { [OWN_SERVICE]: '' }), ...firstUrlsOf(backends) };
   return { keys, relays: planRelays(keys, { validators, ports, services }) };
 }
 
@@ -328,12 +384,13 @@ interface Founders {
   /** Undefined in protocol version 1, which has no governance. */
   readonly owner: string | undefined;
   readonly ibc: IbcSide | undefined;
+  readonly isLocalGateway: boolean;
 }
 
 async function writeGenesis(
   layout: LocalnetLayout,
   networkId: string,
-  { validators, serving, version, owner, ibc }: Founders,
+  { validators, serving, version, owner, ibc, isLocalGateway }: Founders,
   entries: GenesisEntries,
 ): Promise<string> {
   const play = Array.from({ length: PLAY_ACCOUNTS }, newDevnetKey);
@@ -352,6 +409,7 @@ async function writeGenesis(
     version,
     entries: entries.values,
   };
+  if (isLocalGateway) return devnetGenesis(withLastingStakes(plan));
   return devnetGenesis(ibc ? withIbc(plan, ibc) : plan, entries.name);
 }
 
@@ -367,16 +425,15 @@ function updateConfig(
   tree: TreeMode | undefined,
 ): void {
   const layout = homeLayout(node.home);
-  const own = nodeConfig(status, node);
-  const kept: NodeConfigInput = existsSync(layout.config) ? readConfig(layout.config) : own;
+  const kept: NodeConfigInput = existsSync(layout.config) ? readWrittenConfig(node.home) : { version: 1 };
+  const own = nodeConfig(status, node, kept);
   writeConfig(layout, {
     ...kept,
+    ...own,
     database: { ...kept.database, ...own.database },
     p2p: { ...kept.p2p, ...own.p2p, ...peers, ...(tree && { tree }) },
     rpc: { ...kept.rpc, ...own.rpc },
     telemetry: { ...kept.telemetry, ...own.telemetry },
-    ...(own.servicer && { servicer: { ...kept.servicer, ...own.servicer } }),
-    ...(own.gateway && { gateway: { ...kept.gateway, ...own.gateway } }),
     ...fishermanConfig(status.relays, node.number, kept.fisherman),
   });
 }
@@ -391,19 +448,16 @@ async function pinnedAddress({ home, p2p_address }: NodeStatus): Promise<string>
   return `${p2p_address}/p2p/${publicKey}`;
 }
 
-/** Reads the configuration as written, without applying defaults. */
-function readConfig(path: string): NodeConfigInput {
-  const text = readConfigText(path);
-  parseConfig(text, path);
-  return JSON.parse(text) as NodeConfigInput;
-}
-
 /** The settings that the network manages in each node's configuration. */
 type NetworkEntries = Required<Pick<NodeConfigInput, 'version' | 'database' | 'p2p' | 'rpc' | 'telemetry'>> &
   Pick<NodeConfigInput, 'servicer' | 'gateway'>;
 
 /** The configuration of a node, without its peers. */
-function nodeConfig(status: LocalnetStatus, { number, ports: own }: NodeStatus): NetworkEntries {
+function nodeConfig(
+  status: LocalnetStatus,
+  { number, ports: own }: NodeStatus,
+  kept: Partial<NodeConfigInput> = {},
+): NetworkEntries {
   return {
     version: 1,
     database: {
@@ -414,6 +468,6 @@ function nodeConfig(status: LocalnetStatus, { number, ports: own }: NodeStatus):
     p2p: { listen: [`/ip4/127.0.0.1/tcp/${own.p2p}`] },
     rpc: { port: own.rpc },
     telemetry: { port: own.metrics },
-    ...(status.relays && relayConfig(status.relays, number, `http://127.0.0.1:${own.rpc}`)),
+    ...(status.relays && relayConfig(status.relays, number, `http://127.0.0.1:${own.rpc}`, kept)),
   };
 }

@@ -7,7 +7,7 @@ import type { LocalRelays } from '../files.ts';
 /** The built-in service, which is the network's own HTTP API. */
 export const OWN_SERVICE = '0001';
 /** The fewest among which a fisherman can find a wrong one. */
-const SERVICERS = 3;
+const MIN_SERVICERS = 3;
 /** Not the last of the four default nodes, which the introduction suggests killing. */
 const GATEWAY_NODE = 3;
 
@@ -17,18 +17,18 @@ export interface RelayKeys {
   readonly fisherman: DevnetKey | undefined;
 }
 
-export function relayKeys(hasFisherman: boolean): RelayKeys {
+export function relayKeys(backends: number, hasFisherman: boolean): RelayKeys {
   return {
-    servicers: Array.from({ length: SERVICERS }, newDevnetKey),
+    servicers: Array.from({ length: Math.max(MIN_SERVICERS, backends) }, newDevnetKey),
     application: newDevnetKey(),
     fisherman: hasFisherman ? newDevnetKey() : undefined,
   };
 }
 
-/** The number of ports that the servicers and the gateway need. */
-export const RELAY_PORTS = SERVICERS + 1;
-
-/** Places each servicer in a different validator's node, if there are enough validators. */
+/**
+ * Places each servicer in a different validator's node, if there are enough validators.
+ * `ports` has one for each node with a servicer, and then the gateway's.
+ */
 export function planRelays(
   { servicers, application, fisherman }: RelayKeys,
   {
@@ -39,13 +39,13 @@ export function planRelays(
 ): LocalRelays {
   const nodeOf = (index: number): number => Math.min(index + 1, validators);
   return {
-    services: { [OWN_SERVICE]: '', ...services },
+    services,
     // Servicers in the same node share a port.
     servicers: servicers.map(({ address }, index) => {
       const node = nodeOf(index);
       return { node, address, port: ports[node - 1]! };
     }),
-    gateway: { node: Math.min(GATEWAY_NODE, validators), address: application.address, port: ports[SERVICERS]! },
+    gateway: { node: Math.min(GATEWAY_NODE, validators), address: application.address, port: ports.at(-1)! },
     ...(fisherman && { fisherman: { node: 1, address: fisherman.address, sampled: [] } }),
   };
 }
@@ -78,18 +78,22 @@ export async function writeRelayKeys(
   await createKey(homeLayout(home(relays.fisherman.node)).fishermanKeys, { seed: fisherman.seed, unencrypted: true });
 }
 
-/** The servicer and gateway sections of a node's configuration. */
+/** The servicer and gateway sections of a node. Of the `kept` settings, only ports and the node's own URL change. */
 export function relayConfig(
   { servicers, gateway, services }: LocalRelays,
   node: number,
   rpcUrl: string,
+  kept: Pick<NodeConfigInput, 'servicer' | 'gateway'>,
 ): Required<Pick<NodeConfigInput, 'servicer' | 'gateway'>> {
   const own = servicers.find((one) => one.node === node);
-  const backends = Object.entries(services).map(([id, url]) => [id, { url: url || rpcUrl }]);
+  const backends = { ...kept.servicer?.services };
+  for (const [id, url] of Object.entries(services)) {
+    backends[id] = url === '' ? { ...backends[id], url: rpcUrl } : (backends[id] ?? { url });
+  }
+  const applications = kept.gateway?.applications ?? [{ address: gateway.address }];
   return {
-    servicer: own ? { enabled: true, port: own.port, services: Object.fromEntries(backends) } : {},
-    gateway:
-      gateway.node === node ? { enabled: true, port: gateway.port, applications: [{ address: gateway.address }] } : {},
+    servicer: { ...kept.servicer, ...(own && { enabled: true, port: own.port, services: backends }) },
+    gateway: { ...kept.gateway, ...(gateway.node === node && { enabled: true, port: gateway.port, applications }) },
   };
 }
 

@@ -39,7 +39,7 @@ interface Flags {
   token?: string;
   rehearse?: string;
   protocolVersion?: string;
-  service: Record<string, string>;
+  service?: string[];
   relays: boolean;
   fisherman: boolean;
   sample?: string[];
@@ -104,9 +104,8 @@ export function localnetCommand(): Command {
     .addOption(protocolVersionOption())
     .option(
       '--service <id=url>',
-      'backend that serves the relays of a service, such as an Ethereum node; repeatable',
-      backend,
-      {},
+      'backend of a service, such as an Ethereum node; repeat it for more services, or for failover',
+      (text: string, before: string[] = []) => [...before, text],
     )
     .option('--sample <id...>', 'Ethereum services that the fisherman samples, besides the built-in one')
     .option('--no-fisherman', 'create a network without a fisherman, so that the only relays are yours')
@@ -147,6 +146,9 @@ network's own HTTP API.
 Each start rewrites the ports, peers and database settings in every node's config.json. Other settings
 are preserved.
 
+Each URL of a service gets its own servicer, and a ws:// URL is the WebSocket of the URL before it. A new
+service with one URL has track_chain off. For a gateway that you leave running, use \`potoroo gateway local\`.
+
 Nodes are numbered in this order: validators, sentries, full nodes. With --full-nodes 2 --sentries, nodes 1
 to 3 are public validators, node 4 is a validator that connects only to its sentries 5 and 6, and nodes 7
 and 8 are full nodes. Full nodes dial the public validators and the sentries. A network keeps its nodes
@@ -162,7 +164,7 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
     .action(async (flags: Flags) => {
       const { dir: directory, databaseUrl } = flags;
       if (databaseUrl !== undefined) requireDatabaseUrl(databaseUrl);
-      if (!flags.relays && Object.keys(flags.service).length > 0) {
+      if (!flags.relays && flags.service !== undefined) {
         throw usageError('--service cannot be used with --no-relays');
       }
       // Imported lazily, because a single network does not need the relayer.
@@ -176,7 +178,7 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
         genesis: flags.genesis,
         token: flags.token,
         protocolVersion: flags.protocolVersion === undefined ? undefined : Number(flags.protocolVersion),
-        services: flags.service,
+        services: groupByService(flags.service ?? []),
         relays: flags.relays,
         fisherman: flags.fisherman,
         sampled: flags.sample,
@@ -240,10 +242,16 @@ function nodeCommand(): Command {
   return command;
 }
 
-function backend(text: string, before: Record<string, string>): Record<string, string> {
-  const [, id, url = ''] = /^([0-9A-Za-z]{4})=(https?:\/\/.+)$/.exec(text) ?? [];
-  if (id !== undefined && URL.canParse(url)) return { ...before, [id]: url };
-  throw new InvalidArgumentError('Expected a service id and a URL, for example 0021=http://127.0.0.1:8545.');
+/** Commander would repeat an invalid value in its message, with any API key. @throws USAGE */
+function groupByService(values: readonly string[]): Record<string, string[]> {
+  const services: Record<string, string[]> = {};
+  for (const value of values) {
+    const [, id, url = ''] = /^([0-9A-Za-z]{4})=(.+)$/.exec(value) ?? [];
+    if (id === undefined)
+      throw usageError('--service expects a service id and a URL, for example 0021=http://127.0.0.1:8545.');
+    if (url !== services[id]?.at(-1)) services[id] = [...(services[id] ?? []), url];
+  }
+  return services;
 }
 
 function loadRate(text: string): number | 'max' {

@@ -29,7 +29,9 @@ function servicerLines(servicer: ServicerStatus): string[] {
   const lines = [`servicer ${roleText(servicer)}`];
   if (readiness !== null) lines.push(`  keys   ${countStates(readiness.servicers)}`);
   for (const [id, { backend }] of Object.entries(readiness?.services ?? {})) {
-    lines.push(`  ${id}   backend ${backend.state}${trafficText(servicer, id, 'relays')}`);
+    // Relays are counted for a whole service, and not for the backend of one key.
+    const traffic = id.includes('/') ? '' : trafficText(servicer, id, 'relays');
+    lines.push(`  ${id}   backend ${backend.state}${traffic}`);
   }
   if (earnings !== null) {
     const { paid, relays, lost } = earnings.settled;

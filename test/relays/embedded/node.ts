@@ -16,9 +16,10 @@ export async function startRelayNode(fixture: Fixture): Promise<RelayChain> {
     response.setHeader('content-type', 'application/json').end('{"jsonrpc":"2.0","id":1,"result":"0x1"}');
   });
   const services = { [RELAYED_SERVICE]: backendUrl, [MINED_SERVICE]: backendUrl };
+  const gateway = { services: { [RELAYED_SERVICE]: { track_chain: true }, [MINED_SERVICE]: { track_chain: true } } };
   const chain = await RelayChain.start(
     fixture,
-    { mode: 'process', relays: true, services, config: { fisherman: { samples_per_session: 0 } } },
+    { mode: 'process', relays: true, services, config: { gateway, fisherman: { samples_per_session: 0 } } },
     {
       ...ALL_PROVED,
       [PRICE_PARAMETER]: String(FIRST_PRICE_UPOKT),

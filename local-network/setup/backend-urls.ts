@@ -1,0 +1,53 @@
+import { CodedError } from '../../runtime/errors.ts';
+
+/** Each URL needs a servicer in the genesis file, and a seat in every session. */
+export const MAX_BACKENDS = 16;
+const SECOND_URL = /[,\s](?:http|ws)s?:\/\//i;
+
+/** A URL, or a list in which a WebSocket URL belongs to the HTTP URL before it. */
+export type ServiceUrls = string | readonly string[];
+
+export interface BackendUrls {
+  readonly url: string;
+  readonly ws_url?: string;
+}
+
+/** The backends of each service, by service ID. */
+export type ServiceBackends = Readonly<Record<string, readonly BackendUrls[]>>;
+
+/** @throws USAGE, which names a URL by its position, because it may contain an API key */
+export function parseServices(services: Readonly<Record<string, ServiceUrls>> = {}): ServiceBackends {
+  return Object.fromEntries(Object.entries(services).map(([id, urls]) => [id, parseBackends(id, [urls].flat())]));
+}
+
+function parseBackends(service: string, urls: readonly string[]): BackendUrls[] {
+  const backends: BackendUrls[] = [];
+  for (const [index, text] of urls.entries()) {
+    const invalid = (problem: string) => new CodedError('USAGE', `URL ${index + 1} of service ${service} ${problem}.`);
+    if (SECOND_URL.test(text)) throw invalid('contains another URL. Give each one separately');
+    if (!/^(?:http|ws)s?:\/\//.test(text) || !URL.canParse(text)) {
+      throw invalid('is not a URL such as http://127.0.0.1:8545 or ws://127.0.0.1:8546');
+    }
+    if (text.startsWith('ws')) {
+      const last = backends.pop();
+      if (last === undefined || last.ws_url)
+        throw invalid('is a WebSocket, so it must follow the HTTP URL of its node');
+      backends.push({ ...last, ws_url: text });
+      continue;
+    }
+    if (backends.some(({ url }) => isSameUrl(url, text))) throw invalid('repeats an earlier one');
+    if (backends.length === MAX_BACKENDS) throw invalid(`is beyond the limit of ${MAX_BACKENDS} backends`);
+    backends.push({ url: text });
+  }
+  return backends;
+}
+
+export function isSameUrl(one: string, other: string): boolean {
+  return new URL(one).href === new URL(other).href;
+}
+
+/** Makes a URL safe to display. Providers put API keys into the login, the path, the query or a long subdomain. */
+export function maskUrl(text: string): string {
+  const { origin, href } = new URL(text);
+  return `${origin.replaceAll(/(?=[\w-]*\d)[\w-]{16,}/g, '…')}${href === `${origin}/` ? '' : '/…'}`;
+}

@@ -1,0 +1,119 @@
+import { homeLayout } from '../../actors/home-layout.ts';
+import { writeConfig } from '../../config/home.ts';
+import type { NodeConfigInput } from '../../config/schema.ts';
+import type { LocalnetStatus, LocalRelays } from '../files.ts';
+import { type BackendUrls, isSameUrl, maskUrl, type ServiceBackends } from './backend-urls.ts';
+import { readWrittenConfig } from './written-config.ts';
+
+type ServiceEntry<Role extends 'servicer' | 'gateway'> = NonNullable<
+  NonNullable<NodeConfigInput[Role]>['services']
+>[string];
+type Backend = ServiceEntry<'servicer'>;
+
+/** These describe one URL, and may hold its credentials, so a URL that replaces it does not inherit them. */
+const URL_SETTINGS: readonly string[] = ['ws_url', 'headers', 'ca_file', 'health_check'];
+
+interface Assignment {
+  /** True while the network is being created. */
+  readonly isNew: boolean;
+  /** Reports a setting that changes with the URLs. */
+  readonly note?: ((text: string) => void) | undefined;
+}
+
+/** The servicers, each with its name in `servicer.services`. The first one of a node has the service's own entry. */
+export function listSeats(
+  { servicers }: LocalRelays,
+  service: string,
+): { node: number; address: string; name: string }[] {
+  return servicers.map(({ node, address }, index) => {
+    const isFirst = servicers[index - 1]?.node !== node;
+    return { node, address, name: isFirst ? service : `${service}/${address}` };
+  });
+}
+
+/** Gives the n-th backend of each service to the n-th servicer. Services that are not given stay as they are. */
+export function assignBackends(status: LocalnetStatus, services: ServiceBackends, assignment: Assignment): void {
+  for (const [service, backends] of Object.entries(services)) {
+    const formerCount = configureServicers(status, service, backends, assignment);
+    if (assignment.isNew || formerCount !== backends.length) {
+      configureGateway(status, service, { formerCount, count: backends.length }, assignment);
+    }
+  }
+}
+
+/** Settings follow their URL to its new servicer. Returns the previous number of backends. */
+function configureServicers(
+  { nodes, relays }: LocalnetStatus,
+  service: string,
+  backends: readonly BackendUrls[],
+  { note }: Assignment,
+): number {
+  const seats = listSeats(relays!, service);
+  const configs = new Map(seats.map(({ node }) => [node, readWrittenConfig(nodes[node - 1]!.home)]));
+  const entriesOf = (node: number) => configs.get(node)!.servicer!.services!;
+  const find = <T extends Backend>(list: readonly (T | undefined)[], { url }: Backend) =>
+    list.find((one) => one !== undefined && isSameUrl(one.url, url));
+  const stored = seats.map(({ node, name }) => entriesOf(node)[name]);
+  const former = stored.filter((one): one is Backend => one !== undefined && find(stored, one) === one);
+  const removed = former.filter((one) => !find(backends, one));
+  const added = backends.filter((one) => !find(former, one));
+  for (const [index, { node, name }] of seats.entries()) {
+    if (index >= backends.length && name !== service) {
+      delete entriesOf(node)[name];
+      continue;
+    }
+    const backend = backends[index] ?? backends[0]!;
+    const replaced = removed[added.indexOf(backend)];
+    // Nodes that share a URL each keep their own settings.
+    const candidates = [stored[index], ...former];
+    const kept = find(candidates, backend) ?? (replaced && withoutUrlSettings(find(candidates, replaced)!));
+    entriesOf(node)[name] = { ...kept, ...backend };
+  }
+  for (const [node, config] of configs) writeConfig(homeLayout(nodes[node - 1]!.home), config);
+  for (const [index, backend] of removed.entries()) {
+    const lost = Object.keys(backend).filter((key) =>
+      index < added.length ? URL_SETTINGS.includes(key) : key !== 'url',
+    );
+    note?.(
+      `service ${service}: removed ${maskUrl(backend.url)}${lost.length > 0 ? ` and its ${lost.join(', ')}` : ''}`,
+    );
+  }
+  return former.length;
+}
+
+function withoutUrlSettings(backend: Backend): Partial<Backend> {
+  return Object.fromEntries(Object.entries(backend).filter(([key]) => !URL_SETTINGS.includes(key)));
+}
+
+function configureGateway(
+  status: LocalnetStatus,
+  service: string,
+  { formerCount, count }: { formerCount: number; count: number },
+  { isNew, note }: Assignment,
+): void {
+  const { home } = status.nodes[status.relays!.gateway.node - 1]!;
+  const config = readWrittenConfig(home);
+  const { denied_servicers = [], ...kept } = config.gateway?.services?.[service] ?? {};
+  const formerSpares = findSpareServicers(status, formerCount);
+  const others = denied_servicers.filter((address) => !formerSpares.includes(address));
+  const denied = [...new Set([...others, ...findSpareServicers(status, count)])];
+  const settings: ServiceEntry<'gateway'> = { ...kept, ...(denied.length > 0 && { denied_servicers: denied }) };
+  // One node is consistent by itself, and may be a development node whose chain goes back.
+  if (count === 1) settings.track_chain ??= false;
+  else if (formerCount === 1 && settings.track_chain === false) delete settings.track_chain;
+  if (!isNew && settings.track_chain !== kept.track_chain) {
+    note?.(
+      `service ${service}: track_chain is now ${count === 1 ? 'off, for one backend' : 'on, for several backends'}`,
+    );
+  }
+  const services = { ...config.gateway?.services, [service]: settings };
+  writeConfig(homeLayout(home), { ...config, gateway: { ...config.gateway, services } });
+}
+
+/**
+ * The servicers that the gateway must not use: a backend with two servicers would have two votes in the chain tracker.
+ * The servicers of an ordinary local network share a single backend, so that any of their nodes can be killed.
+ */
+function findSpareServicers({ relays, local_gateway }: LocalnetStatus, backends: number): string[] {
+  return backends === 1 && !local_gateway ? [] : relays!.servicers.slice(backends).map(({ address }) => address);
+}
