@@ -18,6 +18,9 @@ import { startRelayNode } from './embedded/node.ts';
 import { checkRelayers } from './embedded/relayers.ts';
 import { checkReload } from './embedded/reload.ts';
 import { checkRestart } from './embedded/restart.ts';
+import { checkDevelopmentNode } from './local/development.ts';
+import { prepareLocalGateway } from './local/local-gateway.ts';
+import { checkOwnUrls } from './local/own-urls.ts';
 import { checkCrashes } from './standalone/crashes.ts';
 import { createDeployment } from './standalone/deployment.ts';
 import { checkFilters } from './standalone/filters.ts';
@@ -93,6 +96,7 @@ const GROUPS = [
     subscriptions: checkSubscriptions,
   }),
   defineGroup('cheats', startCheatsNetwork, { cheats: checkCheats }),
+  defineGroup('local', prepareLocalGateway, { 'own-urls': checkOwnUrls, development: checkDevelopmentNode }),
 ];
 
 const chosen = chooseParts(

@@ -1,0 +1,35 @@
+import { join } from 'node:path';
+import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
+import { PATH_WITH_POTOROO } from '../../support/pages.ts';
+import type { Fixture } from '../../support/relays/fixture.ts';
+import { RunningProcess } from '../../support/running-command.ts';
+import { anvil } from '../clients.ts';
+import { ManagedProcess } from '../managed-process.ts';
+
+/** An Ethereum node, and the directory and port for `potoroo gateway local`. */
+export interface LocalGateway {
+  readonly node: ManagedProcess;
+  readonly nodeUrl: string;
+  readonly port: number;
+  /** Runs a command line until it has printed the address to call. Only the first one is given the port. */
+  start(line: string): Promise<{ command: RunningProcess; url: string }>;
+}
+
+export async function prepareLocalGateway(fixture: Fixture): Promise<LocalGateway> {
+  const { directory, defer } = fixture;
+  const [port, nodePort] = await chooseAdditionalPorts([], 2);
+  const nodeUrl = `http://127.0.0.1:${nodePort}`;
+  const program = [anvil(), '--port', String(nodePort), '--timestamp', '1700000000'];
+  const node = new ManagedProcess(fixture, program, { log: join(directory, 'anvil.log'), url: nodeUrl });
+  await node.start();
+  let options = `--port ${port}`;
+  const start = async (line: string) => {
+    const env = { ...process.env, HOME: directory, PATH: PATH_WITH_POTOROO };
+    const command = new RunningProcess(['sh', '-c', `exec ${line} ${options}`], { cwd: directory, env });
+    options = '';
+    defer(() => command.end());
+    const [, url] = await command.waitForOutput(/^Call (\S+) .*\n/m);
+    return { command, url: url! };
+  };
+  return { node, nodeUrl, port: port!, start };
+}
