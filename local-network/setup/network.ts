@@ -199,10 +199,10 @@ function firstUrlsOf(services: ServiceBackends): Record<string, string> {
 /** @throws LOCALNET_MISMATCH */
 function requireSameCommand(
   { directory }: LocalnetLayout,
-  { local_gateway = false }: LocalnetStatus,
+  { local_gateway }: LocalnetStatus,
   options: NetworkOptions,
 ): void {
-  if (local_gateway === (options.localGateway !== undefined)) return;
+  if (Boolean(local_gateway) === Boolean(options.localGateway)) return;
   const message = `The network in ${directory} was created by \`potoroo ${local_gateway ? 'gateway local' : 'localnet'}\`. Use that command, or another --dir.`;
   throw new CodedError('LOCALNET_MISMATCH', message, { option: '--dir' });
 }
