@@ -210,7 +210,7 @@ export class Dispatcher {
     const nowMs = this.#options.clock.monotonicMs();
     const plans: Plans = new Map();
     for (const one of given) plans.set(one, one.plan(backend, delivery.hasWrite, nowMs));
-    const probing = this.#prepare(delivery, backend, plans);
+    const probing = this.#prepare(delivery, backend, plans, nowMs);
     if (probing !== undefined) await probing;
     if (plans.size === 0 && given.length > 0) return delivery.skip(backend);
     if (delivery.isOver || signal?.aborted) return;
@@ -244,9 +244,14 @@ export class Dispatcher {
   }
 
   /** Returns undefined if there is no probe to wait for. */
-  #prepare({ call, settings, hasWrite }: Delivery, backend: Backend, plans: Plans): Promise<void> | undefined {
+  #prepare(
+    { call, settings, hasWrite }: Delivery,
+    backend: Backend,
+    plans: Plans,
+    nowMs: number,
+  ): Promise<void> | undefined {
     const isCached = settings.cache && !call.skipsCache;
-    if (hasWrite || call.isProbe || arePrepared(plans, backend, isCached)) return undefined;
+    if (hasWrite || call.isProbe || arePrepared(plans, backend, isCached, nowMs)) return undefined;
     return prepare(plans, {
       probes: this.probes,
       clock: this.#options.clock,

@@ -100,6 +100,7 @@ export class RoutePicker {
       assigned: options.assigned,
       isSticky: options.isSticky,
       load: options.load,
+      choose: options.choose,
       copyTrial: options.copyTrial,
     });
   }

@@ -119,6 +119,6 @@ export const serviceConfigSchema = z.strictObject({
     .int()
     .min(1)
     .default(128)
-    .describe('Every backend keeps this many blocks. Older state, logs and receipts are archival.'),
+    .describe('Every backend keeps this many blocks (Nethermind: 64). Older state, logs and receipts are archival.'),
 });
 export type ServiceConfig = z.infer<typeof serviceConfigSchema>;

@@ -28,6 +28,8 @@ interface Wishes<T> {
   readonly isSticky?: boolean | undefined;
   /** Otherwise the servicer with the lowest load wins a tie. */
   readonly load?: ((candidate: T) => number) | undefined;
+  /** Decides the last tie, in place of a random choice. It gets at least two servicers. */
+  readonly choose?: ((tied: readonly T[], chance: number, nowMs: number) => T) | undefined;
   /** Returns true if it has sent the servicer a copy of the request as its trial. */
   readonly copyTrial?: ((candidate: T) => boolean) | undefined;
 }
@@ -56,24 +58,25 @@ export function stateOf({ reputation, view }: Candidate, nowMs: number, slowAbov
 
 /** Picks at random among the most suitable servicers in the best state, or a worse one that is due for a trial. */
 export function selectServicer<T extends Candidate>(all: readonly T[], options: SelectionOptions<T>): T | undefined {
-  const { nowMs, chance, isArchival, trials, needs, assigned, load, copyTrial, handicap = () => 0 } = options;
+  const { nowMs, chance, isArchival, trials, needs, assigned, load, choose, copyTrial, handicap = () => 0 } = options;
+  if (all.length <= 1) return all[0];
   const archives = isArchival ? narrow(all, ({ reputation }) => reputation.isArchival === true) : all;
   const candidates = needs === undefined ? archives : narrow(archives, needs);
   const ranked = candidates.map((candidate) => rankCandidate(candidate, options));
-  const bestRank = Math.min(...ranked.map(({ rank }) => rank));
-  const best = ranked.filter(({ rank }) => rank === bestRank);
-  const lowest = Math.min(...best.map(({ candidate }) => handicap(candidate)));
+  const best = keepLowest(ranked, ({ rank }) => rank);
+  const suitable = keepLowest(best, ({ candidate }) => handicap(candidate));
+  const bestRank = best[0]!.rank;
   const isOnTrial = ({ candidate, own, method, rank }: Ranked<T>): boolean =>
     rank > bestRank &&
     !candidate.view.isAhead &&
-    handicap(candidate) <= lowest &&
+    handicap(candidate) <= handicap(suitable[0]!.candidate) &&
     (own > bestRank ? candidate.reputation : method!).claimTrial(nowMs, trials === 'hidden');
-  const trial = trials === 'none' ? undefined : ranked.find(isOnTrial);
+  const trial = trials === 'none' || best === ranked ? undefined : ranked.find(isOnTrial);
   if (trial !== undefined && !copyTrial?.(trial.candidate)) return trial.candidate;
-  const suitable = best.filter(({ candidate }) => handicap(candidate) === lowest);
   const finalists = findFinalists(suitable, bestRank, options).map(({ candidate }) => candidate);
   if (assigned !== undefined && finalists.includes(assigned)) return assigned;
   const idlest = load === undefined ? finalists : keepLowest(finalists, load);
+  if (choose !== undefined && idlest.length > 1) return choose(idlest, chance, nowMs);
   return idlest[Math.floor(chance * idlest.length)];
 }
 
@@ -85,16 +88,16 @@ function rankCandidate<T extends Candidate>(candidate: T, options: SelectionOpti
     const isExcused = (own === FAILING && isFull) || (own === SLOW && mayBeWorking);
     return { candidate, own, method: undefined, rank: isExcused ? HEALTHY : own };
   }
-  const method = findFailingMethod(candidate.reputation, topics, nowMs);
+  const method = topics.length === 0 ? undefined : findFailingMethod(candidate.reputation, topics, nowMs);
   return { candidate, own, method, rank: method === undefined ? own : Math.max(own, FAILING) };
 }
 
 /** @param rank that of all `suitable` servicers */
 function findFinalists<T extends Candidate>(
-  suitable: Ranked<T>[],
+  suitable: readonly Ranked<T>[],
   rank: number,
   { nowMs, favorite }: SelectionOptions<T>,
-): Ranked<T>[] {
+): readonly Ranked<T>[] {
   // If all are failing, the score says which has failed least.
   if (rank === FAILING)
     return keepLowest(
@@ -106,10 +109,17 @@ function findFinalists<T extends Candidate>(
   return keepLowest(quickest, ({ candidate }) => (candidate === favorite ? -1 : candidate.preference));
 }
 
-/** Keeps the items whose weight is at most `factor` times the lowest. */
-function keepLowest<T>(items: readonly T[], weigh: (item: T) => number, factor = 1): T[] {
-  const limit = factor * Math.min(...items.map(weigh));
-  return items.filter((item) => weigh(item) <= limit);
+/** Keeps the items whose weight is at most `factor` times the lowest. Usually that is all, and needs no copy. */
+function keepLowest<T>(items: readonly T[], weigh: (item: T) => number, factor = 1): readonly T[] {
+  let lowest = Infinity;
+  let highest = -Infinity;
+  for (const item of items) {
+    const weight = weigh(item);
+    if (weight < lowest) lowest = weight;
+    if (weight > highest) highest = weight;
+  }
+  const limit = factor * lowest;
+  return highest <= limit ? items : items.filter((item) => weigh(item) <= limit);
 }
 
 function findFailingMethod({ methods }: Reputation, topics: readonly string[], nowMs: number): Reputation | undefined {

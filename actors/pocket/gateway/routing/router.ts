@@ -11,7 +11,7 @@ import type { CallHandler } from '../relay-call.ts';
 import type { RoutePicker, Seat } from '../route-picker.ts';
 import { before, reaches } from '../tracker/core/height.ts';
 import type { Probes } from '../tracker/probes.ts';
-import { findArchives, testUnsuited } from '../tracker/suitability.ts';
+import { findArchives, preferReporters, testUnsuited } from '../tracker/suitability.ts';
 import { Affinity } from './affinity.ts';
 import { mayBeMisspeltAt } from './further-tries.ts';
 import { topicOf } from './topic.ts';
@@ -103,6 +103,7 @@ export class Router {
       assigned,
       isSticky: this.#isSticky(topics, nowMs),
       load: mayMove ? (one) => picker.assignments.countClients(one) : undefined,
+      choose: isFirstTry(this.delivery) ? preferReporters(this.delivery.calls) : undefined,
       trials: this.#chooseTrials(assigned),
       copyTrial: (one) => this.#copyTrial(one),
       slowAboveMs: latencies.slowAboveMs(kind),

@@ -3,7 +3,7 @@ import type { Account } from '../accounts/account.ts';
 import type { Tag } from '../core/rpc/methods.ts';
 import type { Backend } from '../route-picker.ts';
 import { NEVER } from './core/backend-view.ts';
-import { reaches } from './core/height.ts';
+import { lower, reaches } from './core/height.ts';
 import { findWantedViews, type Plan, type WantedView } from './core/plan.ts';
 import type { Probes } from './probes.ts';
 import type { TrackedCall } from './tracked-call.ts';
@@ -20,10 +20,12 @@ interface Preparation {
   readonly isCached: boolean;
 }
 
-/** True if the calls need no probe, whatever the backend has reported. Most do not. */
-export function arePrepared(plans: Plans, { view }: Backend, isCached: boolean): boolean {
+/** True if the calls need no probe. Most do not. */
+export function arePrepared(plans: Plans, { view }: Backend, isCached: boolean, nowMs: number): boolean {
   for (const [one, plan] of plans) {
-    if (one.emptyBlock !== undefined || findWantedViews(plan, view, isCached).length > 0) return false;
+    if (one.emptyBlock !== undefined) return false;
+    for (const { tag, height } of findWantedViews(plan, view, isCached))
+      if (!reaches(view.heightAt(tag, nowMs), height)) return false;
   }
   return true;
 }
@@ -40,7 +42,8 @@ export async function prepare(plans: Plans, preparation: Preparation): Promise<v
     for (const wanted of findWantedViews(plan, backend.view, isCached)) {
       if (!has(wanted) && !probed.has(wanted.tag)) {
         probed.add(wanted.tag);
-        await probes.askHead(backend, wanted.tag, NEVER, account);
+        const sinceMs = canShareProbe(backend, wanted) ? NEVER : clock.monotonicMs();
+        await probes.askHead(backend, wanted.tag, sinceMs, account);
       }
       if (!wanted.isNeeded || has(wanted)) continue;
       one.noteDenial();
@@ -49,10 +52,20 @@ export async function prepare(plans: Plans, preparation: Preparation): Promise<v
   }
 }
 
+/** On a fast chain, a probe that was sent before the wanted block was known would probably deny it. */
+function canShareProbe({ view, tracker }: Backend, { tag, height }: WantedView): boolean {
+  return tag !== 'latest' || reaches(view.probes.latest?.newest, lower(height, tracker.tags.latest.newest));
+}
+
 /** For Z2. */
 async function locate(one: TrackedCall, plans: Plans, { probes, backend, account }: Preparation): Promise<void> {
   const located = (await probes.locate(backend, one.emptyBlock!, account))?.number;
   if (located !== undefined) return void plans.set(one, { ...plans.get(one)!, located, proof: located });
+  if (one.mayHaveDroppedBlock(backend)) {
+    // The right answer is now a null, which only the call itself can bring.
+    one.emptyBlock = undefined;
+    return;
+  }
   plans.delete(one);
   if (reaches(backend.view.height, one.requirement.height)) one.noteDenial();
 }

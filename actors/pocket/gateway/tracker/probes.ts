@@ -8,7 +8,7 @@ import type { CommonOptions } from '../options.ts';
 import type { CallHandler } from '../relay-call.ts';
 import type { Backend, Seat } from '../route-picker.ts';
 import { RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
-import { type BackendView, NEVER } from './core/backend-view.ts';
+import { type BackendView, NEVER, type Probe } from './core/backend-view.ts';
 import type { ChainTracker } from './core/chain-tracker.ts';
 import { reaches } from './core/height.ts';
 
@@ -102,7 +102,7 @@ export class Probes {
     const { announced } = backend.tracker.tags.latest;
     const needsHash =
       view.staleBranch !== undefined || (!reaches(view.height, announced) && reaches(view.peak, announced));
-    const result = await this.#share(view, tag, sinceMs, () =>
+    const result = await this.#share(backend, tag, sinceMs, () =>
       tag === 'latest' && !needsHash
         ? this.#probe(backend, 'height', ETHEREUM_HEIGHT, [], account)
         : this.#probe(backend, 'height', 'eth_getBlockByNumber', [tag, false], account),
@@ -145,10 +145,15 @@ export class Probes {
     return Math.min(PROBE_TIMEOUT_MS, this.#options.settings.service(service).timeout_ms / 3);
   }
 
-  #share(view: BackendView, subject: Tag | 'chainId', sinceMs: number, send: () => Promise<unknown>): Promise<unknown> {
+  #share(
+    { view, tracker }: Backend,
+    subject: Tag | 'chainId',
+    sinceMs: number,
+    send: () => Promise<unknown>,
+  ): Promise<unknown> {
     const last = view.probes[subject];
     if (last?.result !== undefined && last.sentMs >= sinceMs) return last.result;
-    const probe: NonNullable<typeof last> = { sentMs: this.#options.clock.monotonicMs() };
+    const probe: Probe = { sentMs: this.#options.clock.monotonicMs(), newest: tracker.tags.latest.newest };
     view.probes[subject] = probe;
     probe.result = send().finally(() => {
       probe.result = undefined;
@@ -236,7 +241,7 @@ export class Probes {
   #askChainId(backend: Backend, maxAgeMs = CHAIN_ID_INTERVAL_MS): Promise<unknown> | undefined {
     const { view } = backend;
     if (this.#options.clock.monotonicMs() - view.askedMs('chainId') < maxAgeMs) return view.probes.chainId?.result;
-    return this.#share(view, 'chainId', NEVER, () => this.#probe(backend, 'chain_id', 'eth_chainId', []));
+    return this.#share(backend, 'chainId', NEVER, () => this.#probe(backend, 'chain_id', 'eth_chainId', []));
   }
 
   async #checkArchive(seat: Seat): Promise<void> {

@@ -1,11 +1,22 @@
 import type { Backend } from '../route-picker.ts';
-import { reaches } from './core/height.ts';
+import { type Height, higher, reaches } from './core/height.ts';
 import { findHistoryNeed, type HistoryNeed } from './core/history.ts';
+import { findStateBlock } from './core/verify.ts';
 import type { TrackedCall } from './tracked-call.ts';
 
-/** What the tracker knows about the choice of a backend for a call, apart from its view. No guarantee depends on it. */
+/** What the tracker knows about the choice of a backend for a call. No guarantee depends on it. */
 
 type BackendTest = (backend: Backend) => boolean;
+type Choice = <T extends Backend>(tied: readonly T[], chance: number, nowMs: number) => T;
+
+/** How a first try chooses among equally suited backends. Undefined unless it reads state at a reported block. */
+export function preferReporters(calls: readonly TrackedCall[]): Choice | undefined {
+  let block: Height;
+  for (const { requirement } of calls)
+    if (requirement.future === undefined) block = higher(block, findStateBlock(requirement, requirement.target));
+  if (block === undefined) return undefined;
+  return (tied, chance, nowMs) => tied[0]!.tracker.stateShares.choose(tied, block, chance, nowMs);
+}
 
 /** The backends that should get the calls only if no other is as healthy. Undefined if there are none. */
 export function testUnsuited(calls: readonly TrackedCall[], nowMs: number): BackendTest | undefined {

@@ -63,10 +63,17 @@ export class TrackedCall {
 
   /** The backend whose empty result is for a block that the others deny. It alone may have kept a replaced block. */
   get lastResort(): Backend | undefined {
-    return this.#denials === MAX_HASH_DENIALS ? this.attempts.find(({ rule }) => rule === 'Z2')?.backend : undefined;
+    if (this.#denials !== MAX_HASH_DENIALS || this.emptyBlock === undefined) return undefined;
+    return this.attempts.find(({ rule }) => rule === 'Z2')?.backend;
   }
 
-  /** The view that suits the next try. A first try whose answer is its own evidence needs none, which spreads the load. */
+  /** True if the only empty result came from this backend. If it denies the block now, the block was probably replaced. */
+  mayHaveDroppedBlock({ view }: Backend): boolean {
+    const empty = this.attempts.filter(({ rule }) => rule === 'Z2');
+    return this.requirement.subject.kind === 'block' && empty.length === 1 && empty[0]!.backend.view === view;
+  }
+
+  /** The view that suits the next try. Most first tries prefer none, which spreads the load. For state, see `StateShares`. */
   preferredView(): { readonly tag: Tag; readonly height: Height } {
     const { tag = 'latest', announced, recentFrom } = this.requirement;
     const height = this.#unsearchedHeight;
@@ -125,9 +132,12 @@ export class TrackedCall {
 
   /** The first try names the newest block, and a retry the required one, which more backends have. */
   #chooseNumber(): Height {
-    const { target, height } = this.requirement;
+    const { tag, target, height } = this.requirement;
     if (target === undefined) return undefined;
     if (this.attempts.length === 0) return this.isLacking ? height : target;
+    // The block probably has no item at that index. Such a null stands only for the tag (T1).
+    const isNull = this.attempts[0]!.reply.summary.outcome === 'absent';
+    if (isNull && tag === 'latest' && this.call.method?.endsWith('AndIndex')) return undefined;
     return this.attempts.some(({ reply }) => reply.evidence.pinned !== undefined) ? height : target;
   }
 

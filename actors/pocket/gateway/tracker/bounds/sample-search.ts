@@ -15,7 +15,7 @@ const WINDOW_BLOCKS = 8n;
 /** For a quiet chain. Most providers allow a range of this length. */
 const WIDE_WINDOW_BLOCKS = 1_000n;
 /** How many backends are asked at a time. One of the first few usually has the data. */
-const GROUP_SIZES = [1, 1, 4, 4, Number.POSITIVE_INFINITY];
+const GROUP_SIZES = [1, 1, 2, 2, 4, Number.POSITIVE_INFINITY];
 
 /** Looks for data at one backend. */
 type Lookup = (backend: Backend) => Promise<Sample | undefined>;

@@ -21,6 +21,14 @@ export interface RefusalTest {
   running?: Promise<void> | undefined;
 }
 
+export interface Probe {
+  readonly sentMs: number;
+  /** The chain's newest reported block at that time. */
+  readonly newest: Height;
+  /** Set while it is under way. */
+  result?: Promise<unknown> | undefined;
+}
+
 /** What a gateway knows about one backend. Times are monotonic. */
 export class BackendView {
   /** Servicers with the same output address have one vote together. */
@@ -58,10 +66,8 @@ export class BackendView {
   /** The largest batch that it has answered, and the latest larger one that it has refused. */
   acceptedBatch = 0;
   refusedBatch = { size: 0, untilMs: NEVER };
-  /** The latest probe of each kind. `result` is set while it is under way. */
-  readonly probes: Partial<
-    Record<Tag | 'chainId', { readonly sentMs: number; result?: Promise<unknown> | undefined }>
-  > = {};
+  /** The latest probe of each kind. */
+  readonly probes: Partial<Record<Tag | 'chainId', Probe>> = {};
 
   constructor(owner: string) {
     this.owner = owner;

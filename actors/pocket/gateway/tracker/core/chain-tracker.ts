@@ -5,6 +5,7 @@ import type { Tag } from '../../core/rpc/methods.ts';
 import { BackendView, NEVER, REORG_DEPTH } from './backend-view.ts';
 import { before, exceeds, type Height, higher, lower, reaches } from './height.ts';
 import { Polls } from './polls.ts';
+import { StateShares } from './state-shares.ts';
 
 const MAX_BACKENDS = 256;
 const MAX_HASHES = 1_024;
@@ -88,6 +89,7 @@ export class ChainTracker {
   epoch = 0;
   reorganizations = 0;
   readonly polls = new Polls();
+  readonly stateShares = new StateShares();
   /** True if as many owners report one chain ID as another. Heights then mean nothing. */
   isSplit = false;
   /** The highest head of a credible backend, and of any backend. */

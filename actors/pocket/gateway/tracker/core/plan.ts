@@ -3,6 +3,7 @@ import type { Tag } from '../../core/rpc/methods.ts';
 import type { BackendView } from './backend-view.ts';
 import { type Height, lower, reaches } from './height.ts';
 import { isFinalityTag, type Requirement } from './requirement.ts';
+import { findStateBlock } from './verify.ts';
 
 /** One call, as one try sends it. */
 export interface Plan {
@@ -31,7 +32,7 @@ export function findWantedViews(
   view: BackendView,
   isCached: boolean,
 ): WantedView[] {
-  const { subject, tag, announced } = requirement;
+  const { subject, tag, announced, future } = requirement;
   const height = pinned ?? requirement.height;
   const isHead = subject.kind === 'head';
   const wanted: WantedView[] = [];
@@ -39,6 +40,9 @@ export function findWantedViews(
   if (isFinalityTag(tag) && (!isHead || proof !== undefined)) wanted.push({ tag, height, isNeeded: true });
   // For B4, B5 and Z1.
   if (proof !== undefined) wanted.push({ tag: 'latest', height: proof, isNeeded: true });
+  // For B4. A backend that lacks a future block still gets the call, so that the client gets its error.
+  const stateBlock = future === 'far' ? undefined : findStateBlock(requirement, pinned);
+  if (stateBlock !== undefined) wanted.push({ tag: 'latest', height: stateBlock, isNeeded: future === undefined });
   // For B1: the backend may have left the replaced branch by now.
   if (view.staleBranch !== undefined && !isHead)
     wanted.push({ tag: 'latest', height: lower(height, announced), isNeeded: typeof subject.block !== 'object' });

@@ -42,6 +42,16 @@ export function verify(requirement: Requirement, evidence: Evidence, summary: Su
   return verifyNullOrError(requirement, evidence, outcome);
 }
 
+/**
+ * The block that a backend must have reported as its head before a call for state at a number. Some nodes answer for a
+ * block that they have not executed yet, from older state. At `safe` and `finalized`, B3 requires a report already.
+ */
+export function findStateBlock({ subject: { kind, block }, tag }: Requirement, pinned: Height): Height {
+  if (kind !== 'state') return undefined;
+  if (tag === 'latest') return pinned;
+  return typeof block === 'bigint' ? block : undefined;
+}
+
 /** True if even a result does not show that the backend had the required block. */
 export function needsView({ subject: { kind, block, isPending }, tag, height }: Requirement, pinned: Height): boolean {
   // A part of a longer read requires a later block than the one that it names.
@@ -118,13 +128,13 @@ function verifyResult(requirement: Requirement, evidence: Evidence, summary: Sum
 
 /** Returns a rule if the backend may not have reached the call's last block. */
 function verifyUpperEnd(requirement: Requirement, evidence: Evidence, outcome: Outcome): Rule | undefined {
-  const { located, view, pinned, refusesMissing } = evidence;
+  const { located, view, head, pinned, refusesMissing } = evidence;
   const mayMeanMissing = outcome === 'empty' && !refusesMissing;
   if (mayMeanMissing && typeof requirement.subject.block === 'object')
     return located !== undefined && reaches(view, located) ? undefined : 'Z2';
   if (hadBlock(requirement, evidence, outcome)) return undefined;
   if (mayMeanMissing) return 'Z1';
-  return needsView(requirement, pinned) ? 'B4' : undefined;
+  return needsView(requirement, pinned) || !reaches(head, findStateBlock(requirement, pinned)) ? 'B4' : undefined;
 }
 
 /** Returns a rule if the backend may have pruned the call's first block. */
