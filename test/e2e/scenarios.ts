@@ -125,8 +125,8 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'Gateways keep their guarantees in front of simulated backends that lag, reorganize and fail',
     command: ['dist/test/gateway-simulation/run.js'],
     cpuSeconds: 35,
-    short: ['--seeds', '1..200', '--jobs', '1'],
-    full: newSeeds(2_000),
+    short: ['--seeds', '1..200', '--strict', '--jobs', '1'],
+    full: ['--seeds', '1..2000', '--strict'],
   },
   {
     name: 'raintree',

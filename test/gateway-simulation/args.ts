@@ -19,6 +19,8 @@ export interface GatewayArgs extends RunOptions {
   readonly seeds: Range;
   readonly jobs: number;
   readonly trace: boolean;
+  /** True if a violation beyond the guarantees' conditions fails the run too. */
+  readonly strict: boolean;
 }
 
 const DEFAULT_SEEDS = '1..200';
@@ -26,7 +28,7 @@ const BLOCK_MS: Range = [250, 12_000];
 
 /** @returns null if help was asked for. @throws UsageError */
 export function parseGatewayArgs(args: readonly string[]): GatewayArgs | null {
-  const { help: wantsHelp, trace, ...values } = read(args);
+  const { help: wantsHelp, trace, strict, ...values } = read(args);
   if (wantsHelp) return null;
   if (values.seed !== undefined && values.seeds !== undefined) throw new UsageError('give --seed or --seeds, not both');
   const option = <T>(name: keyof typeof values, parse: (flag: string, text: string) => T): T | undefined => {
@@ -51,6 +53,7 @@ export function parseGatewayArgs(args: readonly string[]): GatewayArgs | null {
     software: option('software', namesIn(SOFTWARE_NAMES)) ?? defaults.software,
     jobs: option('jobs', numberIn([1, MAX_JOBS])) ?? availableParallelism(),
     trace,
+    strict: strict || values.seeds === undefined,
   };
   checkSoftware(parsed);
   return parsed;
@@ -85,6 +88,7 @@ function read(args: readonly string[]) {
         rules: { type: 'string' },
         jobs: { type: 'string' },
         trace: { type: 'boolean', default: false },
+        strict: { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h', default: false },
       },
     }).values;
@@ -134,10 +138,11 @@ checks every answer and event. A seed gives the same run on every machine, and c
   --clients LIST           comma-separated clients
   --software LIST          comma-separated node software of one network, or none
   --rules NAME             run with a known bug; exits with 0 if one of the seeds catches it
+  --strict                 with --seeds, also fail for a violation beyond the guarantees' conditions
   --jobs N                 number of threads (default: one per core)
   --trace                  print every block, fault, relay and reply of one seed
 
-Exit codes: 0 no violation, 1 a violation (prints the last events of a smaller run, and the command that reproduces it),
+Exit codes: 0 passed, 1 a violation (prints the last events of a smaller run, and the command that reproduces it),
 2 invalid arguments, 130 interrupted by Ctrl-C (prints the results so far).
 
 Profiles:

@@ -1,5 +1,6 @@
 import { RULES, type Rule } from '../../actors/pocket/gateway/tracker/core/rules.ts';
 import { BROKEN_RULES, type BrokenRuleName, withBrokenRule } from './broken-rules.ts';
+import { CONDITIONAL_CHECKS } from './conditions.ts';
 import { type Choices, scenarioOf } from './scenario.ts';
 import { simulate } from './simulate.ts';
 import type { Decisions } from './world/environment.ts';
@@ -11,11 +12,13 @@ export interface RunOptions extends Choices {
 
 export interface Failure extends Violation {
   readonly seed: number;
+  /** True if the seed is beyond the conditions of every guarantee that it violates. */
+  readonly isBestEffort: boolean;
 }
 
 export const RULE_IDS = Object.keys(RULES) as Rule[];
 const COVERING_SEEDS = 1_000;
-const COUNTS = ['seeds', 'answers', 'errors', 'reused', 'results', 'paidCalls'] as const;
+const COUNTS = ['seeds', 'seedsBeyond', 'answers', 'errors', 'reused', 'results', 'paidCalls'] as const;
 
 /** The totals of many runs. `results`, `paidCalls` and `topShare` are those of the profile `steady`. */
 export type Tally = Record<(typeof COUNTS)[number] | 'topShare', number> & {
@@ -26,6 +29,7 @@ export type Tally = Record<(typeof COUNTS)[number] | 'topShare', number> & {
 export function emptyTally(): Tally {
   return {
     seeds: 0,
+    seedsBeyond: 0,
     answers: 0,
     errors: 0,
     reused: 0,
@@ -59,10 +63,19 @@ export function isCatch({ rules }: RunOptions, { check }: Violation): boolean {
 
 /** Also the task of the worker threads. */
 export async function runSeed({ args, seed }: { args: RunOptions; seed: number }): Promise<Tally> {
-  const { violations, counts, bill, decisions } = await withBrokenRule(args.rules, () =>
+  const { violations, isWithinConditions, counts, bill, decisions } = await withBrokenRule(args.rules, () =>
     simulate(scenarioOf(seed, args)),
   );
-  const first = violations.find((violation) => isCatch(args, violation)) ?? violations[0];
-  const failures = first === undefined ? [] : [{ seed, ...first }];
-  return { ...emptyTally(), seeds: 1, ...counts, ...bill, failures, decisions };
+  const binding = violations.find(({ check }) => isWithinConditions || !CONDITIONAL_CHECKS.includes(check));
+  const first = violations.find((violation) => isCatch(args, violation)) ?? binding ?? violations[0];
+  const failures = first === undefined ? [] : [{ seed, ...first, isBestEffort: binding === undefined }];
+  return {
+    ...emptyTally(),
+    seeds: 1,
+    seedsBeyond: Number(!isWithinConditions),
+    ...counts,
+    ...bill,
+    failures,
+    decisions,
+  };
 }

@@ -10,6 +10,7 @@ const SEEDS: Partial<Record<BrokenRuleName, number>> = {
   'trusted-hints': 2,
   'only-latest': 27,
   'no-view': 3,
+  'unreported-state': 6,
   'no-witness': 4,
   'empty-by-hash': 6,
   'first-null': 6,
@@ -24,7 +25,7 @@ const SEEDS: Partial<Record<BrokenRuleName, number>> = {
   'repeated-logs': 3,
   'no-withdrawals': 2,
   'no-early-withdrawals': 6,
-  'trusted-zero': 7,
+  'trusted-zero': 2,
   'stale-pending': 6,
 };
 
@@ -35,6 +36,7 @@ for (const rules of BROKEN_RULE_NAMES) {
     const [failure] = (await runSeed({ args: { ...shownBy, rules }, seed })).failures;
     assert.notEqual(failure?.check, 'crash', failure?.message);
     assert.equal(failure?.check, caughtBy, formatMissedBug('sim:gateway', rules, seed));
+    if (caughtBy === 'writes' || shownBy.profile !== 'chaos') assert.equal(failure.isBestEffort, false);
     assert.deepEqual((await runSeed({ args: shownBy, seed })).failures, [], 'the seed fails without the bug too');
   });
 }

@@ -10,6 +10,7 @@ import { Router } from '../../actors/pocket/gateway/routing/router.ts';
 import { RpcClient } from '../../actors/pocket/gateway/rpc-client.ts';
 import { ChainTracker } from '../../actors/pocket/gateway/tracker/core/chain-tracker.ts';
 import { Polls } from '../../actors/pocket/gateway/tracker/core/polls.ts';
+import { StateShares } from '../../actors/pocket/gateway/tracker/core/state-shares.ts';
 import { Heads } from '../../actors/pocket/gateway/tracker/heads.ts';
 import type { Reply } from '../../actors/pocket/gateway/tracker/replies.ts';
 import { TrackedCall } from '../../actors/pocket/gateway/tracker/tracked-call.ts';
@@ -72,6 +73,20 @@ export const BROKEN_RULES = {
     'ranges',
     { faults: ['lag'], clients: ['indexer'] },
     ...trust(() => true),
+  ),
+  'unreported-state': rule(
+    'state at a number counts from a backend that has not reported that block',
+    'backwards',
+    { faults: ['lag', 'stuck'], software: ['erigon'], clients: ['follower', 'wallet'] },
+    replace(TrackedCall, 'plan', (real, { requirement }) => (...args) => ({
+      ...real(...args),
+      // No backend is probed for such a block.
+      ...(requirement.subject.kind === 'state' && { requirement: { ...requirement, future: 'far' } }),
+    })),
+    replace(StateShares, 'choose', () => (backends, _block, chance) => backends[Math.floor(chance * backends.length)]!),
+    misread(({ evidence }, _backend, { requirement }) =>
+      requirement.subject.kind === 'state' ? { evidence: { ...evidence, head: ANY_HEIGHT } } : {},
+    ),
   ),
   'trusted-fallback': rule(
     'a range from the fallback URL needs no evidence',
@@ -207,8 +222,8 @@ export const BROKEN_RULES = {
   ),
   'trusted-zero': rule(
     'a zero counts although its backend may not have reached the block',
-    'direct',
-    { profile: 'direct', backends: 6, software: ['proxyd'], clients: ['watcher'] },
+    'one-node',
+    { faults: ['balanced'], software: ['proxyd'], clients: ['follower', 'wallet'] },
     misread(({ evidence }) => ({ evidence: { ...evidence, refusesMissing: true } })),
   ),
   'trusted-history': rule(
@@ -300,6 +315,8 @@ function trust(isTrusted: (backend: Backend | undefined) => boolean): Patch[] {
       ...real(...args),
       ...(isTrusted(args[0]) && { proof: undefined }),
     })),
-    misread(({ evidence }, backend) => (isTrusted(backend) ? { evidence: { ...evidence, view: ANY_HEIGHT } } : {})),
+    misread(({ evidence }, backend) =>
+      isTrusted(backend) ? { evidence: { ...evidence, view: ANY_HEIGHT, head: ANY_HEIGHT } } : {},
+    ),
   ];
 }

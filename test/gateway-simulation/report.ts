@@ -1,6 +1,7 @@
 import { counted } from '../simulation/report.ts';
 import { commandOf } from './args.ts';
 import { RULE_IDS, type Tally } from './batch.ts';
+import type { Check } from './oracle/history.ts';
 import type { Scenario } from './scenario.ts';
 import { simulate } from './simulate.ts';
 
@@ -9,9 +10,12 @@ const EVENTS = 60;
 const MAX_LINE_LENGTH = 400;
 
 export function formatSummary(tally: Tally, seconds: number): string {
-  const { seeds, answers, errors, reused, results, paidCalls, topShare, failures } = tally;
+  const { seeds, seedsBeyond, answers, errors, reused, results, paidCalls, topShare, failures } = tally;
+  const missed = failures.filter(({ isBestEffort }) => isBestEffort).length;
+  const rate = ((100 * missed) / Math.max(1, seedsBeyond)).toFixed(2);
   const lines = [
     `${counted(seeds, 'seed')}, ${counted(failures.length, 'violation')} in ${seconds.toFixed(1)} s`,
+    `${seeds - seedsBeyond} within the guarantees' conditions; best effort failed in ${missed} of the other ${seedsBeyond} (${rate} %)`,
     `${counted(answers, 'answer')} (${reused} cached or shared), ${counted(errors, 'error')}`,
     `decisions by rule: ${RULE_IDS.map((rule) => `${rule} (${tally.decisions[rule] ?? 0})`).join(', ')}`,
   ];
@@ -39,10 +43,11 @@ export function formatEvent(atMs: number, event: string): string {
   return `${String(Math.round(atMs)).padStart(6)} ${abbreviate(event)}`;
 }
 
-/** Repeats a run to show what led to its first violation, and gives the command that reproduces it. */
-export async function formatFailure(scenario: Scenario): Promise<string> {
+/** Repeats a run to show what led to its first violation of a check, and gives the command that reproduces it. */
+export async function formatFailure(scenario: Scenario, check: Check): Promise<string> {
   const events: [number, string][] = [];
-  const [violation] = (await simulate(scenario, (...event) => events.push(event))).violations;
+  const { violations } = await simulate(scenario, (...event) => events.push(event));
+  const violation = violations.find((one) => one.check === check);
   if (!violation) throw new Error(`seed ${scenario.seed} failed before and does not now: the run is not deterministic`);
   const last = events.filter(([atMs]) => atMs <= violation.atMs).slice(-EVENTS);
   return [

@@ -26,7 +26,10 @@ try {
 /** @returns the exit code */
 async function trace(args: GatewayArgs): Promise<number> {
   const scenario = scenarioOf(args.seeds[0], args);
-  const { violations } = await simulate(scenario, (atMs, event) => console.log(formatEvent(atMs, event)));
+  const { violations, isWithinConditions } = await simulate(scenario, (atMs, event) =>
+    console.log(formatEvent(atMs, event)),
+  );
+  console.log(`The seed is ${isWithinConditions ? 'within' : 'beyond'} the guarantees' conditions.`);
   return violations.length === 0 ? 0 : 1;
 }
 
@@ -49,10 +52,10 @@ async function run(args: GatewayArgs): Promise<number> {
   const idle = findIdleRules(args, tally);
   if (idle.length > 0)
     console.error(`These rules never decided: ${idle.join(', ')}. Remove them, or extend the model.`);
-  const [first] = failures;
+  for (const { seed, check, message, isBestEffort } of failures.slice(0, LISTED_FAILURES))
+    console.error(`seed ${seed} (${check}${isBestEffort ? ', best effort' : ''}): ${abbreviate(message)}`);
+  const first = failures.find(({ isBestEffort }) => args.strict || !isBestEffort);
   if (!first) return idle.length > 0 ? 1 : 0;
-  for (const { seed, check, message } of failures.slice(0, LISTED_FAILURES))
-    console.error(`seed ${seed} (${check}): ${abbreviate(message)}`);
-  console.error(`\n${await formatFailure(await shrink(scenarioOf(first.seed, args), first.check))}`);
+  console.error(`\n${await formatFailure(await shrink(scenarioOf(first.seed, args), first.check), first.check)}`);
   return 1;
 }

@@ -48,6 +48,19 @@ test('a long run names the rules that never decided, unless it is narrowed', () 
   assert.deepEqual(findIdleRules({}, { ...tally, seeds: 200 }), []);
 });
 
+test("a seed's owners and faults decide whether it is within the guarantees' conditions", async () => {
+  for (const [choices, expected] of [
+    [{ profile: 'one-broken', backends: 4, faults: ['down', 'stuck', 'reorg', 'sessions'] }, true],
+    [{ backends: 24, faults: ['shorter', 'restart', 'no-batches'] }, true],
+    [{ backends: 3, faults: [] }, false],
+    [{ backends: 24, faults: ['lag'] }, false],
+    [{ backends: 24, faults: ['outage'] }, false],
+  ] as const) {
+    const scenario = scenarioOf(1, { profile: 'chaos', clients: [], ...choices });
+    assert.equal((await simulate(scenario)).isWithinConditions, expected, JSON.stringify(choices));
+  }
+});
+
 test('invalid arguments are refused', () => {
   for (const line of [
     '--faults lag,rain',

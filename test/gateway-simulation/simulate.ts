@@ -1,6 +1,7 @@
 import { Client } from './clients/client.ts';
 import { CLIENT_NAMES, CLIENTS } from './clients/clients.ts';
 import { sendSteadily } from './clients/steady-traffic.ts';
+import { meetsConditions } from './conditions.ts';
 import { DIRECT_CLIENT_NAMES, runEverywhere } from './direct/clients.ts';
 import { checkPolling } from './direct/polling.ts';
 import type { Bill, Oracle } from './oracle/oracle.ts';
@@ -15,6 +16,7 @@ const MAX_OVERTIME_MS = 1_200_000;
 export interface Run {
   /** In the order in which they were found. */
   readonly violations: readonly Violation[];
+  readonly isWithinConditions: boolean;
   readonly counts: Oracle['counts'];
   readonly decisions: Decisions;
   /** Only the profile `steady` has one. */
@@ -33,7 +35,8 @@ export async function simulate(scenario: Scenario, tracer?: Tracer): Promise<Run
   await world.runUntil(() => isDone || clock.monotonicMs() > facts.recoveredMs + MAX_OVERTIME_MS);
   if (!isDone) facts.report('progress', 'a request was never answered');
   oracle.finish(world.faultsMs);
-  return { violations, decisions, counts: oracle.counts, bill: isDone ? await clients : undefined };
+  const bill = isDone ? await clients : undefined;
+  return { violations, isWithinConditions: meetsConditions(world), decisions, counts: oracle.counts, bill };
 }
 
 async function runClients(world: World, { profile, chain, clients }: Scenario): Promise<Bill | undefined> {

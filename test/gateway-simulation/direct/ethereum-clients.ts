@@ -58,6 +58,13 @@ export async function pay(user: User): Promise<void> {
       return readsNonce ? user.call('eth_getTransactionCount', account, 'latest') : nonce;
     });
   }
+  // No backend's pool has this one, so only its block can raise the pending nonce.
+  await user.step('a payment through another provider', async () => {
+    const hash = signTransaction(account, Number(await user.call('eth_getTransactionCount', account, 'pending')));
+    world.chain.submit(hash);
+    await user.waitFor(() => user.call('eth_getTransactionReceipt', hash));
+    return user.call('eth_getTransactionCount', account, 'pending');
+  });
 }
 
 export async function page(user: User): Promise<void> {

@@ -13,6 +13,8 @@ export interface Software {
   readonly assumed: string;
   /** For a block above its head, by method or by the kind of data. The default is null. */
   readonly ahead: Readonly<Record<string, Reaction>>;
+  /** For a block whose header it has but has not executed, it returns the state of its head. */
+  readonly servesOlderState?: boolean;
   /** How many blocks it keeps unless it is an archive, and its answer for older ones. */
   readonly keeps: Partial<Record<Data, readonly [blocks: number, older: Reaction]>>;
   /** These methods always get this answer. */
@@ -38,6 +40,7 @@ const queryError = (code: number, log: string): Outcome => ({ result: { response
 export const NULL: Outcome = { result: null };
 const PAST_HEAD = refusal(-32_602, 'block range extends beyond current head block');
 const OUT_OF_RANGE = refusal(-32_019, 'block is out of range');
+const BESU_NO_BLOCK = refusal(-32_000, 'Block not found');
 const FUTURE_EPOCH = refusal(1, "requested a future epoch (beyond 'latest')");
 const SDK_FUTURE = 'cannot query with height in the future; please provide a valid height: invalid height';
 const SDK_PRUNED =
@@ -53,10 +56,23 @@ export const GETH_MISTAKES = {
 
 const GETH: Software = {
   network: 'ethereum',
-  sources: 'the tests of ethereum/execution-apis; eth/filters/api.go',
-  assumed: 'both depths',
+  sources: 'the tests of ethereum/execution-apis; eth/filters/api.go; TransactionHistory',
+  assumed: 'the depth of state',
   ahead: { state: refusal(-32_000, 'header not found'), logs: PAST_HEAD },
   keeps: { state: [128, refusal(-32_000, 'historical state is not available')], transactions: [2_350_000, NULL] },
+};
+
+const ERIGON: Software = {
+  network: 'ethereum',
+  sources: 'erigontech/erigon#16042, #18912 and #19215; DefaultPruneDistance; ethereum/execution-apis#875',
+  assumed: 'that one release of version 3 has all of these traits',
+  ahead: { state: refusal(-32_000, 'block not found: {n}'), logs: PAST_HEAD },
+  servesOlderState: true,
+  keeps: {
+    state: [262_144, refusal(-32_000, 'old data not available due to pruning')],
+    logs: [262_144, 'short'],
+    transactions: [262_144, NULL],
+  },
 };
 
 const COMETBFT: Software = {
@@ -79,7 +95,7 @@ const software = {
   reth: {
     network: 'ethereum',
     sources: 'paradigmxyz/reth#21122 and #27002; MINIMUM_PRUNING_DISTANCE; DEFAULT_MAX_BLOCKS_PER_FILTER',
-    assumed: 'the errors for a missing block, a long range and mistakes',
+    assumed: 'the errors for mistakes',
     ahead: { state: refusal(-32_001, 'block not found: {n}'), logs: PAST_HEAD },
     keeps: {
       state: [10_064, refusal(-32_603, 'state at block #{n} is pruned')],
@@ -89,32 +105,38 @@ const software = {
     maxRange: [100_000, refusal(-32_602, 'query exceeds max block range 100000')],
     mistakes: { malformed: refusal(-32_602, 'Invalid params'), jump: refusal(-32_003, 'EVM error: InvalidJump') },
   },
-  erigon: {
-    network: 'ethereum',
-    sources: 'erigontech/erigon#7356 (version 2), #16042 and #19215 (version 3)',
-    assumed: 'the depths, and short ranges at the head',
+  erigon: ERIGON,
+  'erigon-2': {
+    ...ERIGON,
+    sources: 'erigontech/erigon#7356',
+    assumed: 'short ranges at the head, and that it prunes like version 3',
     ahead: { eth_call: { result: '0x' }, state: refusal(-32_000, 'block not found: {n}'), logs: 'short' },
-    keeps: {
-      state: [100_000, refusal(-32_000, 'old data not available due to pruning')],
-      logs: [100_000, 'short'],
-      transactions: [100_000, NULL],
-    },
+    servesOlderState: false,
   },
   nethermind: {
     network: 'ethereum',
-    sources: 'GetStateFailureResult in its RPC modules, and its log finder',
-    assumed: 'the depths, the code for old logs, and the errors for a missing block',
-    ahead: { state: refusal(-32_001, '{n} could not be found'), logs: refusal(-32_001, '{n} could not be found') },
+    sources: 'GetStateFailureResult in its RPC modules; its log finder; Reorganization.MaxDepth; execution-apis#875',
+    assumed: 'the depths of logs and transactions, the code for old logs, and the text for a range past the head',
+    ahead: { state: refusal(-32_001, '{n} could not be found'), logs: PAST_HEAD },
     keeps: {
-      state: [128, refusal(-32_002, 'No state available for block {n}')],
+      state: [64, refusal(-32_002, 'No state available for block {n}')],
       logs: [1_000_000, refusal(-32_001, 'Receipt not available for From block {n}.')],
       transactions: [2_350_000, NULL],
     },
   },
+  besu: {
+    network: 'ethereum',
+    sources: 'AbstractBlockParameterOrBlockHashMethod, EthGetBalance, EthGetLogs and RpcErrorType',
+    assumed: 'both limits, short ranges at the head, and that all old state is null, as a balance is',
+    ahead: { state: BESU_NO_BLOCK, logs: 'short' },
+    keeps: { state: [512, NULL] },
+    maxRange: [5_000, refusal(-32_005, 'Requested range exceeds maximum RPC range limit')],
+    mistakes: { malformed: refusal(-32_602, 'Invalid params'), hash: BESU_NO_BLOCK },
+  },
   proxyd: {
     ...GETH,
-    sources: 'ethereum-optimism/infra#666, which describes #552: consensus mode since 4.25.1, here in front of geth',
-    assumed: 'the forms of zero, and the answer for a range',
+    sources:
+      'proxyd/backend.go; ethereum-optimism/infra#666 and #552: consensus mode since 4.25.1, here in front of geth',
     ahead: {
       eth_call: NULL,
       eth_getCode: { result: '0x' },
@@ -130,9 +152,10 @@ const software = {
   },
   'cosmos-evm': {
     network: 'cosmos-evm',
-    sources: "cosmos/evm#1214; zeta-chain/node#3050; DefaultBlockRangeCap; the Cosmos SDK's baseapp/abci.go",
-    assumed: 'the depth, short ranges at the head, and estimates at pending',
-    ahead: { state: refusal(-32_000, SDK_FUTURE), logs: 'short' },
+    sources:
+      "cosmos/evm#1214; zeta-chain/node#3050; filters.go; DefaultBlockRangeCap; the Cosmos SDK's baseapp/abci.go",
+    assumed: 'the depth, and estimates at pending',
+    ahead: { state: refusal(-32_000, SDK_FUTURE), logs: refusal(-32_000, 'invalid block range params') },
     keeps: { state: [362_880, refusal(-32_000, SDK_PRUNED)] },
     maxRange: [10_000, refusal(-32_000, 'maximum [from, to] blocks distance: 10000')],
     hasOtherHeadHash: true,
@@ -141,7 +164,7 @@ const software = {
   lotus: {
     network: 'filecoin',
     sources: 'node/impl/eth/tipsetresolver.go; MaxFilterHeightRange',
-    assumed: 'the answers for ranges, and that it keeps everything',
+    assumed: 'short ranges at the head, the error for a long range in later versions, and that it keeps everything',
     ahead: { state: FUTURE_EPOCH, blocks: FUTURE_EPOCH, logs: 'short' },
     keeps: {},
     skipped: refusal(12, 'requested epoch was a null round ({n})'),

@@ -4,12 +4,10 @@ import { type ClientCall, describe, type Facts, type Outcome } from './history.t
 import { answerAt, type NodeState } from './reference-node.ts';
 import type { Moment } from './shown.ts';
 
-/** The age of a reused answer that can change: at most `timeout_ms`, or the model's `cache_tip_ms` and a slow relay. */
-const MAX_REUSE_MS = { coalesced: 30_000, hit: 10_000 };
+/** The age of an answer when it is shared or stored: at most `timeout_ms`, or a slow relay. */
+const MAX_REUSE_MS = { coalesced: 30_000, hit: 5_000 };
 /** After recovery, an answer may be this much older than a block and a round trip. */
 const MAX_AGE_MS = 2_000;
-/** The model's longest `cache_tip_ms`, for which a cached head stands if no other call shows the next. */
-const MAX_TIP_AGE_MS = 5_000;
 /** Every healthy backend has a block after this time. */
 const SPREAD_MS = 100;
 /** At first, a branch that is no longer than the old one looks like lag. */
@@ -51,15 +49,16 @@ export function checkChainRead(facts: Facts, read: Read): void {
     if (!hasWitness(reaches))
       facts.report('backwards', `${tag} was ${floor}, and then a node at ${newest.number} answers ${answer()}`);
   }
+  const cachedMs = cache === 'hit' ? began.shown.cacheTipMs : 0;
   if (cache === 'hit' || cache === 'coalesced') {
-    const sinceMs = began.atMs - MAX_REUSE_MS[cache];
+    const sinceMs = began.atMs - MAX_REUSE_MS[cache] - cachedMs;
     const oldest = headAt(facts.tree, sinceMs);
     const served = [...facts.records.servedMs].filter(([, atMs]) => atMs >= sinceMs);
     if (newest.id < oldest.id && !served.some(([head]) => head.id <= newest.id))
       facts.report('reuse', `no backend still answers ${answer()}`);
   }
   if (began.atMs >= facts.recoveredMs) {
-    const maxAgeMs = cache === 'hit' ? MAX_TIP_AGE_MS : MAX_AGE_MS;
+    const maxAgeMs = Math.max(cachedMs, MAX_AGE_MS);
     const oldest = headAt(facts.tree, began.atMs - facts.blockMs - facts.roundTripMs - maxAgeMs);
     if (newest.id < oldest.id)
       facts.report(

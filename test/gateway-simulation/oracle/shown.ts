@@ -19,10 +19,13 @@ export class Shown {
   order = 0;
   /** When each read of the chain began. */
   readonly readsMs: number[] = [];
+  /** Its `cache_tip_ms`, for which a cached head stands if no other call shows the next. */
+  readonly cacheTipMs: number;
   readonly #facts: Facts;
   readonly #entries: { readonly block: Block; readonly tag: Tag; readonly atMs: number }[] = [];
 
-  constructor(facts: Facts) {
+  constructor(facts: Facts, cacheTipMs: number) {
+    this.cacheTipMs = cacheTipMs;
     this.#facts = facts;
   }
 

@@ -4,7 +4,7 @@ import { EthereumNode } from '../nodes/ethereum-node.ts';
 import type { Node } from '../nodes/node.ts';
 import { SOFTWARE, type Software } from '../nodes/software.ts';
 import { SolanaNode } from '../nodes/solana-node.ts';
-import type { Block } from '../oracle/block-tree.ts';
+import { type Block, hex } from '../oracle/block-tree.ts';
 import type { Call, Outcome, Stamp } from '../oracle/history.ts';
 import { answerAt, KEPT_BLOCKS, type LogQuery, type NodeState, numberOf } from '../oracle/reference-node.ts';
 import { NO_METHOD, ODD_ERRORS, type Refusal } from './dialects.ts';
@@ -100,7 +100,7 @@ export class Backend {
 
   /** Returns the JSON-RPC response. @param behind from `drawNode` */
   run({ id, method, params = [] }: RpcRequest, behind = 0): object {
-    const call = { method, params };
+    const call = { method, params: this.#replaceUnexecuted({ method, params }) };
     const outcome = hasFullNodes(this.#world.scenario.profile)
       ? (this.software?.disabled?.[method] ?? this.#node?.answer(this.sync(), call) ?? 'no-method')
       : this.#answer(this.#stateOf(behind), call);
@@ -114,6 +114,15 @@ export class Backend {
   /** The gateway assumes that a backend without batches is one node. */
   get #isBalanced(): boolean {
     return this.has('balanced') && !this.has('no-batches');
+  }
+
+  /** See `servesOlderState`. The gateway assumes that no node behind a load balancer does this. */
+  #replaceUnexecuted({ method, params }: Call): Call['params'] {
+    if (!this.software?.servesOlderState || this.#isBalanced || !STATE_METHOD.test(method)) return params;
+    const block = params.at(-1);
+    const number = Number(block instanceof Object ? Object.values(block)[0] : block);
+    const executed = this.sync().number;
+    return number > executed && number <= this.#world.chain.head.number ? params.with(-1, hex(executed)) : params;
   }
 
   #stateOf(behind: number): NodeState {

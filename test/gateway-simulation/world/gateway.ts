@@ -48,6 +48,7 @@ export interface SocketListener {
 export class Gateway {
   readonly name: string;
   readonly shown: Shown;
+  readonly hasFallback: boolean;
   readonly #options: SocketOptions;
   readonly #requests: RequestHandler;
   readonly #feeds: FeedRegistry;
@@ -59,9 +60,11 @@ export class Gateway {
   /** @param service replaces settings that the seed has chosen */
   constructor(world: Network & { readonly facts: Facts }, index: number, service: object = {}) {
     this.name = `g${index}`;
-    this.shown = new Shown(world.facts);
     const source = world.random(`gateway ${index}`);
     const settings = new Settings(drawConfig(world, source, service));
+    const { cache_tip_ms, fallback_url } = settings.service(SERVICE);
+    this.shown = new Shown(world.facts, cache_tip_ms);
+    this.hasFallback = Boolean(fallback_url);
     const clock = this.#stoppable(world.clock);
     const accounts = new Accounts({ settings, ledger: new UsageLedger('2030-01-01', []), onAnswered: () => undefined });
     const transport = new Transport(world, clock, this.name, accounts.own(APPLICATION));

@@ -1,6 +1,6 @@
 import type { RandomSource } from '../../simulation/world/random-source.ts';
 import type { Backend } from './backend.ts';
-import { type BackendFault, type Fault, LASTING } from './faults.ts';
+import { type BackendFault, type Fault, HARMLESS_FAULTS, LASTING } from './faults.ts';
 import type { World } from './world.ts';
 
 /** Deep enough to reach several parts of a split range. */
@@ -62,6 +62,7 @@ function drawVictims({ scenario, servicers, fallback }: World, random: RandomSou
 
 function schedule(world: World, backends: readonly Backend[], fault: BackendFault, random: RandomSource): void {
   const { clock, faultsMs } = world;
+  if (!HARMLESS_FAULTS.includes(fault)) for (const backend of backends) world.faulty.add(backend);
   const isLasting = fault in LASTING;
   const fromMs = isLasting ? 0 : Math.max(0, random.between(-faultsMs / 4, (faultsMs * 3) / 4));
   const untilMs = isLasting ? faultsMs : Math.min(faultsMs, fromMs + random.between(500, faultsMs));

@@ -9,6 +9,8 @@ export const APPLICATION = 'ff'.repeat(20);
 
 /** Stands in for `SessionCache`. Each byte of a servicer's address is the index of its backend. */
 export class Sessions {
+  /** The servicers of each session so far. */
+  readonly history: (readonly SessionServicer[])[] = [];
   readonly #servicers: SessionServicer[];
   /** This many servicers have their own owners, and are in every session. */
   readonly #fixed: number;
@@ -21,6 +23,7 @@ export class Sessions {
     this.#servicers = Array.from({ length: backends }, (_, i) =>
       actorOf(i, i >= this.#fixed && random.happens(sharing) ? random.between(0, 2) : i),
     );
+    this.history.push(this.#servicers);
     this.#session = {
       session_id: new Uint8Array(32),
       session_height: 1n,
@@ -39,6 +42,7 @@ export class Sessions {
       ...this.#servicers.slice(0, this.#fixed),
       ...random.sample(others, Math.ceil(others.length / 2)),
     ];
+    this.history.push(servicers);
     this.#session = { ...this.#session, session_height: this.#session.session_height + 1n, servicers };
   }
 

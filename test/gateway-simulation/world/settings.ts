@@ -21,7 +21,7 @@ export function hasFullNodes(profile: Profile): boolean {
   return profile === 'direct' || profile === 'polling';
 }
 
-/** Progress is promised from this many owners on. */
+/** Progress and the guarantees about blocks are promised from this many owners on. */
 export const MIN_OWNERS = 4;
 
 export interface WorldSettings {

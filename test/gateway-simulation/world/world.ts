@@ -18,6 +18,8 @@ export class World extends Environment {
   readonly violations: Violation[] = [];
   readonly servicers: readonly Backend[];
   readonly fallback: Backend;
+  /** The backends for which a fault is scheduled, other than a harmless one. */
+  readonly faulty = new Set<Backend>();
   readonly facts: Facts;
   readonly oracle: Oracle;
   readonly gateways: Gateway[];
