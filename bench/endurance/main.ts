@@ -14,12 +14,16 @@ const COMPLETE_BLOCKS = 100_000;
 const PROGRESS_SECONDS = 60;
 
 const seeksLeaks = process.argv.some((argument) => /^--blocks(=|$)/.test(argument));
-const { out, from, ...settings } = parseOptions({
-  ...LONG_RUN_OPTIONS,
-  /** The block interval in ms. */
-  interval: 200,
-  ...(seeksLeaks && { blocks: COMPLETE_BLOCKS, validators: 1, interval: 1 }),
-});
+const { out, from, ...settings } = parseOptions(
+  {
+    ...LONG_RUN_OPTIONS,
+    /** The block interval in ms. */
+    interval: 200,
+    blocks: 0,
+    ...(seeksLeaks && { validators: 1, interval: 1 }),
+  },
+  seeksLeaks ? [] : ['blocks'],
+);
 
 const shownProblems = new Set<string>();
 let nextProgressSeconds = 0;

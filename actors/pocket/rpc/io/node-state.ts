@@ -45,7 +45,7 @@ export function createNodeState(context: ApiContext): NodeState {
         askHealth(context, validator, delivery()),
         warnings().catch(() => []),
       ]);
-      version = health.protocol_version ?? version;
+      version = Number(health.protocol_version ?? version);
       return {
         ...health,
         reasons: health.reasons.map(inOwnToken),
