@@ -245,7 +245,7 @@ export class Dispatcher {
 
   /** Returns undefined if there is no probe to wait for. */
   #prepare(
-    { call, settings, hasWrite }: Delivery,
+    { call, settings, hasWrite, untilMs }: Delivery,
     backend: Backend,
     plans: Plans,
     nowMs: number,
@@ -258,6 +258,7 @@ export class Dispatcher {
       backend,
       account: call.account,
       isCached,
+      untilMs,
     });
   }
 

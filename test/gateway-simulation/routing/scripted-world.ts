@@ -44,8 +44,11 @@ export class ScriptedWorld {
   static run(service: object, steps: (scripted: ScriptedWorld) => Promise<void>): (t: TestContext) => Promise<void> {
     return async (t) => {
       const scripted = new ScriptedWorld(service);
-      t.mock.method(Transport.prototype, 'call', ({ index }: Backend, request: HttpRequest) =>
-        scripted.#serve(index, request),
+      t.mock.method(
+        Transport.prototype,
+        'call',
+        ({ index }: Backend, request: HttpRequest, { timeoutMs }: { timeoutMs: number }) =>
+          scripted.#serve(index, request, timeoutMs),
       );
       let isDone = false;
       const outcome = steps(scripted).finally(() => {
@@ -80,7 +83,7 @@ export class ScriptedWorld {
     return (await this.send(client, method, params, headers)).result;
   }
 
-  async #serve(backend: number, { path, body }: HttpRequest): Promise<RelayOutcome> {
+  async #serve(backend: number, { path, body }: HttpRequest, timeoutMs: number): Promise<RelayOutcome> {
     const { calls, isBatch } = parseRpcBody(body);
     const steps = (calls.length > 0 ? calls : [{ id: '-1', method: path, params: [] }]).map(
       ({ id, method, params }) => {
@@ -91,7 +94,8 @@ export class ScriptedWorld {
       },
     );
     const { status = 200, headers = [], delayMs = 10, failure } = steps.at(-1)!;
-    await this.sleep(delayMs);
+    await this.sleep(Math.min(delayMs, timeoutMs));
+    if (delayMs > timeoutMs) return { reason: 'HTTP_TIMEOUT', mayBeDone: true };
     const json = steps.map(({ id, error, result = backend }) => (error === undefined ? { id, result } : { id, error }));
     return failure ?? { response: { status, headers, body: Buffer.from(JSON.stringify(isBatch ? json : json[0])) } };
   }

@@ -68,3 +68,50 @@ test(
       assert.equal(await net.ask('wallet', 'eth_getBalance', ['0xaa', hex(HEAD - 100)]), BACKENDS - 1);
   }),
 );
+
+/** Shows the gateway the chain's head, and waits until every report has expired. */
+async function learnHead(net: ScriptedWorld): Promise<void> {
+  net.script = () => ({ result: hex(HEAD) });
+  await net.ask('wallet', 'eth_blockNumber');
+  await net.sleep(61_000);
+}
+
+const readState = (net: ScriptedWorld) => net.send('wallet', 'eth_getBalance', ['0xaa', hex(HEAD - 10)]);
+
+for (const [name, step] of Object.entries({
+  'are down': { failure: { reason: 'RELAY_BACKEND_DOWN', mayBeDone: false } },
+  'limit the rate': { status: 429, error: { code: -32_005, message: 'rate limit exceeded' } },
+  'have spent their quota': { error: { code: -32_005, message: 'daily request limit exceeded' } },
+})) {
+  test(
+    `if all backends ${name}, state fails like a call that needs no probe`,
+    ScriptedWorld.run({}, async (net) => {
+      await learnHead(net);
+      net.script = () => step;
+      const [state, other] = [await readState(net), await net.send('wallet', 'eth_gasPrice')];
+      assert.deepEqual([state.status, state.error], [other.status, other.error]);
+    }),
+  );
+}
+
+test(
+  'backends that exceed the usual timeout of a probe still serve state',
+  ScriptedWorld.run({}, async (net) => {
+    await learnHead(net);
+    net.script = ({ method }) => ({ result: method === 'eth_blockNumber' ? hex(HEAD) : '0x7', delayMs: 5_000 });
+    assert.equal((await readState(net)).result, '0x7');
+  }),
+);
+
+test(
+  'backends that refuse eth_blockNumber still serve state',
+  ScriptedWorld.run({}, async (net) => {
+    await learnHead(net);
+    net.script = ({ method }) => {
+      if (method === 'eth_blockNumber') return { error: { code: -32_601, message: 'method not allowed' } };
+      const head = { number: hex(HEAD), hash: `0x${'1'.repeat(64)}`, parentHash: `0x${'2'.repeat(64)}` };
+      return { result: method === 'eth_getBalance' ? '0x7' : head };
+    };
+    assert.equal((await readState(net)).result, '0x7');
+  }),
+);

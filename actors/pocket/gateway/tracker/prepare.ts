@@ -18,6 +18,8 @@ interface Preparation {
   readonly account: Account | undefined;
   /** True if final answers are stored. */
   readonly isCached: boolean;
+  /** When the request's time ends. */
+  readonly untilMs: number;
 }
 
 /** True if the calls need no probe. Most do not. */
@@ -32,24 +34,36 @@ export function arePrepared(plans: Plans, { view }: Backend, isCached: boolean, 
 
 /** Probes for the evidence that the calls will need, and removes those that the backend cannot answer. */
 export async function prepare(plans: Plans, preparation: Preparation): Promise<void> {
-  const { probes, clock, backend, account, isCached } = preparation;
+  const { clock, backend, isCached } = preparation;
   const unlocated = [...plans.keys()].filter(({ emptyBlock }) => emptyBlock !== undefined);
   if (unlocated.length > 0) await Promise.all(unlocated.map((one) => locate(one, plans, preparation)));
   const has = ({ tag, height }: WantedView): boolean =>
     reaches(backend.view.heightAt(tag, clock.monotonicMs()), height);
-  const probed = new Set<Tag>();
+  const probed = new Map<Tag, { readonly isRefused: boolean }>();
   for (const [one, plan] of plans) {
     for (const wanted of findWantedViews(plan, backend.view, isCached)) {
-      if (!has(wanted) && !probed.has(wanted.tag)) {
-        probed.add(wanted.tag);
-        const sinceMs = canShareProbe(backend, wanted) ? NEVER : clock.monotonicMs();
-        await probes.askHead(backend, wanted.tag, sinceMs, account);
-      }
-      if (!wanted.isNeeded || has(wanted)) continue;
+      if (!has(wanted) && !probed.has(wanted.tag)) probed.set(wanted.tag, await probe(one, wanted, preparation));
+      // What has refused the probe, such as a quota, will refuse the call too, and the client should get that error.
+      if (!wanted.isNeeded || has(wanted) || (wanted.isForState && probed.get(wanted.tag)!.isRefused)) continue;
       one.noteDenial();
       plans.delete(one);
     }
   }
+}
+
+/** A probe is refused if it fails well before its timeout. */
+async function probe(
+  one: TrackedCall,
+  wanted: WantedView,
+  { probes, clock, backend, account, untilMs }: Preparation,
+): Promise<{ isRefused: boolean }> {
+  const nowMs = clock.monotonicMs();
+  const usualMs = probes.timeoutMs(backend.service);
+  // After the first backend, all may be slow. The probe, the call and one more try then share the time that is left.
+  const timeoutMs = wanted.isForState && one.isLacking ? Math.max(usualMs, (untilMs - nowMs) / 3) : usualMs;
+  const sinceMs = canShareProbe(backend, wanted) ? NEVER : nowMs;
+  const hasReported = await probes.askHead(backend, wanted.tag, sinceMs, account, timeoutMs);
+  return { isRefused: !hasReported && clock.monotonicMs() - backend.view.askedMs(wanted.tag) < usualMs / 2 };
 }
 
 /** On a fast chain, a probe that was sent before the wanted block was known would probably deny it. */

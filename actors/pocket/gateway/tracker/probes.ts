@@ -91,7 +91,7 @@ export class Probes {
    * @param sinceMs a probe that is under way is shared unless it was sent before this
    * @param account that of the client whose call needs the probe
    */
-  async askHead(backend: Backend, tag: Tag, sinceMs = NEVER, account?: Account): Promise<boolean> {
+  async askHead(backend: Backend, tag: Tag, sinceMs = NEVER, account?: Account, timeoutMs?: number): Promise<boolean> {
     const { view } = backend;
     const isFutile =
       view.isHeadless &&
@@ -102,11 +102,14 @@ export class Probes {
     const { announced } = backend.tracker.tags.latest;
     const needsHash =
       view.staleBranch !== undefined || (!reaches(view.height, announced) && reaches(view.peak, announced));
-    const result = await this.#share(backend, tag, sinceMs, () =>
-      tag === 'latest' && !needsHash
-        ? this.#probe(backend, 'height', ETHEREUM_HEIGHT, [], account)
-        : this.#probe(backend, 'height', 'eth_getBlockByNumber', [tag, false], account),
-    );
+    const result = await this.#share(backend, tag, sinceMs, async () => {
+      if (tag === 'latest' && !needsHash) {
+        const number = await this.#probe(backend, 'height', ETHEREUM_HEIGHT, [], account, timeoutMs);
+        // If other backends have reported heads, this one's method list may only lack that method.
+        if (number !== null || backend.tracker.furthest === undefined) return number;
+      }
+      return this.#probe(backend, 'height', 'eth_getBlockByNumber', [tag, false], account, timeoutMs);
+    });
     if (tag === 'latest') view.isHeadless = result !== undefined && view.height === undefined;
     return Boolean(result) && view.reports[tag].height !== undefined;
   }
@@ -123,11 +126,12 @@ export class Probes {
     method: string,
     params: readonly unknown[],
     account?: Account,
+    timeoutMs = this.timeoutMs(backend.service),
   ): Promise<ProbeResponse | undefined> {
     const { handler, metrics, clock } = this.#options;
     const { application, service, address: servicer } = backend;
     metrics.probes.inc({ service, check });
-    const untilMs = clock.monotonicMs() + this.timeoutMs(service);
+    const untilMs = clock.monotonicMs() + timeoutMs;
     const client = new RpcClient(handler, { account, application, service, servicer, untilMs, isProbe: true });
     try {
       return { result: await client.call(method, params) };
@@ -261,8 +265,9 @@ export class Probes {
     method: string,
     params: unknown[],
     account?: Account,
+    timeoutMs?: number,
   ): Promise<unknown> {
-    const response = await this.send(backend, check, method, params, account);
+    const response = await this.send(backend, check, method, params, account, timeoutMs);
     return response && (response.result ?? null);
   }
 }

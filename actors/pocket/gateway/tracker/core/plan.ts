@@ -24,6 +24,8 @@ export interface WantedView {
   readonly height: Height;
   /** If false, the report is worth a probe, but the call is sent without it too. */
   readonly isNeeded: boolean;
+  /** True for the block of a call for state. Only a result needs that report, and an error of the backend does not. */
+  readonly isForState?: boolean;
 }
 
 /** The reports that a backend should have made before it gets a call. @param isCached if final answers are stored */
@@ -42,7 +44,8 @@ export function findWantedViews(
   if (proof !== undefined) wanted.push({ tag: 'latest', height: proof, isNeeded: true });
   // For B4. A backend that lacks a future block still gets the call, so that the client gets its error.
   const stateBlock = future === 'far' ? undefined : findStateBlock(requirement, pinned);
-  if (stateBlock !== undefined) wanted.push({ tag: 'latest', height: stateBlock, isNeeded: future === undefined });
+  if (stateBlock !== undefined)
+    wanted.push({ tag: 'latest', height: stateBlock, isNeeded: future === undefined, isForState: true });
   // For B1: the backend may have left the replaced branch by now.
   if (view.staleBranch !== undefined && !isHead)
     wanted.push({ tag: 'latest', height: lower(height, announced), isNeeded: typeof subject.block !== 'object' });
