@@ -17,6 +17,9 @@ import { hasChainResults, NO_PARTS, noteBatch, type ResponseParts, splitResponse
 import { SESSION_CODES } from './transport/failures.ts';
 import type { RelayFailure, RelayOutcome, RelaySuccess } from './transport/types.ts';
 
+/** By default 24 s, which is two blocks of Ethereum. */
+const MIXED_BATCH_TIME_SHARE = 0.8;
+
 export interface BackendCallerOptions extends CommonOptions {
   readonly accounts: Pick<Accounts, 'own'>;
   readonly picker: RoutePicker;
@@ -169,9 +172,11 @@ export class BackendCaller {
   }
 }
 
-/** A write, a prompt or a long poll is never sent again after a timeout, so no time is kept for another try. */
-function tryTimeoutMs({ hasWrite, settings }: Delivery): number {
-  return hasWrite ? settings.timeout_ms : settings.try_timeout_ms;
+/** A write, a prompt or a long poll is never sent again after a timeout, so time is kept only for reads in its batch. */
+function tryTimeoutMs({ hasWrite, calls, settings }: Delivery): number {
+  if (!hasWrite) return settings.try_timeout_ms;
+  if (calls.every(({ requirement }) => requirement.subject.kind === 'write')) return settings.timeout_ms;
+  return Math.max(settings.try_timeout_ms, Math.floor(MIXED_BATCH_TIME_SHARE * settings.timeout_ms));
 }
 
 /** A backend may have executed the request. An earlier refusal would tell the client that none has. */

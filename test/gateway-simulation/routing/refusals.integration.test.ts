@@ -119,3 +119,15 @@ test(
     assert.deepEqual([await net.ask('a', 'getTransaction', ['none']), await net.ask('a')], [null, own]);
   }),
 );
+
+test(
+  'a read is repeated elsewhere if the write in its batch gets no answer',
+  run({}, async (net) => {
+    net.script = ({ method }) => (method === 'sendTransaction' ? { delayMs: 60_000 } : { result: 'read' });
+    const batch = ['getBalance', 'sendTransaction'].map((method, id) => ({ id, method, params: [] }));
+    const { body } = (await net.gateway.request(API_KEYS[0], '', JSON.stringify(batch), 'a', {}))!;
+    const [read, write] = JSON.parse(Buffer.from(body).toString());
+    assert.equal(read?.result, 'read');
+    assert.match(write.error.message, /may have been executed/);
+  }),
+);
