@@ -20,7 +20,7 @@ const MAX_SPLITS_PER_BATCH = 4;
 /** All splits together hold at most this many times `max_answer_bytes`. */
 const MAX_HELD_ANSWERS = 2;
 /** A split that begins without a refusal leaves the rest of the time to get one for the client. */
-const EARLY_SPLIT_TIME_SHARE = 0.9;
+const EARLY_SPLIT_TIME_SHARE = 0.8;
 /** A narrower range would not help with these. */
 const CLIENT_ERRORS = ['GATEWAY_CANCELLED', 'GATEWAY_BUDGET_SPENT', 'GATEWAY_KEY_UNKNOWN'];
 
@@ -53,7 +53,7 @@ export class LogSplitter {
     if (request.rpc.isBatch || this.#findSpan(call, one) === undefined) return this.#splitIfRefused(call);
     const untilMs = nowMs + EARLY_SPLIT_TIME_SHARE * (call.untilMs - nowMs);
     return this.#split({ ...call, untilMs }, one).then((whole) =>
-      whole === undefined ? this.#splitIfRefused(call) : toResult(call, whole),
+      whole === undefined ? this.#options.handler.relay(call) : toResult(call, whole),
     );
   }
 

@@ -117,3 +117,18 @@ test(
     await assert.rejects(read(600), { message: TOO_WIDE });
   }),
 );
+
+test(
+  'a split that has failed is not paid for twice',
+  run(SERVICE, async (net) => {
+    const read = serveLogs(net, (length) => length > 10 && TOO_WIDE);
+    await read(40, { times: 20 });
+    const { script } = net;
+    const fromBlockOf = ([filter]: readonly unknown[]) => Number((filter as { fromBlock?: string })?.fromBlock);
+    net.script = (arrival) =>
+      fromBlockOf(arrival.params) > 49_980 ? { error: { code: -32_602, message: 'too many topics' } } : script(arrival);
+    await assert.rejects(read(40), { message: TOO_WIDE });
+    const last = net.arrivals.findLast(({ method }) => method === 'eth_getLogs')!;
+    assert.deepEqual(last.params, [{ fromBlock: hex(49_961), toBlock: hex(50_000) }], 'no part follows the refusal');
+  }),
+);
