@@ -15,6 +15,8 @@ const MAX_SESSIONS = 20_000;
 const FAILURE_CACHE_MS = 1_000;
 /** A request waits this long for the node to confirm or refute that its session has ended. */
 const CLAIM_CHECK_MS = 500;
+/** After so long without a lookup, the node may be back, and is worth a wait again. */
+const OUTAGE_MEMORY_MS = 10_000;
 /** Lookups per application of services that it is not known to be staked for. Clients can name any service. */
 const UNKNOWN_SERVICE_RATE = { perSecond: 10, burst: 50 };
 
@@ -30,8 +32,6 @@ export function isNodeOutage(code: string): boolean {
 
 /** Caches the current session of each application and service. The next is fetched while the old one still serves. */
 export class SessionCache {
-  /** When the first lookup began that no usable node has answered since. */
-  unansweredSinceMs?: number | undefined;
   readonly #api: NodeApi;
   readonly #chain: ChainView;
   readonly #clock: Clock;
@@ -43,11 +43,19 @@ export class SessionCache {
   readonly #unknownServices = new RateLimiter(UNKNOWN_SERVICE_RATE, MAX_SESSIONS);
   /** The error of the latest lookup, if it reached no usable node. */
   #outage: unknown;
+  #unansweredSinceMs: number | undefined;
+  #lastLookupEndMs = 0;
 
   constructor(api: NodeApi, chain: ChainView, clock: Clock) {
     this.#api = api;
     this.#chain = chain;
     this.#clock = clock;
+  }
+
+  /** When the first lookup began that no usable node has answered since. */
+  get unansweredSinceMs(): number | undefined {
+    if (this.#unansweredSinceMs === undefined || this.#pending.size > 0) return this.#unansweredSinceMs;
+    return this.#clock.monotonicMs() - this.#lastLookupEndMs < OUTAGE_MEMORY_MS ? this.#unansweredSinceMs : undefined;
   }
 
   /** Returns the current session if that takes no wait. @param application 40 hex digits */
@@ -110,8 +118,8 @@ export class SessionCache {
       return session_height + num_session_blocks - 1 <= height;
     };
     const fetching = fetchSession(this.#api, application, service, 0n, { isBehind });
+    this.#unansweredSinceMs = this.unansweredSinceMs ?? nowMs;
     this.#pending.set(key, fetching);
-    this.unansweredSinceMs ??= nowMs;
     try {
       const session = await fetching;
       this.#outage = undefined;
@@ -125,7 +133,8 @@ export class SessionCache {
       throw error;
     } finally {
       this.#pending.delete(key);
-      if (this.#outage === undefined) this.unansweredSinceMs = undefined;
+      this.#lastLookupEndMs = this.#clock.monotonicMs();
+      if (this.#outage === undefined) this.#unansweredSinceMs = undefined;
     }
   }
 }
