@@ -124,6 +124,10 @@ export const servicerConfigSchema = z.strictObject({
   ),
   services: z
     .record(backendNameSchema, backendSchema)
+    .refine(
+      (services) => Object.keys(services).every((name) => name.slice(0, 4) in services),
+      'needs an entry ID beside each ID/ADDRESS',
+    )
     .default({})
     .describe(
       'The backend of each service, by service ID: {"0021": {"url": "http://127.0.0.1:8545"}}. A further entry "0021/ADDRESS" gives the key with that hex address a backend of its own.',
