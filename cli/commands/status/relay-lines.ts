@@ -44,7 +44,13 @@ function gatewayLines(gateway: GatewayStatus): string[] {
   const services = Object.entries(gateway.readiness?.services ?? {}).map(
     ([id, { servicers }]) => `  ${id}   servicers: ${countStates(servicers)}${trafficText(gateway, id, 'requests')}`,
   );
-  return [`gateway  ${roleText(gateway)}`, ...services];
+  // The metrics have no service for a request that no servicer has answered.
+  const unanswered = gateway.traffic?.services['']?.failed ?? 0;
+  return [
+    `gateway  ${roleText(gateway)}`,
+    ...services,
+    ...(unanswered > 0 ? [`  requests without an answer: ${unanswered}`] : []),
+  ];
 }
 
 function fishermanLine({ state, pid, samples }: FishermanStatus): string {

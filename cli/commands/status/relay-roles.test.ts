@@ -28,6 +28,7 @@ const METRICS = `# HELP potoroo_servicer_relays_total Relays.
 potoroo_servicer_relays_total{service="0021",code="0",actor="servicer"} 40
 potoroo_servicer_relays_total{service="0021",code="5",actor="servicer"} 2
 potoroo_servicer_relays_counted_total{service="0021",actor="servicer"} 7
+potoroo_gateway_requests_total{service="",status="502"} 4
 potoroo_fisherman_samples_total{service="0021",result="correct"} 3
 potoroo_fisherman_samples_total{service="0001",result="correct"} 1
 `;
@@ -106,6 +107,7 @@ test('a gateway that is ready only by its fallback has a problem, and a missing 
   const readiness = { ready: true, node: NODE, services: { '0021': service }, applications: { not_delegated: 1 } };
   home.lock();
   await home.serve(() => readiness);
+  assert.ok(formatStatusReport(await home.status()).includes('  requests without an answer: 4'));
   assert.deepEqual(await home.reasons(), [
     'gateway: APPLICATION_NOT_DELEGATED: 1 of gateway.applications',
     'gateway: NO_APPLICATION: service 0021, which now uses its fallback URL',
