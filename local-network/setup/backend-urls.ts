@@ -2,7 +2,8 @@ import { CodedError } from '../../runtime/errors.ts';
 
 /** Each URL needs a servicer in the genesis file, and a seat in every session. */
 export const MAX_BACKENDS = 16;
-const SECOND_URL = /[,\s](?:http|ws)s?:\/\//i;
+/** A query may list URLs. */
+const SECOND_URL = /^[^?]*[,\s](?:http|ws)s?:\/\//i;
 
 /** A URL, or a list in which a WebSocket URL belongs to the HTTP URL before it. */
 export type ServiceUrls = string | readonly string[];

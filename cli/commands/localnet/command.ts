@@ -249,7 +249,7 @@ function groupByService(values: readonly string[]): Record<string, string[]> {
     const [, id, url = ''] = /^([0-9A-Za-z]{4})=(.+)$/.exec(value) ?? [];
     if (id === undefined)
       throw usageError('--service expects a service id and a URL, for example 0021=http://127.0.0.1:8545.');
-    if (url !== services[id]?.at(-1)) services[id] = [...(services[id] ?? []), url];
+    if (url.startsWith('ws') || !services[id]?.includes(url)) services[id] = [...(services[id] ?? []), url];
   }
   return services;
 }
