@@ -178,7 +178,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'relays',
     summary: 'Real clients use a gateway, and servicers are paid: crashes, cheats, mining, a fisherman, Valkey',
     command: ['dist/test/relays/main.js'],
-    cpuSeconds: 425,
+    cpuSeconds: 450,
     short: ['--sessions', '2', '--cheat-sessions', '3', '--mined-sessions', '1', '--blows', '5', ...FIXED_SEED],
     full: ['--cluster'],
     needs: [python, valkey],
