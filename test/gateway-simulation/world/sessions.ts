@@ -9,6 +9,8 @@ export const APPLICATION = 'ff'.repeat(20);
 
 /** Stands in for `SessionCache`. Each byte of a servicer's address is the index of its backend. */
 export class Sessions {
+  /** The simulated node always answers. */
+  readonly unansweredSinceMs = undefined;
   /** The servicers of each session so far. */
   readonly history: (readonly SessionServicer[])[] = [];
   readonly #servicers: SessionServicer[];
