@@ -57,6 +57,11 @@ export function isUnserved(error: unknown): boolean {
   return code === SERVICE_ERROR ? classifyError(null, data.error) === 'unsupported' : code === 'GATEWAY_METHOD_DENIED';
 }
 
+/** True if `catchUp` has failed because a reorganization is too deep to trace, which no later try can change. */
+export function isTooDeep(error: unknown): boolean {
+  return toErrorRecord(error).data.isTooDeep === true;
+}
+
 /** Advances the history by one step. @throws GATEWAY_EVENTS_LOST, and the errors of `RpcClient.call` */
 export function catchUp(connect: Connect, history: EventHistory, topic: Topic): Promise<Step> {
   return readAtOneBackend(connect, async (rpc) => {
@@ -183,7 +188,8 @@ async function stepLogs(
     return replaced.filter((log) => log.hash === blockHash && log.number === number);
   };
   // The client may also have logs from before the history begins.
-  if (base < history.floor.number && history.hashAt(base) === undefined) throw unknownLogs();
+  if (base < history.floor.number && history.hashAt(base) === undefined)
+    throw unknownLogs(base < history.floor.number - MAX_TRACED_BLOCKS);
   if (unread !== undefined && unread.number > fork) history.adopt(await fetchReplaced(unread));
   while (history.floor.number > base) {
     const number = history.floor.number - 1n;
@@ -263,6 +269,7 @@ function ignoreAbsence(error: unknown): undefined {
   if (!hasCode(error, SERVICE_ERROR) && !hasCode(error, 'GATEWAY_BLOCK_UNAVAILABLE')) throw error;
 }
 
-function unknownLogs(): CodedError {
-  return gatewayError('GATEWAY_EVENTS_LOST', 'The logs of a replaced block are unknown.');
+function unknownLogs(isTooDeep = false): CodedError {
+  const { code, message } = gatewayError('GATEWAY_EVENTS_LOST', 'The logs of a replaced block are unknown.');
+  return new CodedError(code, message, isTooDeep ? { isTooDeep } : {});
 }

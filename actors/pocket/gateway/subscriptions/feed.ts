@@ -3,7 +3,7 @@ import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
 import { gatewayError } from '../errors.ts';
 import { type Block, fetchBlock } from '../events/blocks.ts';
-import { catchUp, isUnserved, startHistory, type Topic } from '../events/catch-up.ts';
+import { catchUp, isTooDeep, isUnserved, startHistory, type Topic } from '../events/catch-up.ts';
 import type { EventHistory } from '../events/core/event-history.ts';
 import type { Seat } from '../route-picker.ts';
 import type { Connect } from '../rpc-client.ts';
@@ -289,7 +289,11 @@ export class Feed {
     let hasEvents = false;
     const { topic, history, watch } = this.#chain;
     for (let steps = 0; steps < MAX_STEPS; steps++) {
-      const { events, head } = await catchUp(connect, history, topic);
+      const { events, head } = await catchUp(connect, history, topic).catch((error: unknown) => {
+        // Moving to other sockets would only keep the clients waiting.
+        if (isTooDeep(error)) this.lose(error);
+        throw error;
+      });
       this.#emit(events);
       if (head < history.highest) watch.doubt();
       hasEvents ||= events.length > 0;
