@@ -16,7 +16,7 @@ const PRODUCT = [
   /^dist\/threads\/([\w-]+\.c?js(\.map)?|LICENSES\.txt|commit\.txt)$/,
   /^dist\/client\/([\w-]+\.js|package\.json|LICENSES\.txt)$/,
   /^dist\/sbom\.cdx\.json$/,
-  /^dist\/page\/([\w.-]+\.(html|js|css|svg|wasm)(\.gz|\.map)?|LICENSES\.txt)$/,
+  /^dist\/page\/([\w.-]+\.(html|js|css|svg|wasm)(\.gz)?|LICENSES\.txt)$/,
   /^dist\/types\/([\w/-]+\.d\.ts|package\.json)$/,
   /^wasm\/build\/\w+\.(plain|simd|relaxed)\.wasm$/,
   /^actors\/pocket\/chain\/proto\/[\w/]+\.proto$/,
