@@ -41,8 +41,8 @@ interface CanonicalBlock {
   readonly head: bigint;
   /** Set while no second owner has shown it. */
   readonly soleOwner: string | undefined;
-  /** Another block at its height, and the first owner that has reported it. */
-  rival?: { readonly hash: string; readonly owner: string };
+  /** Another block at its height, the first owner that has reported it, and the head of that branch if it came with it. */
+  rival?: { readonly hash: string; readonly owner: string; readonly head: Height };
 }
 
 /** The heights of one tag. */
@@ -234,9 +234,9 @@ export class ChainTracker {
     const head = this.isPlausible(view, 'latest', view.height, nowMs) ? higher(number, view.height) : number;
     if (known !== undefined && known.hash !== hash) {
       const isLonger = head > known.head;
-      if (!isLonger && !this.#voteForRival(view, number, hash, known)) return false;
+      if (!isLonger && !this.#voteForRival(view, number, hash, known, isHead ? head : undefined)) return false;
       // An older block does not show that its branch is shorter: the low head may be another node's.
-      if (!isLonger && isHead && reaches(view.peak, announced)) this.#fall('latest', head);
+      if (!isLonger && isHead && reaches(view.peak, announced)) this.#fall('latest', higher(head, known.rival?.head));
       this.#replaceBranch(number, known.head, head, announced);
     }
     if (view.staleBranch !== undefined && number >= view.staleBranch.from) {
@@ -256,7 +256,7 @@ export class ChainTracker {
   }
 
   /** The backend is on another branch that is no longer. Returns true if it is the second owner to have moved there. */
-  #voteForRival(view: BackendView, number: bigint, hash: string, known: CanonicalBlock): boolean {
+  #voteForRival(view: BackendView, number: bigint, hash: string, known: CanonicalBlock, head: Height): boolean {
     this.epoch++;
     // One owner's longer branch may be an abandoned one, so the branch that it displaced counts again once it is level.
     const isLevel = reaches(view.height, higher(known.head, this.tags.latest.announced));
@@ -268,7 +268,7 @@ export class ChainTracker {
       return false;
     }
     const isSecond = known.rival?.hash === hash && known.rival.owner !== view.owner;
-    if (!isSecond) known.rival = { hash, owner: view.owner };
+    if (!isSecond) known.rival = { hash, owner: view.owner, head };
     view.staleBranch = undefined;
     return isSecond || this.rules.hasOneOwner;
   }
