@@ -49,8 +49,11 @@ export function findArchives<T extends Backend>(
   const choices = [
     usable.filter((one) => recordOf(one).covers(need.first, head)),
     untested.filter((one) => recordOf(one).sample !== undefined),
+    untested,
   ];
-  return choices.find(({ length }) => length > 0) ?? untested;
+  // Nodes prune at different depths. Each refusal halves the age that is worth a try, so few are paid in vain.
+  const twiceAsOld = 2n * need.first - head;
+  return choices.find(({ length }) => length > 0) ?? usable.filter((one) => !reaches(recordOf(one).lacked, twiceAsOld));
 }
 
 /** True if a call for old data deserves a try beyond the usual number. */
