@@ -92,6 +92,7 @@ const SOFTWARE_CASES = {
   'a subscription ends promptly after a reorganization that is too deep to trace': '--seed 930108',
   'a shorter branch that has grown again is not cut back by a late report': '--seed 940263',
   'a backend that lacks much older state is still asked': '--seed 941937',
+  "a client that cannot join a feed gets the backend's error": '--seed 950941',
   'the search for an archive widens slowly': '--seed 910450 --chain ethereum',
   'a client on Solana follows its own payment after more than a minute': '--seed 679752',
   'a client on Solana does not follow an old transaction': '--seed 680079',

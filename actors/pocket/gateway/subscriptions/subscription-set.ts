@@ -1,6 +1,8 @@
+import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RpcCall } from '../../relay/wire/json-rpc.ts';
 import { gatewayError } from '../errors.ts';
+import { SERVICE_ERROR } from '../rpc-client.ts';
 import type { BackendDialer } from './backend-dialer.ts';
 import { parseSubscription } from './core/subscription.ts';
 import { MAX_HELD_BYTES } from './feed.ts';
@@ -68,6 +70,8 @@ export class SubscriptionSet {
       return answer;
     } catch (error) {
       this.unsubscribe(id);
+      const { code, data } = toErrorRecord(error);
+      if (code === SERVICE_ERROR) return { error: data.error };
       throw error;
     }
   }
