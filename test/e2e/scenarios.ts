@@ -126,7 +126,7 @@ export const SCENARIOS: readonly Scenario[] = [
     command: ['dist/test/gateway-simulation/run.js'],
     cpuSeconds: 35,
     short: ['--seeds', '1..200', '--strict', '--jobs', '1'],
-    full: ['--seeds', '1..1800', '--strict'],
+    full: ['--seeds', '1..2000', '--strict'],
   },
   {
     name: 'raintree',
