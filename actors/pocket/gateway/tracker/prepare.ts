@@ -23,11 +23,11 @@ interface Preparation {
 }
 
 /** True if the calls need no probe. Most do not. */
-export function arePrepared(plans: Plans, { view }: Backend, isCached: boolean, nowMs: number): boolean {
+export function arePrepared(plans: Plans, backend: Backend, isCached: boolean, nowMs: number): boolean {
   for (const [one, plan] of plans) {
     if (one.emptyBlock !== undefined) return false;
-    for (const { tag, height } of findWantedViews(plan, view, isCached))
-      if (!reaches(view.heightAt(tag, nowMs), height)) return false;
+    for (const wanted of findWantedViews(plan, backend.view, isCached))
+      if (!hasView(backend, wanted, nowMs)) return false;
   }
   return true;
 }
@@ -37,18 +37,22 @@ export async function prepare(plans: Plans, preparation: Preparation): Promise<v
   const { clock, backend, isCached } = preparation;
   const unlocated = [...plans.keys()].filter(({ emptyBlock }) => emptyBlock !== undefined);
   if (unlocated.length > 0) await Promise.all(unlocated.map((one) => locate(one, plans, preparation)));
-  const has = ({ tag, height }: WantedView): boolean =>
-    reaches(backend.view.heightAt(tag, clock.monotonicMs()), height);
+  const has = (wanted: WantedView): boolean => hasView(backend, wanted, clock.monotonicMs());
   const probed = new Map<Tag, { readonly isRefused: boolean }>();
   for (const [one, plan] of plans) {
     for (const wanted of findWantedViews(plan, backend.view, isCached)) {
-      if (!has(wanted) && !probed.has(wanted.tag)) probed.set(wanted.tag, await probe(one, wanted, preparation));
+      if (has(wanted)) continue;
+      if (!probed.has(wanted.tag)) probed.set(wanted.tag, await probe(one, wanted, preparation));
       // What has refused the probe, such as a quota, will refuse the call too, and the client should get that error.
       if (!wanted.isNeeded || has(wanted) || (wanted.isForState && probed.get(wanted.tag)!.isRefused)) continue;
       one.noteDenial();
       plans.delete(one);
     }
   }
+}
+
+function hasView({ view }: Backend, { tag, height }: WantedView, nowMs: number): boolean {
+  return reaches(view.heightAt(tag, nowMs), height);
 }
 
 /** A probe is refused if it fails well before its timeout. */
