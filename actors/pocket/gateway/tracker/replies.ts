@@ -116,6 +116,7 @@ function collectEvidence(
     view: node.view,
     head: node.head,
     tagged: isTagUnknown ? undefined : snapshot.tagged[index],
+    isHeadless: backend.view.isHeadless && backend.view.height === undefined,
     located: plan.located,
     conflict: lacksWitness ? 'refuted' : findConflict(backend, plan, summary, nowMs),
     refusesMissing: false,

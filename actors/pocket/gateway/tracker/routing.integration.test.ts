@@ -16,6 +16,18 @@ after(() => three.world.stop());
 const refuse = (code: number, message: string) => ({ error: { code, message } });
 
 describe('heights', () => {
+  test('a backend that serves only traces needs no head, as in 0.8.0', async () => {
+    for (const [i, node] of three.nodes.entries()) {
+      node.intercept = ({ method }) =>
+        (method === 'debug_traceCall') === (i === 0) ? undefined : refuse(-32_601, 'method not found');
+    }
+    const { call } = await three.gateway({ preferred_servicers: three.addresses.slice(0, 1) });
+    assert.ok((await call('eth_blockNumber')).json.result);
+    for (const block of ['latest', '0x5']) {
+      assert.equal((await call('debug_traceCall', {}, block)).json.result, 'debug_traceCall');
+    }
+  });
+
   test('a call for a new block finds the backend that has it, and the height never falls', async () => {
     const { call } = await three.gateway();
     const { chain } = three;

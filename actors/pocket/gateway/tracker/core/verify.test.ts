@@ -65,6 +65,7 @@ test('an answer is used only with evidence for its requirement', () => {
       view: 0x100n,
       head: 0x100n,
       tagged: 0x100n,
+      isHeadless: false,
       located: undefined,
       acceptsNumber: true,
       conflict: 'none',

@@ -15,6 +15,8 @@ export interface Evidence {
   /** The head, and the block at the call's tag, that the backend reported before the call was sent. */
   readonly head: Height;
   readonly tagged: Height;
+  /** True if it refuses to report any head, as an endpoint only for traces does. */
+  readonly isHeadless: boolean;
   /** For a call by hash: the block's number, if the backend has just returned that block. */
   readonly located: Height;
   /** How the answer fits the reports of others. `refuted` is another chain, a replaced branch or a false head. */
@@ -128,13 +130,14 @@ function verifyResult(requirement: Requirement, evidence: Evidence, summary: Sum
 
 /** Returns a rule if the backend may not have reached the call's last block. */
 function verifyUpperEnd(requirement: Requirement, evidence: Evidence, outcome: Outcome): Rule | undefined {
-  const { located, view, head, pinned, refusesMissing } = evidence;
+  const { located, view, head, pinned, refusesMissing, isHeadless } = evidence;
   const mayMeanMissing = outcome === 'empty' && !refusesMissing;
   if (mayMeanMissing && typeof requirement.subject.block === 'object')
     return located !== undefined && reaches(view, located) ? undefined : 'Z2';
   if (hadBlock(requirement, evidence, outcome)) return undefined;
   if (mayMeanMissing) return 'Z1';
-  return needsView(requirement, pinned) || !reaches(head, findStateBlock(requirement, pinned)) ? 'B4' : undefined;
+  const lacksReport = !isHeadless && !reaches(head, findStateBlock(requirement, pinned));
+  return needsView(requirement, pinned) || lacksReport ? 'B4' : undefined;
 }
 
 /** Returns a rule if the backend may have pruned the call's first block. */
