@@ -64,17 +64,6 @@ test('a stored network without track_chain keeps its tracking', async () => {
   for (const given of [[], [A], [B]]) assert.equal((await start(...given)).isTracked, true);
 });
 
-test('setting only cache in a new network turns it on, as in 0.8.0', async () => {
-  const { start, home, notes } = createNetwork({ validators: 1 });
-  await start(A);
-  editConfig(home, (config) => {
-    config.gateway!.services!['0021']!.cache = true;
-    return config;
-  });
-  for (const given of [[], [A]]) assert.equal((await start(...given)).isTracked, true);
-  assert.deepEqual(notes, ['service 0021: track_chain is now on, because cache needs it']);
-});
-
 test('edits survive a restart and follow their URL, whose credentials never reach another', async () => {
   const { start, home, notes } = await createGateway();
   await start(A, SOCKET, B);

@@ -41,19 +41,6 @@ export function assignBackends(status: LocalnetStatus, services: ServiceBackends
   }
 }
 
-/** The cache needs tracking, and scripts for releases up to 0.8.0 set only `cache`. */
-export function trackCachedServices({ nodes, relays }: LocalnetStatus, note: Assignment['note']): void {
-  if (relays === undefined) return;
-  const { home } = nodes[relays.gateway.node - 1]!;
-  const config = readWrittenConfig(home);
-  for (const [service, settings] of Object.entries(config.gateway?.services ?? {})) {
-    if (!settings.cache || settings.track_chain !== false) continue;
-    settings.track_chain = true;
-    writeConfig(homeLayout(home), config);
-    note?.(`service ${service}: track_chain is now on, because cache needs it`);
-  }
-}
-
 /** Settings follow their URL to its new servicer. Returns the previous number of backends. */
 function configureServicers(
   { nodes, relays }: LocalnetStatus,
@@ -114,7 +101,7 @@ function configureGateway(
   // One node is consistent by itself, and may be a development node whose chain goes back.
   if (count === 1) settings.track_chain ??= false;
   else if (formerCount === 1 && settings.track_chain === false) delete settings.track_chain;
-  if (!isNew && settings.track_chain !== kept.track_chain) {
+  if (!isNew && !settings.cache && settings.track_chain !== kept.track_chain) {
     note?.(
       `service ${service}: track_chain is now ${count === 1 ? 'off, for one backend' : 'on, for several backends'}`,
     );

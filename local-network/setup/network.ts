@@ -37,7 +37,7 @@ import {
 import { loadAccounts } from '../load/accounts.ts';
 import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from '../ports.ts';
 import { MAX_BACKENDS, parseServices, type ServiceBackends, type ServiceUrls } from './backend-urls.ts';
-import { assignBackends, trackCachedServices } from './backends.ts';
+import { assignBackends } from './backends.ts';
 import { scaledTimeouts, slowdownOf } from './crowding.ts';
 import { fishermanConfig, withSampled } from './fisherman.ts';
 import { type IbcSide, withIbc } from './ibc.ts';
@@ -130,7 +130,6 @@ export async function prepareNetwork(
   const peers = await Promise.all(status.nodes.map(pinnedAddress));
   for (const node of status.nodes) updateConfig(status, node, peerConfig(status.nodes, node, peers), options.tree);
   assignBackends(status, services, { isNew: false, note });
-  if (!localGateway) trackCachedServices(status, note);
   await writeTestFundsKeys(layout, status);
   writeStatus(layout, status);
   return status;

@@ -58,7 +58,7 @@ export const serviceConfigSchema = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      'If false, calls, filters and WebSockets reach a backend as they were written, and answers are not checked against the chain, cached or shared. Use it for a development node.',
+      'If false, calls, filters and WebSockets reach a backend as they were written, and answers are not checked against the chain or shared. Use it for a development node. A service with cache is always tracked.',
     ),
   coalesce: z.boolean().default(true).describe('If true, equal JSON-RPC reads that are in progress share one relay.'),
   cache: z.boolean().default(false).describe('If true, Ethereum answers that cannot change are cached.'),

@@ -5,7 +5,7 @@ import { hex, word } from './testing/forking-chain.ts';
 import { subscribe, ThreeNodes } from './testing/three-nodes.ts';
 import { callOf } from './testing/three-servicers.ts';
 
-const UNTRACKED = { track_chain: false, cache: true, cache_tip_ms: 60_000 };
+const UNTRACKED = { track_chain: false };
 const CALLS = [
   callOf('eth_chainId', []),
   callOf('eth_blockNumber', []),
@@ -41,6 +41,13 @@ for (const sync_check of [false, true]) {
     if (!sync_check) assert.deepEqual(new Set(three.calls().map((call) => JSON.stringify(call))), written);
   });
 }
+
+test('cache works without a change to track_chain, which scripts for 0.8.0 do not know', async (t) => {
+  const three = await ThreeNodes.start(t, { count: 1 });
+  const { call } = await three.gateway({ ...UNTRACKED, cache: true });
+  for (let i = 0; i < 3; i++) assert.ok((await call('eth_getBalance', '0x1', hex(100))).json.result);
+  assert.equal(three.calls('eth_getBalance').length, 1);
+});
 
 test('without tracking, equal reads do not share a relay', async (t) => {
   const three = await ThreeNodes.start(t, { count: 1 });

@@ -61,7 +61,7 @@ function formatIntroduction(status: LocalnetStatus, roles: RelayStatus): string[
   const { cache, track_chain } = loadConfig(home).gateway.services[SERVICE] ?? {};
   return [
     ...formatBackends(status, roles),
-    ...(cache && !track_chain ? ['cache      off, because track_chain is false'] : []),
+    ...(cache && !track_chain ? ['tracking   on, because cache needs it'] : []),
     `settings   ${displayPath(config)}`,
     `health     ${programName()} status --home ${shellWord(displayPath(home))}`,
     `Call ${url} or ${url.replace('http', 'ws')}. Press Ctrl-C to stop.`,

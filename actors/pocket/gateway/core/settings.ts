@@ -90,8 +90,8 @@ function indexConfig(config: GatewayConfig) {
     max_batch_calls: service.max_batch_calls ?? config.max_batch_calls,
     max_compute_units: service.max_compute_units ?? config.max_compute_units,
     // Only the tracker can tell whether an answer is still right.
-    cache: service.cache && service.track_chain,
-    coalesce: service.coalesce && service.track_chain,
+    track_chain: service.track_chain || service.cache,
+    coalesce: service.coalesce && (service.track_chain || service.cache),
     methods: new MethodPolicy(service),
     reads: new NamePatterns(service.read_methods),
     finalityDepth: BigInt(service.finality_depth),
