@@ -36,9 +36,11 @@ function parseBackends(service: string, urls: readonly string[]): BackendUrls[] 
       backends.push({ ...last, ws_url: text });
       continue;
     }
-    if (backends.some(({ url }) => isSameUrl(url, text))) throw invalid('repeats an earlier one');
+    // A URL counts once, or its node would have two votes in the chain tracker.
+    const repeated = backends.findIndex(({ url }) => isSameUrl(url, text));
+    const [earlier] = repeated < 0 ? [] : backends.splice(repeated, 1);
     if (backends.length === MAX_BACKENDS) throw invalid(`is beyond the limit of ${MAX_BACKENDS} backends`);
-    backends.push({ url: text });
+    backends.push({ ...earlier, url: text });
   }
   return backends;
 }

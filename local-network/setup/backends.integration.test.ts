@@ -50,11 +50,14 @@ test('each URL of a local gateway has exactly one servicer, and only several URL
   }
 });
 
-test('a local network spreads URLs over its nodes, and refuses more than it has servicers', async () => {
-  const { start } = createNetwork({ validators: 2 });
+test('a local network spreads URLs over its nodes, and names those for which it has no servicer', async () => {
+  const { start, notes } = createNetwork({ validators: 2 });
   for (const given of [URLS.slice(0, 4), [C, A]]) assert.deepEqual((await start(...given)).urls, given);
   assert.deepEqual((await start(B)).urls, [B, B, B, B]);
-  await assert.rejects(start(...URLS.slice(0, 5)), { code: 'LOCALNET_MISMATCH', message: /4 servicers/ });
+  assert.deepEqual((await start(A, B, A)).urls, [B, A]);
+  notes.length = 0;
+  assert.deepEqual((await start(...URLS.slice(0, 5))).urls, URLS.slice(1, 5));
+  assert.match(notes[0]!, /127.0.0.1:1\/… is not used, because the network has only 4 servicers/);
 });
 
 test('a stored network without track_chain keeps its tracking', async () => {
@@ -100,7 +103,7 @@ test('a local gateway keeps an edited port, and never moves to another by itself
 
 test('a URL that would not be used is refused before anything is created, and is not shown', async () => {
   const { start, layout } = await createGateway();
-  for (const urls of [[A, A], [SOCKET], [A, SOCKET, SOCKET], [`${A},${B}`], ['localhost:1/SECRET'], [''], URLS]) {
+  for (const urls of [[SOCKET], [A, SOCKET, SOCKET], [`${A},${B}`], ['localhost:1/SECRET'], [''], URLS]) {
     const message = new RegExp(`^URL ${urls.length} (?!.*SECRET)`);
     await assert.rejects(start(...urls), { code: 'USAGE', message });
   }

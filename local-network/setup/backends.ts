@@ -31,6 +31,25 @@ export function listSeats(
   });
 }
 
+/** A stored network cannot get more servicers. The last URLs stay, because releases up to 0.8.0 used only the last. */
+export function fitToServicers(
+  services: ServiceBackends,
+  relays: LocalRelays | undefined,
+  note: Assignment['note'],
+): ServiceBackends {
+  if (relays === undefined) return services;
+  const count = relays.servicers.length;
+  const entries = Object.entries(services).map(([service, backends]) => {
+    for (const { url } of backends.slice(0, -count)) {
+      note?.(
+        `service ${service}: ${maskUrl(url)} is not used, because the network has only ${count} servicers. For more, use another --dir`,
+      );
+    }
+    return [service, backends.slice(-count)] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
 /** Gives the n-th backend of each service to the n-th servicer. Services that are not given stay as they are. */
 export function assignBackends(status: LocalnetStatus, services: ServiceBackends, assignment: Assignment): void {
   for (const [service, backends] of Object.entries(services)) {

@@ -37,7 +37,7 @@ import {
 import { loadAccounts } from '../load/accounts.ts';
 import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from '../ports.ts';
 import { MAX_BACKENDS, parseServices, type ServiceBackends, type ServiceUrls } from './backend-urls.ts';
-import { assignBackends } from './backends.ts';
+import { assignBackends, fitToServicers } from './backends.ts';
 import { scaledTimeouts, slowdownOf } from './crowding.ts';
 import { fishermanConfig, withSampled } from './fisherman.ts';
 import { type IbcSide, withIbc } from './ibc.ts';
@@ -107,10 +107,9 @@ export async function prepareNetwork(
   note?: (text: string) => void,
 ): Promise<LocalnetStatus> {
   const { localGateway } = options;
-  const services = parseServices(options.services);
-  const made = existsSync(layout.status)
-    ? existing(layout, options, services)
-    : await create(layout, options, services);
+  const stored = existsSync(layout.status) ? readStatus(layout) : undefined;
+  const services = fitToServicers(parseServices(options.services), stored?.relays, note);
+  const made = stored ? existing(layout, stored, options, services) : await create(layout, options, services);
   await nameAccounts(layout);
   const relays = withSampled(made.relays, options.sampled);
   const ports = await choosePorts(
@@ -141,8 +140,12 @@ async function withGatewayPort(relays: LocalRelays, ports: readonly NodePorts[])
   return { ...relays, gateway: { ...gateway, port: await reusePort(gateway.port, ports) } };
 }
 
-function existing(layout: LocalnetLayout, options: NetworkOptions, services: ServiceBackends): LocalnetStatus {
-  const status = readStatus(layout);
+function existing(
+  layout: LocalnetLayout,
+  status: LocalnetStatus,
+  options: NetworkOptions,
+  services: ServiceBackends,
+): LocalnetStatus {
   requireSameCommand(layout, status, options);
   requireSameRehearsal(layout, status, options);
   const { validators, databaseUrl, genesis } = options;
@@ -172,9 +175,6 @@ function existing(layout: LocalnetLayout, options: NetworkOptions, services: Ser
   if (unknown !== undefined) {
     throw differs(`the services ${Object.keys(status.relays?.services ?? {}).join(', ') || 'none'}, not`, unknown);
   }
-  const servicers = status.relays?.servicers.length ?? 0;
-  if (countMostBackends(services) > servicers)
-    throw differs(`${servicers} servicers, too few for the URLs of`, '--service');
   if (options.relays === false && status.relays !== undefined)
     throw differs('servicers and a gateway, not', '--no-relays');
   if (options.fisherman === false && status.relays?.fisherman) throw differs('a fisherman, not', '--no-fisherman');
