@@ -31,7 +31,7 @@ function parseBackends(service: string, urls: readonly string[]): BackendUrls[] 
     }
     if (text.startsWith('ws')) {
       const last = backends.pop();
-      if (last === undefined || last.ws_url)
+      if (last === undefined || urls[index - 1]!.startsWith('ws'))
         throw invalid('is a WebSocket, so it must follow the HTTP URL of its node');
       backends.push({ ...last, ws_url: text });
       continue;

@@ -54,7 +54,7 @@ test('a local network spreads URLs over its nodes, and names those for which it 
   const { start, notes } = createNetwork({ validators: 2 });
   for (const given of [URLS.slice(0, 4), [C, A]]) assert.deepEqual((await start(...given)).urls, given);
   assert.deepEqual((await start(B)).urls, [B, B, B, B]);
-  assert.deepEqual((await start(A, B, A)).urls, [B, A]);
+  assert.deepEqual((await start(A, SOCKET, B, A, SOCKET)).urls, [B, A]);
   notes.length = 0;
   assert.deepEqual((await start(...URLS.slice(0, 5))).urls, URLS.slice(1, 5));
   assert.match(notes[0]!, /127.0.0.1:1\/… is not used, because the network has only 4 servicers/);
