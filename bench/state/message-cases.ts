@@ -1,6 +1,7 @@
 /** Blocks of every message type, each on the costliest state that is known for it. */
 
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { checkpointDigest } from '../../actors/pocket/chain/ibc/checkpoint-vote.ts';
 import { testVote } from '../../actors/pocket/chain/ibc/testing/checkpoints.ts';
 import { MAX_ENTRIES, MAX_POSITIONS } from '../../actors/pocket/chain/state/delegation/delegator.ts';
@@ -99,7 +100,7 @@ function casesOf(chain: TestChain): (name: string, messages: readonly Message[])
 }
 
 function fundedChain(validators: number, params: Record<string, string> = {}): MessageChain {
-  const rest = { protocol_version: 5, vote_weight: 'stake', params: { ...SHORT_SESSIONS, ...params } };
+  const rest = { protocol_version: LATEST_VERSION, vote_weight: 'stake', params: { ...SHORT_SESSIONS, ...params } };
   const genesis = genesisText(
     KEYS.slice(0, validators),
     KEYS.map((key) => [key, 10n ** 14n]),
@@ -146,7 +147,7 @@ function* accountCases(): Generator<MessageCase> {
   );
   yield of('padded governance message that fails', copies(changeOf('x', 'x'.repeat(4_000), APP)));
   yield of('set all owners', copies({ type: 'utility.MessageOwners', owner: signer, signer }));
-  yield of('schedule an upgrade', copies(upgradeOf(6, 1_000n, GOVERNOR)));
+  yield of('schedule an upgrade', copies(upgradeOf(LATEST_VERSION + 1, 1_000n, GOVERNOR)));
   yield of('schedule a feature', copies(featureOf('burn_fees', true, 1_000n, GOVERNOR)));
   yield of(
     'pay from the DAO',
@@ -283,7 +284,9 @@ function* relayCases(): Generator<MessageCase> {
 }
 
 function* ibcCases(): Generator<MessageCase> {
-  const [a, b] = withChannel(withConnection(withClients(new IbcChain(ibcGenesis('a-1', { protocol_version: 5 })))));
+  const [a, b] = withChannel(
+    withConnection(withClients(new IbcChain(ibcGenesis('a-1', { protocol_version: LATEST_VERSION })))),
+  );
   const { chain } = a;
   const of = casesOf(chain);
   const incoming = times(8, () => b.send({ receiver: BOB.hex }));
