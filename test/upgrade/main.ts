@@ -4,8 +4,10 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { protocolVersion } from '../../actors/pocket/chain/governance/protocol-state.ts';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { localnetLayout } from '../../local-network/files.ts';
 import { prepareNetwork } from '../../local-network/setup/network.ts';
@@ -41,6 +43,8 @@ import { crossVersions, switchTo, UPGRADE_HEIGHT } from './versions.ts';
 const GENESIS = {
   ...WITH_OUTAGES,
   block_interval_ms: 500,
+  // The local network of 0.1.0 has no treasury.
+  pools: [{ address: toHex(POOL_DAO), amount: '100000000000000' }],
   params: {
     claim_window_close_offset: '8',
     proof_window_close_offset: '8',

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
 import { govern } from './commands.ts';
 import { importClient } from './released-clients.ts';
@@ -13,6 +15,10 @@ export async function readRewardsWithRelease(network: TestNetwork, owner: string
   // The next block fills the reward pool, and the one after it pays from there.
   const height = BigInt(await network.advanceTo(change.height + 2, { via: 1 }));
   assert.equal((await client.params()).get(RATE), TEN_PERCENT);
+  // Fees are a `block_reward` too.
+  const treasuryAt = async (at: bigint) =>
+    (await client.supply({ height: at })).pools.find(({ address }) => address === toHex(POOL_DAO))!.amount;
+  assert.ok((await treasuryAt(height)) < (await treasuryAt(height - 1n)), 'the treasury pays');
 
   const { proposerAddr } = await client.block({ height });
   const { outputAddr: output } = (await client.actor('validator', proposerAddr))!;
