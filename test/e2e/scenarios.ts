@@ -153,6 +153,13 @@ export const SCENARIOS: readonly Scenario[] = [
     full: [],
   },
   {
+    name: 'sweep-version-5',
+    summary: 'The same sweep with three phases in round 0, as on a network that has not moved to version 6',
+    command: ['dist/test/killsweep/main.js', '--protocol-version', '5', '--points', '40'],
+    cpuSeconds: 400,
+    isFullOnly: true,
+  },
+  {
     name: 'sweep-storage',
     summary: 'A node is killed at each step of storing, and loses no acknowledged transaction',
     command: ['dist/test/killsweep/main.js', '--storage'],

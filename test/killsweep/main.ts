@@ -4,6 +4,7 @@ import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { planKillPoints } from './plan.ts';
 import type { Point } from './point.ts';
 import { SHORT_SIGNING_PLAN, SHORT_STORAGE_PLAN } from './short-plans.ts';
@@ -23,6 +24,8 @@ const { values: flags } = parseArgs({
     short: { type: 'boolean', default: false },
     points: { type: 'string' },
     seed: { type: 'string' },
+    /** For the signing sweep. Before version 6, round 0 has a PRECOMMIT step. */
+    'protocol-version': { type: 'string', default: String(LATEST_VERSION) },
     json: { type: 'boolean', default: false },
     /** File for the result. */
     out: { type: 'string' },
@@ -51,7 +54,7 @@ function choosePlan(): readonly Point[] {
 
 async function runSweep(options: SweepOptions) {
   if (flags.storage) return sweepStorage(options, flags.broken);
-  return flags.broken ? brokenSweep() : sweep(options);
+  return flags.broken ? brokenSweep() : sweep(options, Number(flags['protocol-version']));
 }
 
 async function run(): Promise<boolean> {

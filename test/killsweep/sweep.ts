@@ -53,21 +53,24 @@ export interface SweepOptions {
  * Kills and restarts the victim at each point of the plan.
  * @throws if it does not recover, dies elsewhere, or has sent a signature that its record lacks
  */
-export async function sweep({ plan, progress, stop }: SweepOptions): Promise<SweepResult> {
-  return withNetwork({ timeoutMs: TIMEOUT_MS }, async (network, victim, follower) => {
-    const beganMs = performance.now();
-    const run = new Run(victim, follower, progress, plan.length);
-    for (const point of plan) {
-      if (stop?.aborted) break;
-      await run.kill(point);
-    }
-    await run.returns();
-    await victim.stop();
-    await network.endObserver();
-    const durationSeconds = Math.round((performance.now() - beganMs) / 1_000);
-    const observed = await findContradictions(network.statements, network.genesis, network.victim.address);
-    return { points: plan.length, ...run.figures, starts: victim.starts, duration_s: durationSeconds, observed };
-  });
+export async function sweep({ plan, progress, stop }: SweepOptions, version: number): Promise<SweepResult> {
+  return withNetwork(
+    { timeoutMs: TIMEOUT_MS, genesis: { protocol_version: version } },
+    async (network, victim, follower) => {
+      const beganMs = performance.now();
+      const run = new Run(victim, follower, progress, plan.length);
+      for (const point of plan) {
+        if (stop?.aborted) break;
+        await run.kill(point);
+      }
+      await run.returns();
+      await victim.stop();
+      await network.endObserver();
+      const durationSeconds = Math.round((performance.now() - beganMs) / 1_000);
+      const observed = await findContradictions(network.statements, network.genesis, network.victim.address);
+      return { points: plan.length, ...run.figures, starts: victim.starts, duration_s: durationSeconds, observed };
+    },
+  );
 }
 
 /**
@@ -99,7 +102,7 @@ async function withNetwork<T>(
   options: SweepNetworkOptions,
   play: (network: SweepNetwork, victim: Victim, follower: Follower) => Promise<T>,
 ): Promise<T> {
-  const network = await SweepNetwork.open({ ...options, genesis: ALWAYS_SIGNING });
+  const network = await SweepNetwork.open({ ...options, genesis: { ...ALWAYS_SIGNING, ...options.genesis } });
   const { home, log, address } = network.victim;
   const victim = new Victim(home, log, join(home, '..', 'control'));
   const follower = new Follower(network.statements, address);
