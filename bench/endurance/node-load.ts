@@ -4,7 +4,11 @@ import { proveAccount } from '../../actors/pocket/api/routes/proofs.ts';
 import { broadcastTxsSync } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { listAccountTxs, listTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { RESULT_EXPIRED } from '../../actors/pocket/chain/transactions/submission-codes.ts';
+import {
+  RESULT_COMMITTED,
+  RESULT_DUPLICATE,
+  RESULT_EXPIRED,
+} from '../../actors/pocket/chain/transactions/submission-codes.ts';
 import type { LocalnetLayout, NodeStatus } from '../../local-network/files.ts';
 import { loadAccounts } from '../../local-network/load/accounts.ts';
 import { type SignedTransaction, TransactionSource } from '../../local-network/load/transactions.ts';
@@ -159,9 +163,15 @@ async function recentHeight(client: NodeClient): Promise<bigint> {
   return height > RECENT_BLOCKS ? height - RECENT_BLOCKS : 1n;
 }
 
+/** The client repeats a request that a syncing node has answered, and the repeat finds duplicates. */
 async function submit(client: NodeClient, transactions: readonly SignedTransaction[], expected: number): Promise<void> {
-  const { results } = await client.call(broadcastTxsSync, { raw_hex_bytes: transactions.map(({ bytes }) => bytes) });
-  for (const { code, message } of results) assert.equal(code, expected, `result ${code}: ${message}`);
+  let tries = 0;
+  const request = { raw_hex_bytes: transactions.map(({ bytes }) => bytes) };
+  const { results } = await client.call(broadcastTxsSync, request, { onTry: () => tries++ });
+  for (const { code, message } of results) {
+    const wasAccepted = tries > 1 && (code === RESULT_DUPLICATE || code === RESULT_COMMITTED);
+    assert.equal(wasAccepted ? 0 : code, expected, `result ${code}: ${message}`);
+  }
 }
 
 /** Submits transactions, and waits until the last is in a block. */
