@@ -67,6 +67,15 @@ test('a stored network without track_chain keeps its tracking', async () => {
   for (const given of [[], [A], [B]]) assert.equal((await start(...given)).isTracked, true);
 });
 
+test("a URL has one servicer again after the service's settings were replaced", async () => {
+  const { start, home } = await createGateway();
+  await start(A, B);
+  for (const given of [[], [A, B]]) {
+    setConfig(home, { gateway: { services: { '0021': { cache: true } } } });
+    assert.deepEqual((await start(...given)).urls, [A, B]);
+  }
+});
+
 test('edits survive a restart and follow their URL, whose credentials never reach another', async () => {
   const { start, home, notes } = await createGateway();
   await start(A, SOCKET, B);

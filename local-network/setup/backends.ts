@@ -50,30 +50,44 @@ export function fitToServicers(
   return Object.fromEntries(entries);
 }
 
-/** Gives the n-th backend of each service to the n-th servicer. Services that are not given stay as they are. */
+/** Gives the n-th backend of each service to the n-th servicer. Services that are not given keep theirs. */
 export function assignBackends(status: LocalnetStatus, services: ServiceBackends, assignment: Assignment): void {
-  for (const [service, backends] of Object.entries(services)) {
-    const formerCount = configureServicers(status, service, backends, assignment);
-    if (assignment.isNew || formerCount !== backends.length) {
-      configureGateway(status, service, { formerCount, count: backends.length }, assignment);
-    }
+  for (const service of Object.keys(status.relays?.services ?? {})) {
+    const backends = services[service];
+    if (backends === undefined && !status.local_gateway) continue;
+    const formerCount = listStoredBackends(status, service).distinct.length;
+    if (backends !== undefined) configureServicers(status, service, backends, assignment);
+    configureGateway(status, service, { formerCount, count: backends?.length ?? formerCount }, assignment);
   }
 }
 
-/** Settings follow their URL to its new servicer. Returns the previous number of backends. */
-function configureServicers(
+function find<T extends Backend>(list: readonly (T | undefined)[], { url }: Backend): T | undefined {
+  return list.find((one) => one !== undefined && isSameUrl(one.url, url));
+}
+
+/** `stored` is in the order of the servicers. */
+function listStoredBackends(
   { nodes, relays }: LocalnetStatus,
+  service: string,
+): { stored: (Backend | undefined)[]; distinct: Backend[] } {
+  const stored = listSeats(relays!, service).map(
+    ({ node, name }) => readWrittenConfig(nodes[node - 1]!.home).servicer!.services![name],
+  );
+  return { stored, distinct: stored.filter((one): one is Backend => one !== undefined && find(stored, one) === one) };
+}
+
+/** Settings follow their URL to its new servicer. */
+function configureServicers(
+  status: LocalnetStatus,
   service: string,
   backends: readonly BackendUrls[],
   { note }: Assignment,
-): number {
+): void {
+  const { nodes, relays } = status;
   const seats = listSeats(relays!, service);
   const configs = new Map(seats.map(({ node }) => [node, readWrittenConfig(nodes[node - 1]!.home)]));
   const entriesOf = (node: number) => configs.get(node)!.servicer!.services!;
-  const find = <T extends Backend>(list: readonly (T | undefined)[], { url }: Backend) =>
-    list.find((one) => one !== undefined && isSameUrl(one.url, url));
-  const stored = seats.map(({ node, name }) => entriesOf(node)[name]);
-  const former = stored.filter((one): one is Backend => one !== undefined && find(stored, one) === one);
+  const { stored, distinct: former } = listStoredBackends(status, service);
   const removed = former.filter((one) => !find(backends, one));
   const added = backends.filter((one) => !find(former, one));
   for (const [index, { node, name }] of seats.entries()) {
@@ -97,13 +111,13 @@ function configureServicers(
       `service ${service}: removed ${maskUrl(backend.url)}${lost.length > 0 ? ` and its ${lost.join(', ')}` : ''}`,
     );
   }
-  return former.length;
 }
 
 function withoutUrlSettings(backend: Backend): Partial<Backend> {
   return Object.fromEntries(Object.entries(backend).filter(([key]) => !URL_SETTINGS.includes(key)));
 }
 
+/** It runs at every start, because an edit may have dropped the spare servicers from `denied_servicers`. */
 function configureGateway(
   status: LocalnetStatus,
   service: string,
@@ -118,8 +132,8 @@ function configureGateway(
   const denied = [...new Set([...others, ...findSpareServicers(status, count)])];
   const settings: ServiceEntry<'gateway'> = { ...kept, ...(denied.length > 0 && { denied_servicers: denied }) };
   // One node is consistent by itself, and may be a development node whose chain goes back.
-  if (count === 1) settings.track_chain ??= false;
-  else if (formerCount === 1 && settings.track_chain === false) delete settings.track_chain;
+  if (count === 1 && (isNew || formerCount !== 1)) settings.track_chain ??= false;
+  else if (count > 1 && formerCount === 1 && settings.track_chain === false) delete settings.track_chain;
   if (!isNew && !settings.cache && settings.track_chain !== kept.track_chain) {
     note?.(
       `service ${service}: track_chain is now ${count === 1 ? 'off, for one backend' : 'on, for several backends'}`,
