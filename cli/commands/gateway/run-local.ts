@@ -77,9 +77,6 @@ function formatBackends({ relays, nodes }: LocalnetStatus, { servicer, gateway }
     const cause = servicer?.readiness?.services[name]?.backend.cause;
     const problem = isUsed ? cause && `(down: ${cause})` : '(excluded by allowed_servicers or denied_servicers)';
     const urls = [backend.url, backend.ws_url].filter(Boolean).map(maskUrl);
-    return [
-      `backend    ${urls.join(' and ')}${problem ? ` ${problem}` : ''}`,
-      `           named ${name} in status and settings`,
-    ];
+    return `backend    ${urls.join(' and ')}${problem ? ` ${problem}` : ''}`;
   });
 }
