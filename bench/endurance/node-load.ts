@@ -4,11 +4,7 @@ import { proveAccount } from '../../actors/pocket/api/routes/proofs.ts';
 import { broadcastTxsSync } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { listAccountTxs, listTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import {
-  RESULT_COMMITTED,
-  RESULT_DUPLICATE,
-  RESULT_EXPIRED,
-} from '../../actors/pocket/chain/transactions/submission-codes.ts';
+import { isAccepted, RESULT_EXPIRED } from '../../actors/pocket/chain/transactions/submission-codes.ts';
 import type { LocalnetLayout, NodeStatus } from '../../local-network/files.ts';
 import { loadAccounts } from '../../local-network/load/accounts.ts';
 import { type SignedTransaction, TransactionSource } from '../../local-network/load/transactions.ts';
@@ -169,7 +165,7 @@ async function submit(client: NodeClient, transactions: readonly SignedTransacti
   const request = { raw_hex_bytes: transactions.map(({ bytes }) => bytes) };
   const { results } = await client.call(broadcastTxsSync, request, { onTry: () => tries++ });
   for (const { code, message } of results) {
-    const wasAccepted = tries > 1 && (code === RESULT_DUPLICATE || code === RESULT_COMMITTED);
+    const wasAccepted = tries > 1 && isAccepted(code);
     assert.equal(wasAccepted ? 0 : code, expected, `result ${code}: ${message}`);
   }
 }
