@@ -55,8 +55,9 @@ export function assignBackends(status: LocalnetStatus, services: ServiceBackends
   for (const service of Object.keys(status.relays?.services ?? {})) {
     const backends = services[service];
     if (backends === undefined && !status.local_gateway) continue;
-    const formerCount = listStoredBackends(status, service).distinct.length;
-    if (backends !== undefined) configureServicers(status, service, backends, assignment);
+    const servicers = readServicers(status, service);
+    const formerCount = servicers.former.length;
+    if (backends !== undefined) configureServicers(status, service, servicers, backends, assignment);
     configureGateway(status, service, { formerCount, count: backends?.length ?? formerCount }, assignment);
   }
 }
@@ -65,29 +66,33 @@ function find<T extends Backend>(list: readonly (T | undefined)[], { url }: Back
   return list.find((one) => one !== undefined && isSameUrl(one.url, url));
 }
 
-/** `stored` is in the order of the servicers. */
-function listStoredBackends(
-  { nodes, relays }: LocalnetStatus,
-  service: string,
-): { stored: (Backend | undefined)[]; distinct: Backend[] } {
-  const stored = listSeats(relays!, service).map(
-    ({ node, name }) => readWrittenConfig(nodes[node - 1]!.home).servicer!.services![name],
-  );
-  return { stored, distinct: stored.filter((one): one is Backend => one !== undefined && find(stored, one) === one) };
+interface StoredServicers {
+  /** By node. */
+  readonly configs: ReadonlyMap<number, NodeConfigInput>;
+  /** The backend of each servicer, and the same without repeated URLs. */
+  readonly stored: readonly (Backend | undefined)[];
+  readonly former: readonly Backend[];
+}
+
+function readServicers({ nodes, relays }: LocalnetStatus, service: string): StoredServicers {
+  const seats = listSeats(relays!, service);
+  const numbers = new Set(seats.map(({ node }) => node));
+  const configs = new Map([...numbers].map((node) => [node, readWrittenConfig(nodes[node - 1]!.home)]));
+  const stored = seats.map(({ node, name }) => configs.get(node)!.servicer!.services![name]);
+  const former = stored.filter((one): one is Backend => one !== undefined && find(stored, one) === one);
+  return { configs, stored, former };
 }
 
 /** Settings follow their URL to its new servicer. */
 function configureServicers(
-  status: LocalnetStatus,
+  { nodes, relays }: LocalnetStatus,
   service: string,
+  { configs, stored, former }: StoredServicers,
   backends: readonly BackendUrls[],
   { note }: Assignment,
 ): void {
-  const { nodes, relays } = status;
   const seats = listSeats(relays!, service);
-  const configs = new Map(seats.map(({ node }) => [node, readWrittenConfig(nodes[node - 1]!.home)]));
   const entriesOf = (node: number) => configs.get(node)!.servicer!.services!;
-  const { stored, distinct: former } = listStoredBackends(status, service);
   const removed = former.filter((one) => !find(backends, one));
   const added = backends.filter((one) => !find(former, one));
   for (const [index, { node, name }] of seats.entries()) {
