@@ -306,6 +306,8 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 240,
     short: [RELEASE_0_6, ...OLDER_PROGRAMS, '--latest', RELEASE_0_7],
     isFullOnly: true,
+    // 0.6.0 ignores the ports that other networks have reserved.
+    isAlone: true,
   },
   {
     name: 'compatibility',
