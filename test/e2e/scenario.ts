@@ -3,6 +3,8 @@ import type { PublicData } from '../support/public-data.ts';
 /** Stands for the path of a built checkout of this commit. The runner builds it from the Git history. */
 export interface Release {
   readonly commit: string;
+  /** Its local network may take ports that another has reserved, so nothing runs beside it. */
+  readonly ignoresReservedPorts?: true;
 }
 
 type Arguments = readonly (string | Release)[];

@@ -5,9 +5,9 @@ import { chromium, goFor, linux, mountNamespace, programs, python, valkey } from
 import { preparation, type Release, type Scenario } from './scenario.ts';
 
 /** The last release whose local network has relays and protocol version 1. */
-const RELEASE_0_1: Release = { commit: '836d28e9' };
-const RELEASE_0_5: Release = { commit: 'f55cd62b' };
-const RELEASE_0_6: Release = { commit: '10af3116' };
+const RELEASE_0_1: Release = { commit: '836d28e9', ignoresReservedPorts: true };
+const RELEASE_0_5: Release = { commit: 'f55cd62b', ignoresReservedPorts: true };
+const RELEASE_0_6: Release = { commit: '10af3116', ignoresReservedPorts: true };
 const RELEASE_0_7: Release = { commit: '5cf04651' };
 /** Its programs must keep working, and benchmarks compare with it. */
 export const LATEST_RELEASE: Release = { commit: '847d6c34' };
@@ -306,8 +306,6 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 240,
     short: [RELEASE_0_6, ...OLDER_PROGRAMS, '--latest', RELEASE_0_7],
     isFullOnly: true,
-    // 0.6.0 ignores the ports that other networks have reserved.
-    isAlone: true,
   },
   {
     name: 'compatibility',

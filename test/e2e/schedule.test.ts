@@ -36,6 +36,12 @@ test('every job runs once, in two lanes or alone, also after a failure', async (
   assert.match(summary, /FAILED. Repeat it with: npm run test:e2e -- a\n4 passed, 1 failed, 0 skipped$/);
 });
 
+test('a job runs alone only in the size that has a release which ignores reserved ports', async () => {
+  const old = [{ commit: 'old', ignoresReservedPorts: true } as const];
+  const { starts } = await run({ x: { short: old }, a: { full: old }, b: {} });
+  assert.deepEqual(starts, ['a', 'a+b', 'prepare-old', 'x']);
+});
+
 test('a preparation runs once before its jobs, which fail with it', async () => {
   const prepare = [{ name: 'build', command: [] }];
   assert.deepEqual((await run({ a: { prepare }, b: { prepare } })).starts, ['build', 'a', 'a+b']);

@@ -44,10 +44,14 @@ export async function runJobs(jobs: readonly Job[], machine: Machine): Promise<R
     for (let job = queue.shift(); job !== undefined; job = queue.shift()) results.push(await runJob(job));
   }
 
-  const paired = jobs.filter(({ scenario }) => !scenario.isAlone);
+  const paired = jobs.filter((job) => !runsAlone(job));
   await Promise.all(Array.from({ length: LANES }, () => runLane(paired)));
-  await runLane(jobs.filter(({ scenario }) => scenario.isAlone));
+  await runLane(jobs.filter(runsAlone));
   return [...(await Promise.all(preparations.values())), ...results];
+}
+
+function runsAlone({ scenario, releases }: Job): boolean {
+  return scenario.isAlone ?? releases.some((release) => release.ignoresReservedPorts);
 }
 
 export function hasPassed(results: readonly Result[], isStrict: boolean): boolean {
