@@ -7,6 +7,8 @@ import { startWorld } from './world.ts';
 
 /** Pruning removes the first, and the restore removes the second. */
 const [EARLY, LATE] = [13, 41];
+/** These look up the oldest block, and read from it with further statements. */
+const FROM_OLDEST_BLOCK = /^\/v1\/query\/(blocks|balance_changes|validator_performance)\b/;
 
 const gate = new StatementGate();
 const world = await startWorld(gate);
@@ -32,7 +34,7 @@ const FAULTS: Record<string, Fault> = {
     },
   },
   'a commit': { past: EARLY, isOutage: false, inject: world.commit, release: send },
-  'a pruning pass': { past: EARLY, isOutage: false, inject: world.prune, release: send },
+  'a pruning pass': { past: EARLY, isOutage: false, mayRepeat: FROM_OLDEST_BLOCK, inject: world.prune, release: send },
   'a snapshot restore': { past: LATE, isOutage: false, inject: world.restore, release: send },
 };
 

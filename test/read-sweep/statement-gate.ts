@@ -12,7 +12,7 @@ const KEEP_OPEN_MS = 20_000;
 const MAX_REPEATS = 2;
 
 /** The private side of a statement of postgres.js. Awaiting it calls `handler`, which sends it. */
-interface Statement {
+interface Statement extends PromiseLike<unknown> {
   readonly strings: readonly string[];
   handler?: (statement: Statement) => void;
   reject(error: unknown): void;
@@ -22,6 +22,8 @@ export interface HeldStatement {
   readonly text: string;
   /** Its connection. */
   readonly sql: Sql;
+  /** True if the server refuses it for a pruned height, which the server also logs as an error. */
+  isRefused(): PromiseLike<boolean>;
   send(): void;
   fail(error: unknown): void;
 }
@@ -103,8 +105,13 @@ export class StatementGate {
     if (handler === undefined) return statement;
     statement.handler = () => {
       const text = statement.strings.join('?').replace(/\s+/g, ' ').trim();
+      const isRefused = () =>
+        statement.then(
+          () => false,
+          ({ code }) => code === 'PT410',
+        );
       if (this.#onStatement === null) handler(statement);
-      else this.#onStatement({ text, sql, send: () => handler(statement), fail: statement.reject });
+      else this.#onStatement({ text, sql, isRefused, send: () => handler(statement), fail: statement.reject });
     };
     return statement;
   }

@@ -9,6 +9,8 @@ export interface Fault {
   readonly past: number;
   /** True if the database fails, so that an answer may say to retry. Otherwise the chain changes. */
   readonly isOutage: boolean;
+  /** Only these readers may need a second attempt for an answer. By default, all may. */
+  readonly mayRepeat?: RegExp;
   /** Runs once, while all answers are held. */
   inject?(held: readonly HeldStatement[]): Promise<unknown>;
   /** Runs for each held statement in turn. */
@@ -76,6 +78,11 @@ export async function sweep(
     if (fault.isOutage && trial.isFirst) check(trial, await trial.reader.read(trial.api.url));
   }
   for (const trial of trials) check(trial, await trial.answer);
+  for (const { reader, held, answer } of trials) {
+    if (fault.mayRepeat?.test(reader.name) ?? true) continue;
+    if (/^[{[]/.test(await answer) && (await held.isRefused()))
+      wrong.push(`${reader.name} begins again at "${held.text.slice(0, 60)}"`);
+  }
   await world.stopApis();
   return { held: trials.length, wrong: [...new Set(wrong)] };
 }

@@ -86,14 +86,14 @@ export function createHistoryQueries(database: Database) {
 
     /**
      * A page of the latest transactions: those that an address sent or received, or all. It stops reading at the limit
-     * of bytes.
+     * of bytes. The same statement reads the fees, because a page often reaches the blocks that pruning removes next.
      * @param page its last item only shows that more follow, and does not count towards that limit
      * @throws PAGE_TOO_LARGE
      */
-    async transactions(address: string | null, page: Page): Promise<History<IndexedTransaction>> {
+    async transactions(address: string | null, page: Page): Promise<History<IndexedTransaction & { fees: Fees }>> {
       const rows = await database.query(
         'latest_txs',
-        (sql) => sql<(HistoryRow & TransactionRow & { ibc_bytes: number })[]>`
+        (sql) => sql<(HistoryRow & TransactionRow & { ibc_bytes: number; fees: string | null })[]>`
         with recursive wanted as materialized (
           select array_agg(height order by height desc, index desc) as heights,
             array_agg(index order by height desc, index desc) as indexes
@@ -104,13 +104,22 @@ export function createHistoryQueries(database: Database) {
           select n + 1, ibc_bytes + case when ${isIbcRow(sql)} then length(t.bytes) else 0 end,
             (height, index, hash, code, error, signer, recipient, message_type, null, bytes, null, null, null, null, time)::v_transactions
           from walk, wanted, lateral (select * from transaction_at(heights[n + 1], indexes[n + 1]) offset 0) t
-          where n < cardinality(heights) and ibc_bytes <= ${MAX_PAGE_IBC_BYTES})
-        select (${countTransactions(sql, address)})::int as total, blocks_from, t.* from v_extent left join (
+          where n < cardinality(heights) and ibc_bytes <= ${MAX_PAGE_IBC_BYTES}),
+        fees as (
+          select distinct on (at, name) at, name, value from (select distinct unnest(heights) as at from wanted) h
+          join v_param_history on height <= at and (name like 'message%fee' or name = 'ibc_fee_per_byte')
+          order by at, name, height = at, height desc)
+        select (${countTransactions(sql, address)})::int as total, blocks_from, t.*,
+          case when n = 1 then (select json_agg(array[at::text, name, value])::text from fees) end as fees
+        from v_extent left join (
           select n, ibc_bytes, ${transactionColumns(sql)} from (select n, ibc_bytes, (found).* from walk where n > 0) t offset 0) t on true
         order by n`,
       );
       checkPageSize(rows.slice(0, page.limit - 1).at(-1)?.ibc_bytes ?? 0);
-      return toHistory(rows, toIndexedTransaction);
+      const fees = new Map(rows.map(({ height }) => [height, new Map<string, bigint>()]));
+      const charged: [at: string, name: string, value: string][] = JSON.parse(firstRow(rows).fees ?? '[]');
+      for (const [at, name, value] of charged) fees.get(BigInt(at))?.set(name, BigInt(value));
+      return toHistory(rows, (row) => ({ ...toIndexedTransaction(row), fees: fees.get(row.height)! }));
     },
 
     /** A page of the balances that an address had, the latest first. */
@@ -126,22 +135,6 @@ export function createHistoryQueries(database: Database) {
         order by height desc`,
       );
       return toHistory(rows, ({ height, amount }) => ({ height, amount }));
-    },
-
-    /** Message fees in the block of each of these heights. */
-    async fees(heights: readonly bigint[]): Promise<ReadonlyMap<bigint, Fees>> {
-      const fees = new Map(heights.map((height) => [height, new Map<string, bigint>()]));
-      const rows = await database.query(
-        'fees_of_heights',
-        (sql) => sql<{ at: bigint; name: string; value: string }[]>`
-        select distinct on (at, name) at, name, value
-        from unnest(string_to_array(${[...fees.keys()].join()}, ',')::bigint[]) at
-        join v_param_history on height <= at and (name like 'message%fee' or name = 'ibc_fee_per_byte')
-        where require_block(${heights.reduce(min, ANY_HEIGHT)})
-        order by at, name, height = at, height desc`,
-      );
-      for (const { at, name, value } of rows) fees.get(at)?.set(name, BigInt(value));
-      return fees;
     },
   };
 }

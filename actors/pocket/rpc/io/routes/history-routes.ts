@@ -20,9 +20,8 @@ export function registerHistoryRoutes(app: FastifyInstance, { database, queries 
     const { items: found, total, ...pruned } = await history.transactions(address, cursorRangeOf(request));
     const page = paginate(request, total);
     const { items: rows, ...next } = cutPage(found, request.per_page);
-    const fees = await history.fees(rows.map(({ height }) => height));
     return {
-      txs: rows.map((row) => renderIndexed(row, fees.get(row.height)!)),
+      txs: rows.map((row) => renderIndexed(row, row.fees)),
       total_txs: total,
       ...(address !== null && next),
       ...pruned,
