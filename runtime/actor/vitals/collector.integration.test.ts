@@ -49,3 +49,19 @@ console.log(JSON.stringify([[2, 10], [4, null], [60, null], [61, 20], [62, 30], 
 })));`);
   assert.deepEqual(collections, [true, false, false, true, false, true]);
 });
+
+test('only a full collection records the live heap', () => {
+  const areRecorded = run(`const memory = createRecorderMemory();
+const box = new FlightRecorder(memory, [], 1024);
+globalThis.collector = new Collector(box, 1024, 0);
+const results = [];
+for (const collect of [() => gc({ type: 'minor' }), gc, () => gc({ type: 'minor' }), gc]) {
+  box.recordLiveHeap(0);
+  collect();
+  // Finalizers run in a later turn of the event loop.
+  for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
+  results.push(readThreadStats(memory).liveHeapBytes > 0);
+}
+console.log(JSON.stringify(results));`);
+  assert.deepEqual(areRecorded, [false, true, false, true]);
+});

@@ -26,7 +26,7 @@ const QUIET_CORES = 0.2;
 export class Collector {
   readonly #box: FlightRecorder;
   readonly #maxExternalBytes: number;
-  /** Only a full collection finalizes an object. */
+  /** Symbols begin in the old generation. In Node.js 26, a minor collection would finalize an object too. */
   readonly #witnesses = new FinalizationRegistry(() => this.#collected());
   #checkedMs: number;
   #refreshedMs: number;
@@ -38,7 +38,7 @@ export class Collector {
     this.#maxExternalBytes = maxExternalMb * 2 ** 20;
     this.#checkedMs = nowMs;
     this.#refreshedMs = nowMs;
-    this.#witnesses.register({}, null);
+    this.#witnesses.register(Symbol(), null);
   }
 
   /** Calls `report`, after a collection if the thread is above a limit, so that garbage is never taken for a leak. */
@@ -81,7 +81,7 @@ export class Collector {
 
   #collected(): void {
     this.#recordLiveHeap();
-    this.#witnesses.register({}, null);
+    this.#witnesses.register(Symbol(), null);
   }
 
   #recordLiveHeap(): void {
