@@ -15,7 +15,7 @@ export * from './ecvrf/ecvrf';
 export { CHALLENGES, COEFFICIENTS, ITEMS_MAX, KEYS, SIGNATURES, WELL_FORMED } from './ed25519/items';
 /** The host writes four secret odd u64 values here, once. */
 export { FACTORS } from './ed25519/signers';
-export { prepare, verifyOne, verifyTogether } from './ed25519/verify';
+export { prepare, verifyOne, verifyPlain, verifyTogether } from './ed25519/verify';
 export { SLICES } from './slices';
 
 /** The host writes the messages here, concatenated. */

@@ -15,7 +15,7 @@ import type { SignedMessage, SignedSlices } from './verify-format.ts';
  * Nodes that disagree on one signature fork the chain, so the rule must not depend on the library or on whether a
  * signature was checked alone or in a batch. Only the cofactored equation (the 8) is the same for both.
  *
- * The kernel (wasm/assembly/ed25519.ts) implements only this equation. OpenSSL checks a different one, so it is used
+ * The kernel (wasm/assembly/ed25519.ts) implements this equation. OpenSSL checks a different one, so it is used
  * here only to sign.
  */
 

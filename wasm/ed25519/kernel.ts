@@ -39,6 +39,7 @@ interface Ed25519Exports extends VrfExports {
   hashMessages(first: number, count: number): void;
   prepare(count: number): void;
   verifyOne(item: number): number;
+  verifyPlain(item: number): number;
   verifyTogether(items: number, count: number): number;
 }
 
@@ -89,10 +90,12 @@ export class Ed25519Kernel {
 
   /** Verifies one signature. Returns false for wrong lengths, and never throws. */
   verify(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
-    if (publicKey.length !== PUBLIC_KEY_BYTES || signature.length !== SIGNATURE_BYTES) return false;
-    this.#write([{ publicKey, message, signature }]);
-    this.#exports.prepare(1);
-    return this.#wellFormed[0] === 1 && this.#exports.verifyOne(0) === 1;
+    return this.#prepareOne({ publicKey, message, signature }) && this.#isValid(0);
+  }
+
+  /** Like `verify`, by the rule in ed25519/plain.ts. */
+  verifyPlain(item: SignedMessage): boolean {
+    return this.#prepareOne(item) && this.#exports.verifyPlain(0) === 1;
   }
 
   /**
@@ -152,6 +155,14 @@ export class Ed25519Kernel {
 
   #areAllValid(wellFormed: readonly number[], count: number): boolean {
     return wellFormed.length === count && (count === 1 ? this.#isValid(0) : this.#areValid(wellFormed));
+  }
+
+  /** Writes item 0. False unless it is well-formed. */
+  #prepareOne(item: SignedMessage): boolean {
+    if (!hasLengths(item)) return false;
+    this.#write([item]);
+    this.#exports.prepare(1);
+    return this.#wellFormed[0] === 1;
   }
 
   /** Writes items of valid lengths for batch verification. Returns the indices of the well-formed ones. */

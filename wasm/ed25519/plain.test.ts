@@ -3,7 +3,9 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { equalBytes } from '../bytes.ts';
+import { bestBuild, vectorBuild } from '../kernel.ts';
 import { L, numberOf, smallOrderCases, tamperedCases, torsionCases } from '../testing/ed25519-cases.ts';
+import { Ed25519Kernel } from './kernel.ts';
 import { verifyPlain } from './plain.ts';
 import type { SignedMessage } from './verify-format.ts';
 
@@ -24,7 +26,13 @@ function isPlainlyValid({ publicKey, message, signature }: SignedMessage): boole
 
 test('a signature is valid only by the cofactorless equation', () => {
   const cases = [...torsionCases(), ...tamperedCases(), ...smallOrderCases()];
-  for (const one of cases) assert.equal(verifyPlain(one), isPlainlyValid(one), one.name);
+  const kernels = (['plain', vectorBuild(), bestBuild()] as const).map((build) => new Ed25519Kernel(build));
+  for (const one of cases) {
+    const isValid = isPlainlyValid(one);
+    // A key that the kernel has seen often takes another path.
+    for (let use = 0; use < 4; use++)
+      for (const kernel of kernels) assert.equal(kernel.verifyPlain(one), isValid, one.name);
+  }
   const onlyWithCofactor = torsionCases().filter((one) => !verifyPlain(one));
   assert(onlyWithCofactor.length > 0);
 });

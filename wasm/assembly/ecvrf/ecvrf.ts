@@ -3,11 +3,11 @@
  * `vrfAddInput` in any number of parts. It then calls `vrfVerify` or `vrfProve`.
  */
 import { decompressNegated } from '../ed25519/decompress';
+import { encodeTwo, isCanonical } from '../ed25519/encoding';
 import { cache, copyPoint, double, isSmallOrder, setIdentity, subtract } from '../ed25519/point';
 import { addProduct, clearSum, isBelowOrder, reduce, setScalar128, split } from '../ed25519/scalar';
 import * as straus from '../ed25519/straus';
 import * as sha512 from '../sha512';
-import { encodeTwo, isCanonical } from './encoding';
 import * as map from './map-to-curve';
 import * as secret from './secret-multiply';
 

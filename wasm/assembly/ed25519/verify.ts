@@ -2,6 +2,7 @@
  * Checks the ZIP-215 equation 8 ([S]B - R - [k]A) = 0, for one signature or a batch. A batch is one sum with a random
  * 128-bit coefficient for each signature. It accepts an invalid signature with a probability of 2^-128.
  */
+import { encodeTwo } from './encoding';
 import { challenge, coefficient, key, point, response, signature, signer, wellFormed } from './items';
 import * as pippenger from './pippenger';
 import { isSmallOrder } from './point';
@@ -22,6 +23,7 @@ const SCALAR: usize = memory.data(48, 16);
 /** Both halves of a scalar. */
 const LOW_HALF: usize = memory.data(48, 16);
 const HIGH_HALF: usize = memory.data(48, 16);
+const ENCODING: usize = memory.data(32, 16);
 
 /** The signer of an item whose S is too large. */
 const NO_SIGNER: u32 = 0xffffffff;
@@ -50,6 +52,22 @@ export function prepare(count: u32): void {
 
 /** Verifies one well-formed item. */
 export function verifyOne(item: u32): bool {
+  beginCommitment(item);
+  straus.addPoint(point(item));
+  straus.finish();
+  return isSmallOrder(straus.SUM);
+}
+
+/** Verifies one well-formed item by the cofactorless rule instead: R is the encoding of [S]B - [k]A. */
+export function verifyPlain(item: u32): bool {
+  beginCommitment(item);
+  straus.finish();
+  encodeTwo(ENCODING, straus.SUM, ENCODING, straus.SUM);
+  return memory.compare(ENCODING, signature(item), 32) === 0;
+}
+
+/** Begins a sum with [S]B - [k]A. */
+function beginCommitment(item: u32): void {
   const number = load<u32>(signer(item));
   const high = signers.highPoint(number);
   straus.begin();
@@ -72,9 +90,6 @@ export function verifyOne(item: u32): bool {
     straus.addTerm(signers.point(number), LOW_HALF);
     straus.addTerm(high, HIGH_HALF);
   }
-  straus.addPoint(point(item));
-  straus.finish();
-  return isSmallOrder(straus.SUM);
 }
 
 /** Verifies well-formed items as a batch. `items` lists their u32 indices. */

@@ -10,8 +10,8 @@ import {
   square,
   subtract,
   writeLane,
-} from '../ed25519/field';
-import { invert } from '../ed25519/powers';
+} from './field';
+import { invert } from './powers';
 
 const INVERSES: usize = memory.data(80, 16);
 const AFFINE: usize = memory.data(80, 16);
