@@ -100,17 +100,25 @@ describe('a server with custom settings', () => {
   });
 });
 
-/** A self-signed certificate for 127.0.0.1, valid from 2020 to 2120. It is useless elsewhere. */
+/** The key of both certificates, which are for 127.0.0.1 and valid from 2020 to 2120. It is useless elsewhere. */
 const KEY = `-----BEGIN PRIVATE KEY-----
 MC4CAQAwBQYDK2VwBCIEIDzvdYsGKonPCC7nn4StkJVafI8FyunrMU1XKYZBs1pD
 -----END PRIVATE KEY-----`;
-const CERTIFICATE = `-----BEGIN CERTIFICATE-----
+const ROOT = `-----BEGIN CERTIFICATE-----
 MIIBGTCBzKADAgECAgEBMAUGAytlcDATMREwDwYDVQQDDAhkYXRhYmFzZTAgFw0y
 MDAxMDEwMDAwMDBaGA8yMTIwMDEwMTAwMDAwMFowEzERMA8GA1UEAwwIZGF0YWJh
 c2UwKjAFBgMrZXADIQBgwALJHJItaqfz/C279KeQK5ANOFjHBBlOVZ9kC8N/laND
 MEEwDwYDVR0TAQH/BAUwAwEB/zAPBgNVHREECDAGhwR/AAABMB0GA1UdDgQWBBSh
 CJSzjdNdQsYhAw4L2dE3eeZ3FzAFBgMrZXADQQBFW6LyH1eInGDEgImlv2OmjnQ5
 IIy7wNST8xQSAihcKJNKEMDghqAzHvDYnhf6HU7tTHa+QsAOGzSDtMNrR8IP
+-----END CERTIFICATE-----`;
+/** Issued by ROOT, because OpenSSL 3.5 does not check whether a trusted root itself is revoked. */
+const CERTIFICATE = `-----BEGIN CERTIFICATE-----
+MIHnMIGaoAMCAQICAQIwBQYDK2VwMBMxETAPBgNVBAMMCGRhdGFiYXNlMCAXDTIw
+MDEwMTAwMDAwMFoYDzIxMjAwMTAxMDAwMDAwWjARMQ8wDQYDVQQDDAZzZXJ2ZXIw
+KjAFBgMrZXADIQBgwALJHJItaqfz/C279KeQK5ANOFjHBBlOVZ9kC8N/laMTMBEw
+DwYDVR0RBAgwBocEfwAAATAFBgMrZXADQQAJWPfOtnqNTvxssK9qP4ZOMoh9tkmM
+xADBCkVSwPzXcma8ajB4NfFHg/HGRBGieiiUNMc3QWj2zC6HxiiDqr8I
 -----END CERTIFICATE-----`;
 /** Revocation lists signed with KEY: an empty one, and one that revokes CERTIFICATE. */
 const EMPTY_CRL = `-----BEGIN X509 CRL-----
@@ -120,9 +128,9 @@ B45TC9eKJ10G5qUmzTgFJX4uLCi86VtMOM4OmmmLCjc3mp7u+uKV72YDAg==
 -----END X509 CRL-----`;
 const REVOKING_CRL = `-----BEGIN X509 CRL-----
 MIGeMFIwBQYDK2VwMBMxETAPBgNVBAMMCGRhdGFiYXNlFw0yMDAxMDEwMDAwMDBa
-GA8yMTIwMDEyODAxMDE0N1owFDASAgEBFw0yNjEyMjYwMTAxNDdaMAUGAytlcANB
-AJPHxaib5m5t4QOWj6xsurm2nnPNQ+22kdIG1XkpbhQ0JRcbfyEIqtnCgTFgtwd2
-HXe8QkzMI1+b24rbLhiIEgc=
+GA8yMTIwMDEwMTAwMDAwMFowFDASAgECFw0yMDAxMDEwMDAwMDBaMAUGAytlcANB
+ADcCYLaLK65QWf/JuA35FqIYaAmw/L3XcxGDhcU53paHhLhxPX7AR5O7Zrc2m8qB
+VvPAbxFM7JAQFe378E1zhwQ=
 -----END X509 CRL-----`;
 
 describe('a server over TCP that does not sync', () => {
@@ -130,8 +138,10 @@ describe('a server over TCP that does not sync', () => {
   let port: number;
   const directory = temporaryDirectory();
   const [keyFile, certificateFile] = [join(directory, 'key.pem'), join(directory, 'certificate.pem')];
+  const rootFile = join(directory, 'root.pem');
   before(async () => {
     port = await findFreePort();
+    writeFileSync(rootFile, ROOT);
     writeFileSync(certificateFile, CERTIFICATE);
     writeFileSync(keyFile, KEY, { mode: 0o600 });
     if (process.getuid?.() === 0) for (const path of [directory, keyFile]) chownSync(path, UNPRIVILEGED, UNPRIVILEGED);
@@ -211,7 +221,7 @@ describe('a server over TCP that does not sync', () => {
 
   it('is refused if its certificate is revoked or for another host', async () => {
     const crl = join(directory, 'crl.pem');
-    const query = `sslmode=verify-full&sslrootcert=${certificateFile}&sslcrl=${crl}`;
+    const query = `sslmode=verify-full&sslrootcert=${rootFile}&sslcrl=${crl}`;
     const url = `postgresql://potoroo@127.0.0.1:${port}/potoroo?${query}`;
     writeFileSync(crl, EMPTY_CRL);
     assert.equal(await reach(url), true);
@@ -222,7 +232,7 @@ describe('a server over TCP that does not sync', () => {
 
   it('is reached over TLS if the URL requires it, and is verified by its certificate', async () => {
     const url = `postgresql://potoroo@127.0.0.1:${port}/potoroo?sslmode=`;
-    const root = `&sslrootcert=${encodeURIComponent(certificateFile)}`;
+    const root = `&sslrootcert=${encodeURIComponent(rootFile)}`;
     for (const mode of ['prefer', 'require', `require${root}`, `verify-ca${root}`, `verify-full${root}`]) {
       assert.equal(await reach(url + mode), true, mode);
     }
