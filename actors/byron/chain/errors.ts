@@ -1,3 +1,5 @@
+import { CodedError } from '../../../runtime/errors.ts';
+
 /** Error codes for Byron blocks and data files. The error reference is generated from this table. */
 export const BYRON_ERRORS = {
   BYRON_MALFORMED: 'The bytes are not a CBOR-encoded Byron block. The message gives the offset and the expected value.',
@@ -29,3 +31,8 @@ export const BYRON_ERRORS = {
 } as const;
 
 export type ByronErrorCode = keyof typeof BYRON_ERRORS;
+
+/** True if the data is at fault, and not the node. */
+export function isByronError(error: unknown): error is CodedError {
+  return error instanceof CodedError && error.code in BYRON_ERRORS;
+}

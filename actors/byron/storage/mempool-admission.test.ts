@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
+import { Ed25519Kernel } from '../../../wasm/ed25519/kernel.ts';
 import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519-cases.ts';
 import { record } from '../chain/cbor-writer.ts';
 import { makeTransaction } from '../chain/make-transaction.ts';
@@ -11,7 +12,7 @@ import { MempoolAdmission } from './mempool-admission.ts';
 import { storageMetrics } from './metrics.ts';
 import { genesis } from './testing/chains.ts';
 
-test('a transaction whose signature has a small-order component is not admitted to the mempool', async () => {
+test('a transaction whose signature has a small-order component is not admitted to the mempool', async (t) => {
   const draft = new Ledger(genesis).draft(0n);
   const admission = new MempoolAdmission({
     genesis,
@@ -29,5 +30,7 @@ test('a transaction whose signature has a small-order component is not admitted 
     return verdict?.code;
   };
   assert.equal(await submit(Y8), 'BYRON_TX_SIGNATURE');
+  t.mock.method(Ed25519Kernel.prototype, 'verifyPlain', () => assert.fail('out of stack'), { times: 1 });
+  await assert.rejects(submit(1n), { code: 'KERNEL_FAILED' }, 'a fault of the node is no verdict');
   assert.equal(await submit(1n), '');
 });

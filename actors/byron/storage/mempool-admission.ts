@@ -5,6 +5,7 @@ import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { decodeBlock } from '../chain/block.ts';
 import { record } from '../chain/cbor-writer.ts';
+import { isByronError } from '../chain/errors.ts';
 import type { Genesis } from '../chain/genesis.ts';
 import { digest } from '../chain/hashes.ts';
 import type { PendingState } from '../ledger/core/pending-state.ts';
@@ -14,7 +15,7 @@ import { encodeOversizeReason, encodeRejectReason } from './core/rejection.ts';
 import type { StorageMetrics } from './metrics.ts';
 import type { MempoolItem, SubmitResult } from './protocol.ts';
 
-/** Items validated before yielding to the event loop. A signature takes an eighth of a millisecond. */
+/** Items validated before yielding to the event loop. A signature takes up to a tenth of a millisecond. */
 const TURN_ITEMS = 32;
 /** Maximum wait for room. The request itself times out after 30 s. */
 const ROOM_MS = 20_000;
@@ -108,7 +109,7 @@ export class MempoolAdmission {
     try {
       this.mempool.add(item);
     } catch (error) {
-      if (!(error instanceof CodedError)) throw error;
+      if (!isByronError(error)) throw error;
       const epoch = draft.slot / BigInt(10 * k);
       return this.#refuse(
         item.kind,
