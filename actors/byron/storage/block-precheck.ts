@@ -67,6 +67,15 @@ export class BlockPrecheck {
     this.#waiting = this.#besides;
   }
 
+  /** Hashes blocks, and verifies their signatures: from the first recent block on, by the Haskell node's rule. */
+  check(blocks: readonly Block[]): CheckedBlock[] {
+    const { magic } = this.#blocks.genesis;
+    const historyEnd = this.#historyEnd();
+    const recent = blocks.findIndex((block) => this.#slotOf(block) >= historyEnd);
+    if (recent < 0) return checkBlocks(blocks, magic);
+    return [...checkBlocks(blocks.slice(0, recent), magic), ...checkBlocks(blocks.slice(recent), magic, true)];
+  }
+
   /** Returns the new blocks, up to the first one that is rejected. */
   examine(stored: readonly Uint8Array[]): { fresh: NewBlock[]; refused: Rejection | null } {
     const blocks: Block[] = [];
@@ -81,8 +90,7 @@ export class BlockPrecheck {
     const freshTips = new Map<string, Tip>();
     const makers = new Set(this.#makers());
     const historyEnd = this.#historyEnd();
-    const hasRecent = blocks.some((block) => this.#slotOf(block) >= historyEnd);
-    const batch = checkBlocks(blocks, genesis.magic, hasRecent);
+    const batch = this.check(blocks);
     let confirmed: Set<string> | undefined;
     const isConfirmed = (name: string): boolean => {
       confirmed ??= confirmedParents(batch, makers);

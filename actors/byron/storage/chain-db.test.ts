@@ -7,8 +7,19 @@ import { temporaryDirectory } from '../../../runtime/testing/temporary-directory
 import { toHex } from '../../../wasm/bytes.ts';
 import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519-cases.ts';
 import { latin1 } from '../chain/hashes.ts';
+import { makeTransaction } from '../chain/make-transaction.ts';
 import { slotStartMs } from '../chain/slots.ts';
-import { addressOf, boundaryBlock, delegateOf, K, pay, RICH, signer } from '../chain/testing/fixtures.ts';
+import {
+  addressOf,
+  boundaryBlock,
+  delegateOf,
+  K,
+  MAGIC,
+  pay,
+  RICH,
+  RICH_INPUT,
+  signer,
+} from '../chain/testing/fixtures.ts';
 import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
 import { HashIndex } from './hash-index.ts';
@@ -108,6 +119,30 @@ test('a new block at the tip needs a signature that other nodes also accept', as
   t.after(() => fresh.close());
   const { added, refused } = await fresh.add(bytesOf([FIRST, first, second]));
   assert.deepEqual([added, refused?.code], [2, 'BYRON_SIGNATURE']);
+});
+
+test('a stored block has the same rule for witnesses as a new one', async (t) => {
+  const sign = (message: Uint8Array): Uint8Array =>
+    signWithTorsion(message, littleEndian(1n), littleEndian(Y8), RICH.seed).signature;
+  const outputs = [{ address: addressOf(RICH), lovelace: 1_000_000n }];
+  const payment = makeTransaction({ inputs: [RICH_INPUT], outputs, spenders: [{ key: RICH.key, sign }] }, MAGIC);
+  const [first, honest] = grow(FIRST, 2) as [Grown, Grown];
+  const [doubtful] = grow(first, 1, 1, { transactions: [payment] }) as [Grown];
+  const [child] = grow(doubtful, 1) as [Grown];
+  const recent = { ...systemClock, now: () => slotStartMs(genesis, child.slot) };
+  for (const [clock, tip] of [
+    [systemClock, child],
+    [recent, honest],
+  ] as const) {
+    const directory = temporaryDirectory();
+    const chain = await openChain(directory, { clock });
+    for (const { bytes } of [FIRST, first, honest, doubtful, child]) await chain.add([bytes]);
+    await chain.close();
+    assertTip(chain, tip);
+    const reopened = await openChain(directory, { clock });
+    t.after(() => reopened.close());
+    assertTip(reopened, tip);
+  }
 });
 
 test('a follower receives each block once, and is notified of the fork point', async (t) => {

@@ -7,7 +7,7 @@ import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { decodeBlock, hashOfHeader } from '../chain/block.ts';
 import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
-import { BYRON_ERRORS } from '../chain/errors.ts';
+import { isByronError } from '../chain/errors.ts';
 import type { Genesis } from '../chain/genesis.ts';
 import { latin1 } from '../chain/hashes.ts';
 import { DeviationFinder } from '../ledger/core/deviations.ts';
@@ -320,7 +320,7 @@ export class ChainDb {
         this.#undos.push(undo);
         this.blocks.fragment.push(block);
       } catch (error) {
-        if (!(error instanceof CodedError && error.code in BYRON_ERRORS)) throw error;
+        if (!isByronError(error)) throw error;
         this.#options.log.warn({ hash: toHex(hashOf(block.hash)), code: error.code }, `rejected: ${error.message}`);
         return { hash: block.hash, error };
       }
@@ -340,7 +340,7 @@ export class ChainDb {
   #checked(path: readonly VolatileBlock[], known: Known): CheckedBlock[] {
     const read = path.filter(({ hash }) => !known.has(hash));
     const blocks = read.map(({ location }) => decodeBlock(this.blocks.volatile.read(location)));
-    const checked = checkBlocks(blocks, this.blocks.genesis.magic);
+    const checked = this.precheck.check(blocks);
     const found = new Map(read.map(({ hash }, i) => [hash, checked[i] as CheckedBlock]));
     return path.map(({ hash }) => (known.get(hash) ?? found.get(hash)) as CheckedBlock);
   }
@@ -412,7 +412,7 @@ export class ChainDb {
 
 /** A stored block was valid when it was added, so the rules have probably changed since. */
 function withReplayAdvice(error: unknown, path: string): unknown {
-  if (!(error instanceof CodedError && error.code in BYRON_ERRORS)) return error;
+  if (!isByronError(error)) return error;
   const advice =
     'Check that PBftSignatureThreshold and RequiresNetworkMagic have the values that this chain was made with.';
   return new CodedError(error.code, `A block in ${path} is invalid. ${error.message} ${advice}`, error.data, {
