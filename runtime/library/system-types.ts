@@ -24,7 +24,7 @@ export interface ChildOptions {
   /** The longest time for which a handler may wait. */
   readonly handlerTimeoutMs?: number;
   readonly maxHeapMb?: number;
-  /** The limit of its buffers and WebAssembly memory. */
+  /** The limit of its buffers, and before Node.js 26 its WebAssembly memory. */
   readonly maxExternalMb?: number;
 }
 

@@ -5,7 +5,7 @@ import { withEd25519Kernel } from './kernel.ts';
 import type { SignedMessage, SignedSlices } from './verify-format.ts';
 
 /**
- * Ed25519. Every code path on every node uses the validity rule of ZIP-215:
+ * Ed25519. Everything but ed25519/plain.ts uses the validity rule of ZIP-215:
  *
  * 1. A (the public key) and R (first half of the signature) decode to points of the curve. The y coordinate may be
  *    non-canonical (>= p), the sign bit may be set on x = 0, and small orders are allowed;
