@@ -29,6 +29,7 @@ test('a signature is valid only by the cofactorless equation', () => {
   const kernels = (['plain', vectorBuild(), bestBuild()] as const).map((build) => new Ed25519Kernel(build));
   for (const one of cases) {
     const isValid = isPlainlyValid(one);
+    assert.equal(verifyPlain(one), isValid, one.name);
     // A key that the kernel has seen often takes another path.
     for (let use = 0; use < 4; use++)
       for (const kernel of kernels) assert.equal(kernel.verifyPlain(one), isValid, one.name);
