@@ -17,6 +17,8 @@ export interface Reader {
   readonly name: string;
   /** False for all but one request of a route. */
   readonly isMain: boolean;
+  /** The node reads on after the answer's height, until it sees that the client has left. */
+  readonly isSubscription?: true;
   /** The whole answer as text, or a status and an error code. */
   read(url: string): Promise<string>;
 }
@@ -80,9 +82,9 @@ export async function listReaders(url: string, past: number, signal: AbortSignal
         read: (api: string) => readRoute(api, path, JSON.parse(JSON.stringify(request).replaceAll(HOLDER, ALICE.hex))),
       })),
     // Subscribers of the same height would share their statements.
-    { name: 'an event stream', isMain: true, read: (api) => readEventStream(api, past) },
-    { name: 'a WebSocket', isMain: false, read: (api) => readWebSocket(api, past - 1) },
-    { name: 'an extension', isMain: true, read: (api) => readAsExtension(api, past - 2, signal) },
+    { name: 'an event stream', isMain: true, isSubscription: true, read: (api) => readEventStream(api, past) },
+    { name: 'a WebSocket', isMain: false, isSubscription: true, read: (api) => readWebSocket(api, past - 1) },
+    { name: 'an extension', isMain: true, isSubscription: true, read: (api) => readAsExtension(api, past - 2, signal) },
   ];
 }
 

@@ -29,8 +29,8 @@ export interface HeldStatement {
 }
 
 export class StatementGate {
-  /** Set within an answer. Background work is never held. */
-  readonly #answering = new AsyncLocalStorage<boolean>();
+  /** Set within an answer, and tells whether its statements can still be held. Background work is never held. */
+  readonly #answering = new AsyncLocalStorage<() => boolean>();
   readonly #clients = new WeakMap<Sql, Sql>();
   /** The pools of each API that has run a query, and whether its statements can still be held. */
   readonly #isWatched = new Map<Database, boolean>();
@@ -43,12 +43,13 @@ export class StatementGate {
     const { use } = Pool.prototype;
     Database.prototype.query = function (name, run) {
       if (!gate.#isWatched.has(this)) gate.#isWatched.set(this, true);
-      return gate.#answering.run(gate.#isWatched.get(this)!, () => query.call(this, name, run)) as never;
+      const isWatched = () => gate.#isWatched.get(this)!;
+      return gate.#answering.run(isWatched, () => query.call(this, name, run)) as never;
     };
     // Its own timeout is two seconds.
     Database.prototype.queryTip = Database.prototype.query;
     Pool.prototype.use = function (_, work) {
-      if (!gate.#answering.getStore()) return use.call(this, PATIENCE_MS, work) as never;
+      if (!gate.#answering.getStore()?.()) return use.call(this, PATIENCE_MS, work) as never;
       let keepOpen: NodeJS.Timeout | undefined;
       const watched: typeof work = (sql, isUsable) => {
         keepOpen = setInterval(() => sql`select`.catch(() => undefined), KEEP_OPEN_MS);
@@ -62,10 +63,10 @@ export class StatementGate {
 
   /** Runs a part of an answer, whose statements may be held. */
   watch<T>(work: () => T): T {
-    return this.#answering.run(true, work);
+    return this.#answering.run(() => true, work);
   }
 
-  /** A held subscriber reconnects after a while. Its statements must not be taken for those of a later API's answer. */
+  /** A subscriber reads on, or reconnects. Its statements must not be taken for those of a later API's answer. */
   ignoreEarlierApis(): void {
     for (const database of this.#isWatched.keys()) this.#isWatched.set(database, false);
   }
@@ -103,6 +104,7 @@ export class StatementGate {
     const { handler } = statement;
     // An identifier or a list of values.
     if (handler === undefined) return statement;
+    const isWatched = this.#answering.getStore();
     statement.handler = () => {
       const text = statement.strings.join('?').replace(/\s+/g, ' ').trim();
       const isRefused = () =>
@@ -110,7 +112,7 @@ export class StatementGate {
           () => false,
           ({ code }) => code === 'PT410',
         );
-      if (this.#onStatement === null) handler(statement);
+      if (this.#onStatement === null || !isWatched?.()) handler(statement);
       else this.#onStatement({ text, sql, isRefused, send: () => handler(statement), fail: statement.reject });
     };
     return statement;

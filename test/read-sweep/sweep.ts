@@ -9,7 +9,7 @@ export interface Fault {
   readonly past: number;
   /** True if the database fails, so that an answer may say to retry. Otherwise the chain changes. */
   readonly isOutage: boolean;
-  /** Only these readers may need a second attempt for an answer. By default, all may. */
+  /** Only these routes may need a second attempt for an answer. By default, all may. */
   readonly mayRepeat?: RegExp;
   /** Runs once, while all answers are held. */
   inject?(held: readonly HeldStatement[]): Promise<unknown>;
@@ -79,7 +79,8 @@ export async function sweep(
   }
   for (const trial of trials) check(trial, await trial.answer);
   for (const { reader, held, answer } of trials) {
-    if (fault.mayRepeat?.test(reader.name) ?? true) continue;
+    // A subscription never begins again. A refusal beside its whole answer is that of a later height.
+    if (reader.isSubscription || (fault.mayRepeat?.test(reader.name) ?? true)) continue;
     if (/^[{[]/.test(await answer) && (await held.isRefused()))
       wrong.push(`${reader.name} begins again at "${held.text.slice(0, 60)}"`);
   }
