@@ -158,3 +158,7 @@ test('a validator votes although each decision reaches it before the proposal', 
 test('during a halt, peers that have not announced the last block share one poll per second', () => {
   assert.ifError(failure(scenarioOf(parseSimulationArgs(['--topology'])!, 945_209)));
 });
+
+test('a certificate that only a validator without sentries has built is not fetched', () => {
+  assert.ifError(failure(scenarioOf(parseSimulationArgs(['--topology'])!, 403_907)));
+});
