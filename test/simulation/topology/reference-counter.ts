@@ -7,7 +7,7 @@ import { CertificateReferences } from '../../../actors/pocket/p2p/core/tree/refe
 import type { SimulatedNode } from '../node/node.ts';
 import type { World } from '../world/world.ts';
 
-/** Shows validator 0's real certificate cache the NEWROUNDs that are broadcast to it, and counts what it cannot restore. */
+/** Shows the NEWROUND broadcasts that reach validator 0 to its real certificate cache, and counts the misses. */
 export class ReferenceCounter {
   /** Certificates that it would have to wait for or fetch. */
   misses = 0;

@@ -83,6 +83,18 @@ for (const [name, index] of Object.entries({
   });
 }
 
+for (const [link, { sentries, peers }] of Object.entries({
+  'one hidden validator': { sentries: [4], peers: [7] },
+  'two hidden validators and a persistent peer': { sentries: [4, 5], peers: [7, 5] },
+})) {
+  test(`a transfer reaches a part of the mesh that is linked by ${link}`, () => {
+    const validators = [hidden(5, 6, 7), hidden(...sentries), hidden(4), { ...open, peers: [6], isListening: false }];
+    const sites = [...validators, { ...sentry, peers, isListening: false }, ...times(3, sentry)];
+    const world = running(layoutOf(times(4, 1), sites));
+    new Transfer(world, world.random, world.hosts[3]!).check();
+  });
+}
+
 test('the connection limit has room for two sentries of each validator, and for a full node', () => {
   const validators = [6, 8, 10, 12, 14].map((first) => hidden(first, first + 1));
   const links = dial(layoutOf(times(6, 1), [open, ...validators, ...times(10, sentry), fullNode(0)]));

@@ -56,7 +56,8 @@ export class Transfer {
     if (entry.role !== 'full_node' && this.#sentByFullNodes > 0)
       throw fail(`is sent ${this.#sentByFullNodes} times by full nodes`);
     for (const host of this.#world.validators) {
-      if (!this.#reached.has(host)) throw fail(`does not reach ${host.node.name}`);
+      if (!this.#reached.has(host) && countBridges(this.#world, host) < 2)
+        throw fail(`does not reach ${host.node.name}`);
       // A validator that lacks a connection gets a copy from each of its neighbours.
       if (host.role === 'validator' && host.wants.size > 0) continue;
       const copies = (this.#copies.get(host) ?? 0) / host.outlets.length;
@@ -120,6 +121,18 @@ export class Transfer {
   #delayMs(from: Host, to: Host): number {
     return this.#world.network.wideArea!.link(from.node.index, to.node.index).delayMs;
   }
+}
+
+/**
+ * The hidden validators that link this validator's part of the mesh to other parts. None, unless the mesh is split. Of
+ * several, each may leave a batch to the others: see docs/protocol/p2p.md#routes-of-transactions.
+ */
+function countBridges({ validators }: TopologyWorld, validator: Host): number {
+  const part = new Set(validator.outlets);
+  for (const { peers } of part) {
+    for (const peer of peers) if (peer.role === 'validator' || peer.role === 'sentry') part.add(peer);
+  }
+  return validators.filter(({ outlets }) => new Set(outlets.map((one) => part.has(one))).size === 2).length;
 }
 
 function describe(host: Host, peer: Host): GossipPeer & { readonly peer: Host } {
