@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { hotpokt } from '../../actors/pocket/consensus/core/rules.ts';
 import { NETWORK_ID } from '../../actors/pocket/consensus/testing/settings.ts';
 import { CodedError } from '../../runtime/errors.ts';
@@ -8,6 +9,8 @@ import { commandOf } from './args.ts';
 import type { BrokenRules } from './broken-rules.ts';
 import { signaturesFit } from './node/keys.ts';
 import { safeSigner } from './node/signer.ts';
+import { LifeWorld } from './recovery/life-world.ts';
+import { delayBlocks } from './recovery/troubles.ts';
 import { failure, type Scenario, simulate } from './scenario.ts';
 
 /**
@@ -43,6 +46,13 @@ test('no honest node executes a body that a leader has swapped', () => run(1, 12
 
 test('a fast leader does not fail every round of overloaded replicas', () =>
   run(749_920, 1, { nodes: 4, faults: ['life'] }));
+
+test('rounds grow when every block is prepared just before a timeout, and decided in the next round', () => {
+  const world = new LifeWorld(1, LATEST_VERSION);
+  world.start().setLoad(true);
+  world.advance(4);
+  delayBlocks(world, 2_640);
+});
 
 test('the same seed gives the same run, in this process and in another one', () => {
   const scenario: Scenario = { seed: 5, nodes: [4, 10] };

@@ -33,9 +33,8 @@ function overloadMachines(world: LifeWorld) {
 }
 
 /** Smaller blocks would be no quicker, so blocks must stay large. */
-function delayBlocks(world: LifeWorld) {
-  const { nodes, costs, random } = world;
-  const blockMs = random.between(400, 2_000);
+export function delayBlocks(world: LifeWorld, blockMs = world.random.between(400, 2_000)) {
+  const { nodes, costs } = world;
   for (const { processor } of nodes) processor!.costs = { ...costs, blockMs };
   world.advance(16);
   const { transfers } = world.advance(8);

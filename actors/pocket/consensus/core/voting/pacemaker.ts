@@ -1,5 +1,11 @@
 import { invariant } from '../../../../../runtime/errors.ts';
-import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_DECIDE, STEP_NEWROUND } from '../../../chain/consensus/consensus.ts';
+import {
+  MESSAGE_PROPOSE,
+  STEP_COMMIT,
+  STEP_DECIDE,
+  STEP_NEWROUND,
+  STEP_PREPARE,
+} from '../../../chain/consensus/consensus.ts';
 import { isAboveFaultThreshold, nextValidatorSet, type Validator } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
@@ -226,7 +232,10 @@ export function roundTimeMs(s: State, round = s.view.round): number {
 export function adaptTimeout(s: State) {
   const timer = s.timers.get('view');
   if (!timer) return;
-  const tookMs = roundTimeMs(s) - (timer.setMs + timer.delayMs - s.nowMs);
+  const usedMs = roundTimeMs(s) - (timer.setMs + timer.delayMs - s.nowMs);
+  // A block that is proposed again is quick, because its work was done in the round that was too short for it.
+  const justify = s.view.proposals.get(STEP_PREPARE)?.justify?.qc;
+  const tookMs = justify?.height === s.height ? Math.max(usedMs, roundTimeMs(s, justify.round)) : usedMs;
   s.paceMs = PACE_ROOM * Math.min(tookMs, s.lastTookMs);
   s.lastTookMs = tookMs;
 }
