@@ -22,6 +22,7 @@ import {
   setTimer,
   type View,
 } from '../state.ts';
+import { isEarlierPrepareQc } from './certificates.ts';
 import { pruneStatements } from './evidence.ts';
 import { pruneCommitVotes, redirectCommitVote } from './late-votes.ts';
 import { buildLeaderTables } from './leader-tables.ts';
@@ -234,8 +235,9 @@ export function adaptTimeout(s: State) {
   if (!timer) return;
   const usedMs = roundTimeMs(s) - (timer.setMs + timer.delayMs - s.nowMs);
   // A block that is proposed again is quick, because its work was done in the round that was too short for it.
-  const justify = s.view.proposals.get(STEP_PREPARE)?.justify?.qc;
-  const tookMs = justify?.height === s.height ? Math.max(usedMs, roundTimeMs(s, justify.round)) : usedMs;
+  const justify = s.view.proposals.get(STEP_PREPARE)?.justify;
+  const isRepeated = justify && isEarlierPrepareQc(s, justify, s.view.round);
+  const tookMs = isRepeated ? Math.max(usedMs, roundTimeMs(s, justify.qc.round)) : usedMs;
   s.paceMs = PACE_ROOM * Math.min(tookMs, s.lastTookMs);
   s.lastTookMs = tookMs;
 }
