@@ -7,7 +7,7 @@ import { CertificateReferences } from '../../../actors/pocket/p2p/core/tree/refe
 import type { SimulatedNode } from '../node/node.ts';
 import type { World } from '../world/world.ts';
 
-/** Shows the NEWROUND broadcasts that reach validator 0 to its real certificate cache, and counts the misses. */
+/** Shows the NEWROUND broadcasts that enter the mesh to validator 0's real certificate cache, and counts the misses. */
 export class ReferenceCounter {
   /** Certificates that it would have to wait for or fetch. */
   misses = 0;
@@ -37,7 +37,7 @@ export class ReferenceCounter {
   onBroadcast(from: SimulatedNode, message: ConsensusMessage) {
     const receiver = this.#world.nodes[0]!;
     const { state } = receiver;
-    if (receiver.isPaused || message.step !== STEP_NEWROUND || !message.justify) return;
+    if (from === receiver || receiver.isPaused || message.step !== STEP_NEWROUND || !message.justify) return;
     // Consensus verifies only the certificates of its own view.
     if (state?.height !== message.height || state.view.round !== message.round) return;
     this.#references.send([from.name], encodeConsensusMessage(message), message.justify);

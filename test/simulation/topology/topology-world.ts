@@ -103,7 +103,7 @@ export class TopologyWorld extends World {
     const to = sent.map((one) => hexOf(one.to)).filter((address) => this.keys.validators.byAddress(address));
     this.counts.addressed += to.length;
     this.#throughOutlets(author, message, (outlet) => {
-      if (isBroadcast && outlet.members.includes(this.hosts[0]!)) this.references.onBroadcast(from, message);
+      if (isBroadcast) this.references.onBroadcast(from, message);
       for (const client of outlet.clients)
         if (to.includes(client.address)) this.#passOn(outlet, client, author, message);
       if (isBroadcast) return outlet.members;
