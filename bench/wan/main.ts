@@ -157,7 +157,7 @@ async function compare(systems: ReturnType<typeof chooseSystems>): Promise<void>
 
 Four validators and ${accounts.toLocaleString('en')} accounts in network namespaces on one machine: ${describeMachine()}; ${today()}. After ${warmUp} s of warm-up, the \`rtt\` rows measure ${LIGHT.rate} transfers/s for ${seconds} s, with that round trip in ms. The \`saturated\` rows keep ${pending.toLocaleString('en')} transfers pending, on links of 20 Mbit/s. \`backlog\` is ${backlog.toLocaleString('en')} transfers at once, on links of 20 Mbit/s with a round trip of 300 ms. Bytes are the total of all validators.
 
-${formatTable(rows)}${formatRatios(rows, HEADLINES)}${runCount > 1 ? medians : ''}`;
+${formatTable(rows)}${formatRatios(rows, HEADLINES)}${runCount > 1 ? medians : '\nEach figure is from a single run.\n'}`;
   if (isComplete) writeResult(flags.out, 'wan', { rows, runs }, text);
   else process.stdout.write(text);
 }
