@@ -174,3 +174,7 @@ test('during a halt, peers that have not announced the last block share one poll
 test('a certificate that only a validator without sentries has built is not fetched', () => {
   assert.ifError(failure(scenarioOf(parseSimulationArgs(['--topology'])!, 403_907)));
 });
+
+test('a full node names a cause when the only peer that announced its next block has stopped answering', () => {
+  assert.ifError(failure(scenarioOf(parseSimulationArgs(['--topology'])!, 150_164)));
+});

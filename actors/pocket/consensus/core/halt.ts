@@ -1,6 +1,7 @@
 import { powerOf } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { State } from './state.ts';
+import { isDoubted } from './sync/peers.ts';
 import { roundTimeMs } from './voting/pacemaker.ts';
 import { isBeforeGenesis } from './voting/schedule.ts';
 
@@ -19,7 +20,7 @@ export function describeHalt(s: State): string {
     const isAtTip =
       s.sync.heard &&
       s.sync.connected.length > 0 &&
-      [...s.sync.peers.values()].every(({ isReachable, max }) => !isReachable || max < s.height);
+      [...s.sync.peers.values()].every((peer) => !peer.isReachable || peer.max < s.height || isDoubted(peer));
     return isAtTip ? `PEERS_STALLED: no peer has block ${s.height}` : '';
   }
   const { round, phase, enteredMs } = s.view;

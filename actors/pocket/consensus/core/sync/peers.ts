@@ -44,6 +44,8 @@ const MAX_PENALTY_BACKOFF_MS = 600_000;
 /** Each offence multiplies the peer's cost in `choosePeer` by this factor. */
 const LIE_FACTOR = 4;
 const MAX_EXPONENT = 6;
+/** After this many consecutive failures, the claims of a peer are doubted. */
+const DOUBTED_FAILURES = 4;
 /** How long anything is held against a peer, counted from the end of the backoff that it caused. */
 const MEMORY_MS = 120_000;
 
@@ -304,6 +306,11 @@ export function penalizePeer(s: State, peer: SyncPeer, reason: string) {
 
 export function isPenalized(s: State, peer: SyncPeer): boolean {
   return peer.penaltyEndMs > s.nowMs;
+}
+
+/** True if its claim to have a block no longer counts: it has left, or it lies. */
+export function isDoubted({ failures }: SyncPeer): boolean {
+  return failures >= DOUBTED_FAILURES;
 }
 
 /** Rule C10. Runs at every tick and every height, because a busy validator has no ticks. */

@@ -1,9 +1,6 @@
 import { snapshotUse } from '../../../chain/sync/snapshot-policy.ts';
 import { report, type State } from '../state.ts';
-import { isSilent } from './peers.ts';
-
-/** After this many consecutive failures, a peer's claim to have a block no longer counts: it has left, or it lies. */
-const DOUBTED_FAILURES = 4;
+import { isDoubted, isSilent } from './peers.ts';
 
 /** The next block, which no peer serves. */
 export interface MissingBlock {
@@ -20,9 +17,10 @@ export interface MissingBlock {
  */
 export function prunedUpTo(s: State): bigint | null {
   let earliest: bigint | null = null;
-  for (const { known, min, max, failures } of s.sync.peers.values()) {
+  for (const peer of s.sync.peers.values()) {
+    const { known, min, max } = peer;
     if (!known || max < s.height) continue;
-    if (min <= s.height && failures < DOUBTED_FAILURES) return null;
+    if (min <= s.height && !isDoubted(peer)) return null;
     if (min > s.height && (earliest === null || min < earliest)) earliest = min;
   }
   return earliest;

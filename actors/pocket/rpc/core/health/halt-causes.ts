@@ -34,7 +34,7 @@ export const HALT_CAUSES = {
     section: 'no-new-blocks',
   },
   'halt: PEERS_STALLED': {
-    meaning: 'This full node has every block that its peers have',
+    meaning: 'This full node has every block that its peers serve',
     todo: 'run `potoroo status` on a validator; if the chain is running, add a peer that follows it',
     section: 'no-new-blocks',
   },
