@@ -95,6 +95,13 @@ for (const [link, { sentries, peers }] of Object.entries({
   });
 }
 
+test('a transfer reaches a validator whose only peer is a busy sentry, from another sentry of the same validator', () => {
+  const validators = [hidden(2, 3), { ...open, peers: [2], isListening: false }];
+  const sites = [...validators, sentry, { ...sentry, peers: [2] }, ...times(10, fullNode(2))];
+  const world = running(layoutOf([1, 1], sites));
+  for (let transfer = 0; transfer < 100; transfer++) new Transfer(world, world.random, world.hosts[3]!).check();
+});
+
 test('the connection limit has room for two sentries of each validator, and for a full node', () => {
   const validators = [6, 8, 10, 12, 14].map((first) => hidden(first, first + 1));
   const links = dial(layoutOf(times(6, 1), [open, ...validators, ...times(10, sentry), fullNode(0)]));

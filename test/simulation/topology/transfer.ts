@@ -3,6 +3,7 @@ import {
   isAdvertising,
   isFlooded,
   isForwardedTo,
+  mayMissBatch,
   selectReceivers,
 } from '../../../actors/pocket/p2p/core/gossip/routes.ts';
 import { Violation } from '../invariants.ts';
@@ -16,6 +17,8 @@ const DEGREE = 6;
 const HEARTBEAT_MS = 1_000;
 const ADVERTISEMENTS = 3;
 const ADVERTISED_SHARE = 0.25;
+/** A node with fewer neighbours grafts more peers. */
+const LOW_DEGREE = 4;
 /** From the arrival of a full node's batch to the publication of what was admitted. */
 const ADMISSION_MS = [5, 120] as const;
 /** Enough for three layers of full nodes, and a repair by advertisement. */
@@ -36,6 +39,7 @@ export class Transfer {
   /** Copies that each host was sent without asking, duplicates included. */
   readonly #copies = new Map<Host, number>();
   readonly #reached = new Set<Host>();
+  readonly #neighbours = new Map<Host, readonly Host[]>();
   #sentByFullNodes = 0;
 
   constructor(world: TopologyWorld, random: RandomSource, entry: Host) {
@@ -96,7 +100,8 @@ export class Transfer {
   #advertise(from: Host, batch: Batch) {
     const share = Math.max(ADVERTISED_SHARE, DEGREE / from.peers.length);
     for (const to of from.peers) {
-      if (!batch.has(to) && this.#random.happens(share))
+      const isCertain = this.#neighboursOf(from).includes(to) && mayMissBatch(describe(from, to));
+      if (!batch.has(to) && (isCertain || this.#random.happens(share)))
         this.#timeline.after(3 * this.#delayMs(from, to), () => this.#receive(from, to, batch));
     }
   }
@@ -107,15 +112,27 @@ export class Transfer {
     this.#reached.add(at);
     const source = describe(at, from);
     if (!source.isValidator) return this.#admit(at);
-    const neighbours = [...new Set([...at.clients, ...this.#random.sample(at.peers, DEGREE)])];
     const receivers = isFlooded(source)
       ? at.peers
-      : neighbours.filter((peer) => isForwardedTo(at.role, source, describe(at, peer), this.#world.validators.length));
+      : this.#neighboursOf(at).filter((peer) =>
+          isForwardedTo(at.role, source, describe(at, peer), this.#world.validators.length),
+        );
     this.#spread(
       at,
       receivers.filter((peer) => peer !== from),
       batch,
     );
+  }
+
+  /** A peer with few others to choose from is always among them. */
+  #neighboursOf(host: Host): readonly Host[] {
+    let neighbours = this.#neighbours.get(host);
+    if (neighbours === undefined) {
+      const grafted = host.peers.filter(({ peers }) => peers.length <= LOW_DEGREE);
+      neighbours = [...new Set([...host.clients, ...this.#random.sample(host.peers, DEGREE), ...grafted])];
+      this.#neighbours.set(host, neighbours);
+    }
+    return neighbours;
   }
 
   #delayMs(from: Host, to: Host): number {

@@ -60,3 +60,11 @@ export function isForwardedTo(role: GossipRole, source: GossipPeer, peer: Gossip
 export function isAdvertising(role: GossipRole): boolean {
   return role === 'validator' || role === 'sentry';
 }
+
+/**
+ * True for a neighbour that gets every advertisement in a network with sentries. If it reaches one sentry of a validator,
+ * it is forwarded no batch of another, so it must be able to ask.
+ */
+export function mayMissBatch(neighbour: GossipPeer): boolean {
+  return neighbour.keys.length > 0;
+}

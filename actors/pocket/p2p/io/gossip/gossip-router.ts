@@ -5,12 +5,13 @@ import {
   isAdvertising,
   isFlooded,
   isForwardedTo,
+  mayMissBatch,
   selectReceivers,
 } from '../../core/gossip/routes.ts';
 import type { Sessions } from '../connections/sessions.ts';
 import type { CertificateManager } from '../consensus/certificate-manager.ts';
 import type { ValidatorTracker } from '../consensus/validator-tracker.ts';
-import type { GossipRoutes } from './gossipsub-limits.ts';
+import type { Audience, GossipRoutes } from './gossipsub-limits.ts';
 
 export interface GossipRouterOptions {
   readonly sessions: Sessions;
@@ -45,11 +46,12 @@ export class GossipRouter implements GossipRoutes {
     return candidates.filter((peerId) => isForwardedTo(role, source, this.#describe(peerId), length));
   }
 
-  /** A neighbour that reaches one sentry of a validator gets no copy of another's batch, so it must be able to ask. */
-  advertise(others: Iterable<string>, subscribers: Iterable<string>): Iterable<string> {
+  advertise(neighbours: readonly string[], others: Iterable<string>, subscribers: Iterable<string>): Audience {
     const role = this.#role;
-    if (!isAdvertising(role)) return [];
-    return role === 'sentry' || this.#options.sessions.all.some(({ isSentry }) => isSentry) ? subscribers : others;
+    if (!isAdvertising(role)) return { certain: [], candidates: [] };
+    const hasSentries = role === 'sentry' || this.#options.sessions.all.some(({ isSentry }) => isSentry);
+    if (!hasSentries) return { certain: [], candidates: others };
+    return { certain: neighbours.filter((peerId) => mayMissBatch(this.#describe(peerId))), candidates: subscribers };
   }
 
   get #role(): GossipRole {

@@ -27,6 +27,7 @@ interface Internals {
   selectPeersToForward(topic: string, source: string, except?: Set<string>): Set<string>;
   selectPeersToPublish(topic: string, isFlooded?: boolean): { tosend: Set<string> };
   publish(topic: string, data: Uint8Array, options: { floodPublish: boolean }): ReturnType<GossipSub['publish']>;
+  getMeshPeers(topic: string): string[];
   /** Advertises message ids to some of the candidates. */
   doEmitGossip(topic: string, candidates: Set<string>, ids: Uint8Array[]): void;
   /** The subscribers of each topic. */
@@ -45,6 +46,7 @@ const INTERNALS: MemberTypes<Internals> = {
   selectPeersToForward: 'function',
   selectPeersToPublish: 'function',
   publish: 'function',
+  getMeshPeers: 'function',
   doEmitGossip: 'function',
   topics: 'object',
 };
@@ -61,8 +63,15 @@ export interface GossipRoutes {
   publish(subscribers: readonly string[]): readonly string[];
   /** @param neighbours the peers that gossipsub would forward to */
   forward(from: string, neighbours: readonly string[], subscribers: Iterable<string>): readonly string[];
-  /** The candidates for an advertisement. @param others the subscribers that are not neighbours */
-  advertise(others: Iterable<string>, subscribers: Iterable<string>): Iterable<string>;
+  /** @param others the subscribers that are not neighbours */
+  advertise(neighbours: readonly string[], others: Iterable<string>, subscribers: Iterable<string>): Audience;
+}
+
+/** Who gets an advertisement. */
+export interface Audience {
+  readonly certain: readonly string[];
+  /** Gossipsub picks some of these at random. */
+  readonly candidates: Iterable<string>;
 }
 
 export interface GossipLimits {
@@ -162,8 +171,12 @@ export function routeGossipsub(pubsub: GossipSub, topics: readonly string[], rou
     const neighbours = forward(topic, source, except);
     return topics.includes(topic) ? new Set(routes.forward(source, [...neighbours], subscribersOf(topic))) : neighbours;
   };
-  internals.doEmitGossip = (topic, others, ids) =>
-    advertise(topic, topics.includes(topic) ? new Set(routes.advertise(others, subscribersOf(topic))) : others, ids);
+  internals.doEmitGossip = (topic, others, ids) => {
+    if (!topics.includes(topic)) return advertise(topic, others, ids);
+    const { certain, candidates } = routes.advertise(internals.getMeshPeers(topic), others, subscribersOf(topic));
+    for (const peerId of certain) advertise(topic, new Set([peerId]), ids);
+    advertise(topic, new Set([...candidates].filter((peerId) => !certain.includes(peerId))), ids);
+  };
 }
 
 /** Publishes on the topic's routes, or with `isFlooded` to all its subscribers. */
