@@ -24,8 +24,11 @@ const INJECTORS: Readonly<Record<ThreadFault, () => void>> = {
   reject: () => {
     void Promise.reject(injected('reject'));
   },
+  // In a promise's callback, like most handlers. Node.js terminates a thread less cleanly there.
   loop: () => {
-    for (;;);
+    void Promise.resolve().then(() => {
+      for (;;);
+    });
   },
   memory: () => {
     const retained: Uint8Array[] = [];
