@@ -62,12 +62,13 @@ export async function crossVersions(network: TestNetwork, owner: string, from: n
   if (from === 1) await network.reaches(UPGRADE_HEIGHT);
   for (const [name, value] of Object.entries(CHANGES))
     await govern(network, owner, 'change-parameter', name, String(value));
-  await govern(network, owner, 'feature', 'burn_fees', 'on', 'next');
+  const feature = await govern(network, owner, 'feature', 'burn_fees', 'on', 'next');
   await pay(network, network.node(1).address, HOLDER_FUNDS);
   if (!hasRule(from, 'delegation')) await assertHolderMessagesRefused(network);
   for (let version = Math.max(from, 2) + 1; version <= RELEASED_VERSION; version++)
     await switchTo(network, owner, version);
   await sendHolderMessages(network);
+  await network.reaches(feature.activation_height, network.running);
   const { protocol_version, features } = await network.json('query', 'params');
   assert.deepEqual([protocol_version, features[0].enabled], [RELEASED_VERSION, true]);
   assert.equal((await pay(network, testKey(1).hex, 1)).fee, 20_000);
