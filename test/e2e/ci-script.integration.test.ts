@@ -9,7 +9,7 @@ import { ROOT } from '../support/pages.ts';
 
 const PROGRAM = '#!/bin/sh\ncall="$(basename "$0") $*"; echo "$call" >&2; [ "$call" != "$FAILING" ]\n';
 
-function runScript(variables: { CI?: string; CI_BASE?: string; FAILING?: string }, ...args: string[]) {
+function runScript(variables: { CI?: string; FAILING?: string }, ...args: string[]) {
   const root = temporaryDirectory();
   const programs = join(root, '.ci');
   for (const directory of [programs, join(root, 'operator')]) mkdirSync(directory);
@@ -29,7 +29,6 @@ describe('.ci/run', { skip: process.platform !== 'linux' }, () => {
     assert.deepEqual(runScript({}), { status: 0, failed: [], options: '' });
     assert.match(runScript({ CI: 'true' }).options!, /^--budget 4\d{3} --strict$/);
     assert.equal(runScript({ CI: 'true' }, '--full').options, '--full --strict');
-    assert.equal(runScript({ CI_BASE: 'main' }, '--full').options, '--full --since main');
   });
 
   it('goes on after a failed phase, also one in the background, and fails at the end', () => {

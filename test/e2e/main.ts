@@ -2,9 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { CACHE } from '../support/cache.ts';
-import { ROOT } from '../support/pages.ts';
 import { PUBLIC_DATA } from '../support/public-data.ts';
-import { hasChanged, hasCommit } from './git.ts';
 import { HELP, type Options, parseOptions, UsageError } from './options.ts';
 import { type Job, planJobs } from './plan.ts';
 import { formatList, formatSummary, formatTime } from './report.ts';
@@ -65,9 +63,7 @@ async function runAll(jobs: readonly Job[], { names, full, args, strict, budgetS
 process.env.PATH = [process.env.PATH, join(CACHE, 'programs', 'bin')].join(delimiter);
 try {
   const options = parseOptions(process.argv.slice(2));
-  const { since } = options;
-  if (since !== null && !hasCommit(ROOT, since)) throw new UsageError(`--since: there is no commit "${since}".`);
-  const jobs = planJobs(SCENARIOS, options, (commit, paths) => hasChanged(ROOT, commit, paths));
+  const jobs = planJobs(SCENARIOS, options);
   if (options.help) console.log(HELP);
   else if (options.list) console.log(formatList(jobs, findMissing));
   else process.exitCode = await runAll(jobs, options);

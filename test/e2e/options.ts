@@ -5,7 +5,6 @@ export interface Options {
   /** They replace the arguments of the size. */
   readonly args: readonly string[] | null;
   readonly full: boolean;
-  readonly since: string | null;
   readonly strict: boolean;
   readonly budgetSeconds: number;
   readonly list: boolean;
@@ -22,7 +21,6 @@ is skipped with a message if this machine lacks a program that it needs.
 Options:
   --list             Print the scenarios and run nothing
   --full             Use the full sizes, and add the repetitions that precede a release. That takes hours
-  --since COMMIT     Run the long Kubernetes scenario if operator/ or deploy/ differs from this commit
   --strict           Fail if a scenario is left out, or it or one of its tests lacks a program
   --budget SECONDS   Start no scenario after this time, except those that run test files
   -- ARGUMENT…       Run one scenario with these arguments in place of those of its size
@@ -44,13 +42,13 @@ export function parseOptions(argv: readonly string[]): Options {
   if (args !== null && names.length !== 1) throw new UsageError('Arguments after -- need exactly one scenario.');
   const budgetSeconds = Number(values.budget ?? Infinity);
   if (!(budgetSeconds >= 0)) throw new UsageError('--budget takes a number of seconds.');
-  return { ...values, budgetSeconds, since: values.since ?? null, names, args };
+  return { ...values, budgetSeconds, names, args };
 }
 
 function parse(args: readonly string[]) {
   const flag = { type: 'boolean', default: false } as const;
   const text = { type: 'string' } as const;
-  const options = { list: flag, full: flag, strict: flag, since: text, budget: text };
+  const options = { list: flag, full: flag, strict: flag, budget: text };
   try {
     return parseArgs({
       args: [...args],

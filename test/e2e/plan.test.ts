@@ -14,15 +14,14 @@ const row = (name: string, cpuSeconds: number, rest: Partial<Scenario>) => ({
 });
 const TABLE = [
   row('a', 2, { short: ['few'], full: ['many'] }),
-  row('b', 3, { full: ['long'], fullIfChanged: { paths: ['deploy'], since: 'good' } }),
+  row('b', 3, { full: ['long'] }),
   row('c', 1, { short: [{ commit: 'abc' }], isFullOnly: true }),
 ];
-const plan = (...argv: string[]) => planJobs(TABLE, parseOptions(argv), (commit) => commit !== 'good');
+const plan = (...argv: string[]) => planJobs(TABLE, parseOptions(argv));
 const commands = (...argv: string[]) => plan(...argv).map(({ command }) => command.join(' '));
 
 test('the options choose the scenarios and their sizes', () => {
   assert.deepEqual(commands(), ['b', 'a few']);
-  assert.deepEqual(commands('--since', 'older'), ['b long', 'a few']);
   assert.deepEqual(commands('--full'), ['b long', 'a many', `c ${checkoutOf('abc')}`]);
   assert.deepEqual(commands('a', '--', '--seed', '7'), ['a --seed 7']);
   assert.deepEqual(
@@ -32,7 +31,7 @@ test('the options choose the scenarios and their sizes', () => {
 });
 
 test('the command that repeats a job plans the same job', () => {
-  for (const argv of [[], ['--full'], ['--since', 'older'], ['a', '--', '--seed', '7']]) {
+  for (const argv of [[], ['--full'], ['a', '--', '--seed', '7']]) {
     for (const job of plan(...argv)) assert.deepEqual(plan(...job.repeat.split(' ').slice(4)), [job]);
   }
 });

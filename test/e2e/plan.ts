@@ -11,19 +11,15 @@ export interface Job extends Task {
   readonly repeat: string;
 }
 
-type HasChanged = (commit: string, paths: readonly string[]) => boolean;
-
 /** The jobs, the longest first, so that the lanes end together. @throws UsageError */
-export function planJobs(table: readonly Scenario[], options: Options, hasChanged: HasChanged): Job[] {
+export function planJobs(table: readonly Scenario[], options: Options): Job[] {
   return select(table, options)
     .toSorted((a, b) => b.cpuSeconds - a.cpuSeconds)
     .map((scenario) => {
-      const { name, command, short = [], full = short, fullIfChanged: watched, prepare = [] } = scenario;
-      const isFull =
-        options.full || (watched !== undefined && hasChanged(options.since ?? watched.since, watched.paths));
-      const args = options.args ?? (isFull ? full : short);
+      const { name, command, short = [], full = short, prepare = [] } = scenario;
+      const args = options.args ?? (options.full ? full : short);
       const releases = [...new Set(args.filter((arg) => typeof arg !== 'string'))];
-      const size = options.args ? ['--', ...options.args.map(quote)] : isFull ? ['--full'] : [];
+      const size = options.args ? ['--', ...options.args.map(quote)] : options.full ? ['--full'] : [];
       return {
         name,
         command: [...command, ...args.map((arg) => (typeof arg === 'string' ? arg : checkoutOf(arg.commit)))],

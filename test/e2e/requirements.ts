@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ROOT } from '../support/pages.ts';
 import { findChromium, findProgram } from '../support/programs.ts';
-import { hasCommit } from './git.ts';
 import type { Job } from './plan.ts';
 import type { Requirement } from './scenario.ts';
 
@@ -11,9 +10,14 @@ export function findMissing({ scenario, releases }: Job): string[] {
   return [
     ...(scenario.needs ?? []).flatMap((requirement) => requirement() ?? []),
     ...releases
-      .filter(({ commit }) => !hasCommit(ROOT, commit))
+      .filter(({ commit }) => !hasCommit(commit))
       .map(({ commit }) => `commit ${commit} in the Git history`),
   ];
+}
+
+/** Git may be missing, and a source archive has no history. */
+function hasCommit(commit: string): boolean {
+  return spawnSync('git', ['rev-parse', '--verify', `${commit}^{commit}`], { cwd: ROOT }).status === 0;
 }
 
 export function programs(...names: string[]): Requirement {

@@ -32,8 +32,6 @@ export interface Scenario extends Task {
   readonly short?: Arguments;
   /** The arguments with `--full`, if they differ. */
   readonly full?: Arguments;
-  /** The full size also runs if one of these paths has changed since a release, at which that size passed. */
-  readonly fullIfChanged?: { readonly paths: readonly string[]; readonly since: string };
   /** It repeats what another scenario checks, or exceeds the budget. It runs only with `--full` or by name. */
   readonly isFullOnly?: true;
   /** It fills two cores by itself, so nothing runs beside it. */

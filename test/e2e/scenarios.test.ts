@@ -15,8 +15,7 @@ test('names are unique', () => {
 });
 
 test('every path in the table exists', () => {
-  const paths = SCENARIOS.flatMap(({ fullIfChanged }) => fullIfChanged?.paths ?? []);
-  const missing = [...paths, ...programs].filter((path) => !existsSync(join(ROOT, path)));
+  const missing = programs.filter((path) => !existsSync(join(ROOT, path)));
   assert.deepEqual(missing, []);
 });
 

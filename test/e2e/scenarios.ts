@@ -277,7 +277,6 @@ export const SCENARIOS: readonly Scenario[] = [
     command: ['dist/test/kubernetes/main.js'],
     cpuSeconds: 410,
     full: ['--long', '--released', RELEASE_0_5],
-    fullIfChanged: { paths: ['operator', 'deploy'], since: LATEST_RELEASE.commit },
     isAlone: true,
     needs: [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')],
   },

@@ -10,7 +10,7 @@ import { hasPassed, type Machine, NOT_RUN, runJobs } from './schedule.ts';
 /** `starts` has the tasks that were running after each start. */
 async function run(rows: Record<string, Partial<Scenario>>, failing: string[] = [], maxStarts = Infinity) {
   const table = Object.entries(rows).map(([name, row]) => ({ name, summary: '', command: [], cpuSeconds: 1, ...row }));
-  const jobs = planJobs(table, parseOptions([]), () => false);
+  const jobs = planJobs(table, parseOptions([]));
   const running = new Set<string>();
   const starts: string[] = [];
   const machine: Machine = {
