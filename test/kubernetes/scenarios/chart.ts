@@ -304,8 +304,8 @@ async function checkReinstall(cluster: Cluster): Promise<void> {
   await install(cluster, namespace, values);
   const before = await awaitHeader(cluster, namespace, pod, 2);
   assert.equal(before.network_id, devnet.chainId);
-  await cluster.helm(['uninstall', 'potoroo', '-n', namespace, '--wait', '--cascade=foreground']);
-  // Helm can return while the pod is still terminating.
+  await cluster.helm(['uninstall', 'potoroo', '-n', namespace]);
+  // With --wait, Helm 4 can return while the pod is still terminating, or fail because it is.
   await until('the pod has ended', () => cluster.kubelet.running(namespace).length === 0);
   const fullNode = { replicas: 2, dataSource: claimOf(FULL_NODE), dataSourceStartIndex: 1 };
   await install(cluster, namespace, { ...values, fullNode });
