@@ -45,10 +45,11 @@ after(async () => {
 });
 
 /** A directory private to this user (mkdtemp gives 0700), with a home in it and a state directory next to it. */
-function createDirectories() {
-  const [directory, stateDirectory] = [realpathSync(temporaryDirectory()), realpathSync(temporaryDirectory())];
-  return { home: join(directory, 'home'), stateDirectory, log: silent };
+function createDirectories(stateDirectory = realpathSync(temporaryDirectory())) {
+  return { home: join(realpathSync(temporaryDirectory()), 'home'), stateDirectory, log: silent };
 }
+/** For a test that leaves the state directory alone. Its template cluster saves a run of initdb. */
+const SHARED = realpathSync(temporaryDirectory());
 type Directories = ReturnType<typeof createDirectories>;
 
 function recordOf({ home }: Directories): { url: string; data: string; binaries: string } {
@@ -139,7 +140,7 @@ it('serves a home from a directory that only its user can access, and keeps its 
 });
 
 it('runs operator-supplied binaries on data created by other binaries of the same version', async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   await runOnce(at, CREATE_KEPT);
   const programs = join(recordOf(at).binaries, 'bin');
   assert.equal(await runOnce({ ...at, programs }, 'select * from kept'), 0);
@@ -183,7 +184,7 @@ it('accepts a path of any length', async (t) => {
 });
 
 it('keeps the data of a home that moves between paths which PostgreSQL would misread', async (t) => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   const parent = dirname(at.home);
   // The data is in the home only if the server's user can enter it.
   chmodSync(parent, 0o755);
@@ -199,7 +200,7 @@ it('keeps the data of a home that moves between paths which PostgreSQL would mis
 });
 
 it('refuses a second process on the same home', async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   const first = await own(at);
   await assert.rejects(startEmbedded(at), { code: 'EMBEDDED_BUSY' });
   await useAndStop(first);
@@ -207,7 +208,7 @@ it('refuses a second process on the same home', async () => {
 });
 
 it('restarts a server that crashed on its own', async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   const server = await startEmbedded(at);
   const { pid } = server;
   process.kill(pid, 'SIGKILL');
@@ -217,7 +218,7 @@ it('restarts a server that crashed on its own', async () => {
 });
 
 it('restarts a server whose crash recovery has failed', async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   const server = await startEmbedded(at);
   const { pid } = server;
   const [writer] = await rowsOf(server.url, "select pid from pg_stat_activity where backend_type = 'checkpointer'");
@@ -234,13 +235,13 @@ it('restarts a server whose crash recovery has failed', async () => {
 
 const hasSetpriv = spawnSync('setpriv', ['--pdeathsig', 'INT', 'true']).status === 0;
 it('stops when its node is killed', { skip: hasSetpriv ? false : 'no setpriv here' }, async () => {
-  const { owner, report } = await own(createDirectories());
+  const { owner, report } = await own(createDirectories(SHARED));
   owner.kill('SIGKILL');
   await until('the end of the server', () => !isRunning(report.pid));
 });
 
 it('stops a server that outlived its node, and continues with its data', async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   const pid = await orphanServer(at);
   await sleep(300);
   assert.equal(isRunning(pid), true);
@@ -254,7 +255,7 @@ const isWithoutPtrace = isRoot && spawnSync('setpriv', ['--bounding-set', '-sys_
 it("stops that server without permission to inspect other users' processes, as root in a container", {
   skip: !isWithoutPtrace,
 }, async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   const pid = await orphanServer(at);
   const confined = await own(at, {}, ['setpriv', '--bounding-set', '-sys_ptrace', process.execPath, OWNER]);
   assert.equal(isRunning(pid), false, confined.report.message);
@@ -262,7 +263,7 @@ it("stops that server without permission to inspect other users' processes, as r
 });
 
 it('waits for a server that it cannot see to exit', async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   const pid = await orphanServer(at);
   const { data } = recordOf(at);
   // As in another container, where the process ID is meaningless.
@@ -285,7 +286,7 @@ it('ends a start on request, and leaves the home usable', async () => {
 });
 
 it('starts despite a reused process ID', async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   await runOnce(at);
   const { data } = recordOf(at);
   const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { ...(isRoot ? NOBODY : {}), cwd: '/' });
@@ -301,7 +302,7 @@ it('starts despite a reused process ID', async () => {
 });
 
 it('starts after fsGroup changed the modes, and names what is wrong with a data directory', async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   await runOnce(at);
   const { data } = recordOf(at);
   execFileSync('chmod', ['-R', 'g+rwXs', dirname(data)]);
@@ -366,7 +367,7 @@ it('removes what a deleted home left in the state directory', { skip: !isRoot },
 const OTHER_DISK = '/dev/shm';
 const hasOtherDisk = existsSync(OTHER_DISK) && statSync(OTHER_DISK).dev !== statSync(tmpdir()).dev;
 it('keeps the data of a home whose disk is not mounted', { skip: !isRoot || !hasOtherDisk }, async (t) => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   const disk = mkdtempSync(join(OTHER_DISK, 'potoroo-test-'));
   t.after(() => rmSync(disk, { recursive: true, force: true }));
   const away = { ...at, home: join(disk, 'mounted', 'home') };
@@ -378,7 +379,7 @@ it('keeps the data of a home whose disk is not mounted', { skip: !isRoot || !has
 });
 
 it('keeps the data of a renamed home, whichever node starts first', { skip: !isRoot }, async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   await runOnce(at, CREATE_KEPT);
   const renamed = { ...at, home: `${at.home}-renamed` };
   renameSync(at.home, renamed.home);
@@ -390,7 +391,7 @@ it('keeps the data of a renamed home, whichever node starts first', { skip: !isR
 });
 
 it('does not give a copied home the data of the original', { skip: !isRoot }, async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   await runOnce(at);
   const copy = { ...at, home: `${at.home}-copy` };
   cpSync(at.home, copy.home, { recursive: true });
@@ -413,7 +414,7 @@ it("starts fresh if the home's database directory was deleted, and leaves nothin
 });
 
 it('finds data stored elsewhere even if the location record is corrupted', { skip: !isRoot }, async () => {
-  const at = createDirectories();
+  const at = createDirectories(SHARED);
   await runOnce(at, CREATE_KEPT);
   writeFileSync(join(at.home, 'database', 'place.json'), '{"version":');
   assert.equal(await runOnce(at, 'select * from kept'), 0);
