@@ -4,7 +4,6 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { listenHttp } from '../../../runtime/io/http/listen.ts';
-import { allowTermination } from '../../../runtime/io/http/termination.ts';
 import type { TelemetryStart } from '../config.ts';
 import { findEkgSubtree, toEkgTree } from '../core/ekg.ts';
 import { EXPOSITION_TYPE } from '../core/exposition.ts';
@@ -81,7 +80,6 @@ function createReadOnlyServer(route: Route, log: Logger): Server {
     },
   );
   server.maxConnections = MAX_CONNECTIONS;
-  allowTermination(server);
   // Closes a connection whose client stops reading. Node's default `clientError` handling closes malformed and stalled
   // ones.
   server.timeout = KEEP_ALIVE_MS;

@@ -6,7 +6,6 @@ import type { Logger } from 'pino';
 import { CodedError } from '../../errors.ts';
 import { BodyBuffer } from './body-buffer.ts';
 import { sendStream } from './streamed-response.ts';
-import { allowTermination } from './termination.ts';
 import { UnsentResponses } from './unsent-responses.ts';
 import { isWebSocketHandshake } from './upgrades.ts';
 
@@ -140,7 +139,6 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
     socket.once('close', () => controller.abort(DISCONNECTED));
   });
   server.maxConnections = limits.max_connections;
-  allowTermination(server);
   return server;
 }
 

@@ -37,6 +37,10 @@ const YOUNG_GENERATION_MB = 24;
  */
 const HEAP_HEADROOM_MB = 12_288;
 
+/** A termination that takes this long is repeated, with this interval. */
+const FIRST_REPEAT_MS = 100;
+const REPEAT_MS = 1;
+
 /** How a thread ended. */
 export interface Death {
   /** True for a crash: an error, an exit, out of memory or a stall. False if termination was requested. */
@@ -242,14 +246,26 @@ export class WorkerThread implements ActorThread {
         resolve();
       });
     });
-    await Promise.race([this.#terminateWorker(), late]);
+    await Promise.race([this.#terminateWorker(late), late]);
     cancel();
   }
 
-  async #terminateWorker(): Promise<void> {
+  /**
+   * One termination ends only the callback that is running. Node.js then still calls the handlers of the HTTP requests
+   * that have already arrived, and each may loop again. So it is repeated, until `late` settles.
+   */
+  async #terminateWorker(late: Promise<void>): Promise<void> {
     // See `measureWorker`. A thread that does not answer could not be terminated either.
     if (this.#measurement !== undefined) await Promise.race([this.#measurement, this.died]);
-    await this.#worker.terminate();
+    const { clock } = this.#options;
+    const repeat = (): void => {
+      void this.#worker.terminate();
+      cancel = clock.after(REPEAT_MS, repeat);
+    };
+    let cancel = clock.after(FIRST_REPEAT_MS, repeat);
+    // Each call adds a listener.
+    await Promise.race([this.#worker.setMaxListeners(0).terminate(), late]);
+    cancel();
   }
 
   #death(): Promise<Death> {
