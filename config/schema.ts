@@ -58,7 +58,7 @@ export const supervisionSchema = z.strictObject({
     'JavaScript heap limit per actor. An actor that exceeds it is restarted. Typical use is tens of MB. The default is a quarter of the memory, from 64 to 1,024 MiB. An actor gets more if its caches or the state need it',
   ),
   max_external_mb: memoryLimit('max_external_mb').describe(
-    'Limit per actor for buffers and (before Node.js 26) WebAssembly memory, which are outside the heap. An actor that exceeds it is restarted. The default is half of the memory, from 64 to 1,024 MiB. An actor gets more if its buffers or the state need it',
+    'Limit per actor for buffers and WebAssembly memory, which are outside the heap. An actor that exceeds it is restarted. The default is half of the memory, from 64 to 1,024 MiB. An actor gets more if its buffers or the state need it',
   ),
   max_restarts: z
     .int()

@@ -1,3 +1,4 @@
+// @every-node: V8's flags differ
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

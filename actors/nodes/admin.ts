@@ -56,6 +56,7 @@ const statusSchema: z.ZodType<ActorStatus> = z.object({
   live_heap_bytes: figure.default(null),
   delay_ms: figure.default(null),
   waiting: figure.default(null),
+  slow_handler: z.object({ name: z.string(), waited_ms: z.number() }).optional(),
 });
 const statusesSchema = z.array(statusSchema);
 

@@ -6,7 +6,7 @@ import type { MessageOf, Protocol } from '../messaging/protocol.ts';
 import type { Random } from '../random.ts';
 import type { Tracer } from '../tracing/span.ts';
 import type { Behaviour, Peer } from './behaviour.ts';
-import type { HandlerLimit } from './dispatch/hang-detector.ts';
+import type { HandlerLimit, HangDetector } from './dispatch/hang-detector.ts';
 
 export * from './behaviour.ts';
 
@@ -33,6 +33,8 @@ export interface Context<P extends Protocol, C> {
   readonly tracer?: Tracer | undefined;
   /** Sets how far this actor may exceed the supervisor's memory limits, for data whose size it bounds itself. */
   reserveMemory?(bytes: number): void;
+  /** Returns a detector for handlers that the actor calls by itself. The actor must stop it. */
+  watchHandlers?(limit: HandlerLimit): HangDetector;
   /** Crashes this actor when its state cannot safely continue. It takes no further message, and is restarted. */
   fail(error: unknown): void;
 }

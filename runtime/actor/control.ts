@@ -86,6 +86,13 @@ export interface PortBinding {
   readonly tallies?: TallyMemory | undefined;
 }
 
+/** A handler that has outlasted its limit, and is kept because it may be a slow job. */
+export interface SlowHandler {
+  readonly name: string;
+  /** When it began to wait, on the monotonic clock. */
+  readonly sinceMs: number;
+}
+
 /** An unsolicited message from a thread to the supervisor. */
 export type Notice =
   /** The connection to a peer broke, and this side did not close it. */
@@ -93,6 +100,7 @@ export type Notice =
   /** A log line for the main thread to display. */
   | { readonly notice: 'log'; readonly line: string }
   | Output
+  | { readonly notice: 'slowHandler'; readonly handler: SlowHandler | undefined }
   /** A quarantined one-way message or event was dropped, which its sender cannot know. */
   | { readonly notice: 'refused'; readonly from: string }
   /**

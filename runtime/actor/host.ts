@@ -14,9 +14,10 @@ import type { Random } from '../random.ts';
 import type { SpanRecorder } from '../tracing/recorder.ts';
 import type { Recorded, Tracer } from '../tracing/span.ts';
 import type { ActorDefinition, Behaviour, Context, Observation } from './actor.ts';
-import type { Notice, Quarantined } from './control.ts';
+import type { Notice, Quarantined, SlowHandler } from './control.ts';
 import { Dispatcher } from './dispatch/dispatcher.ts';
-import { HangDetector } from './dispatch/hang-detector.ts';
+import { type HandlerLimit, HangDetector } from './dispatch/hang-detector.ts';
+import { hangProbes } from './dispatch/hang-probes.ts';
 import { Quarantine } from './dispatch/quarantine.ts';
 import { type Routes, routesFrom } from './dispatch/routes.ts';
 import { createPeer } from './peer.ts';
@@ -48,6 +49,8 @@ interface ThreadTies {
   /** Requests to refuse. */
   readonly quarantine: readonly Quarantined[];
   notify(notice: Notice): void;
+  /** See `HangProbes`. */
+  readonly isIdle?: (() => Promise<boolean>) | undefined;
 }
 
 /** One end of a new connection. */
@@ -75,6 +78,7 @@ export class ActorHost {
   readonly #hangs: HangDetector | undefined;
   readonly #protocols: ReadonlyMap<string, Protocol>;
   readonly #dispatcher: Dispatcher;
+  readonly #slowHandlers = new Set<SlowHandler>();
   #behaviour: Behaviour<Protocol> | undefined;
   #isReady = false;
   /** Peers that restarted while the actor was becoming ready. It is notified afterwards. */
@@ -87,20 +91,9 @@ export class ActorHost {
     this.#metrics = hostMetrics(this.#registry, (lane) => this.#mailbox.depth(lane));
     const known = [definition.protocol, ...definition.uses, ...definition.listens];
     this.#protocols = new Map(known.map((protocol) => [protocol.name, protocol]));
-    const { name, clock, log, recorder, thread } = environment;
+    const { clock, log, recorder, thread } = environment;
     this.#links = new Links(clock);
-    this.#hangs =
-      definition.handlerLimit &&
-      new HangDetector({
-        ...definition.handlerLimit,
-        actor: name,
-        clock,
-        log,
-        mailbox: { depth: (lane) => this.#mailbox.depth(lane) },
-        isWaitingForPeer: () => this.#links.isWaiting,
-        activeResources: () => process.getActiveResourcesInfo(),
-        fail: (error) => this.#fail(error),
-      });
+    this.#hangs = definition.handlerLimit && this.#watchHandlers(definition.handlerLimit);
     this.#dispatcher = new Dispatcher({
       log,
       hangs: this.#hangs,
@@ -177,6 +170,32 @@ export class ActorHost {
     this.#environment.fail(error);
   }
 
+  #watchHandlers(limit: HandlerLimit): HangDetector {
+    const { name, clock, log, thread } = this.#environment;
+    return new HangDetector({
+      ...limit,
+      actor: name,
+      clock,
+      log,
+      mailbox: this.#mailbox,
+      probes: hangProbes({ box: thread?.box, isIdle: thread?.isIdle, isWaitingForPeer: () => this.#links.isWaiting }),
+      markSlow: (handler, sinceMs) => this.#markSlow(handler, sinceMs),
+    });
+  }
+
+  /** The supervisor learns of the one that was marked first. */
+  #markSlow(name: string, sinceMs: number): () => void {
+    const handler = { name, sinceMs };
+    const report = (): void =>
+      this.#environment.thread?.notify({ notice: 'slowHandler', handler: this.#slowHandlers.values().next().value });
+    this.#slowHandlers.add(handler);
+    report();
+    return () => {
+      this.#slowHandlers.delete(handler);
+      report();
+    };
+  }
+
   #link(binding: Binding, closed: () => void, acknowledged: () => void): Link {
     const { incarnation, clock, schedule } = this.#environment;
     const routes = this.#routesFrom(binding.peer);
@@ -240,6 +259,7 @@ export class ActorHost {
       links: this.#links,
       observe: (timeoutMs) => this.#observe(timeoutMs),
       tracer: this.#tracer(),
+      watchHandlers: (limit) => this.#watchHandlers(limit),
       reserveMemory: (bytes) => this.#environment.thread?.box.reserve(bytes),
       fail: (error) => this.#fail(error),
     };

@@ -9,8 +9,11 @@ import { withCode } from '../errors.ts';
 import { forwardedLog } from '../logging/log-forwarder.ts';
 import { createLog, logTo } from '../logging/logging.ts';
 import type { Notice, WorkerControl, WorkerStart } from './control.ts';
+import { isWorkerIdle } from './dispatch/hang-probes.ts';
+import { allowTermination } from './http-termination.ts';
 import { createControl, type Load, type Thread } from './serve-control.ts';
 import { Collector, compactAfterStart } from './vitals/collector.ts';
+import { countWasmMemories } from './vitals/external-memory.ts';
 import { FlightRecorder } from './vitals/flight-recorder.ts';
 import { recordFlushes } from './vitals/flushes.ts';
 import { threadCpuSeconds } from './vitals/host-metrics.ts';
@@ -19,6 +22,10 @@ import { readTaskStat } from './vitals/task-stat.ts';
 
 /** CPU time may be read from a file, so it is refreshed only once in this many heartbeats. */
 const BEATS_PER_CPU_READING = 2;
+
+// A bundle evaluates its actor's modules before it calls `serveActor`.
+countWasmMemories();
+allowTermination();
 
 /**
  * Runs the actor of this thread. An entry file calls it once.
@@ -46,11 +53,15 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
     },
     notify,
     crash,
+    isIdle: isWorkerIdle,
     host: undefined,
     isReady: false,
   };
   const beat = keepBeating(thread, start);
-  expose({ ...createControl(start, thread), beat } satisfies WorkerControl, nodeEndpoint(parentPort!));
+  const control = createControl(start, thread);
+  // Only the supervisor's port keeps the thread alive, as `isWorkerIdle` requires.
+  const connect: WorkerControl['connect'] = (binding) => control.connect(binding).finally(() => binding.port.unref());
+  expose({ ...control, connect, beat } satisfies WorkerControl, nodeEndpoint(parentPort!));
 }
 
 /** Throws in a separate task, so that no caller on the stack can catch the error. */

@@ -32,6 +32,8 @@ export interface Thread {
   readonly notify: (notice: Notice) => void;
   /** Ends the actor because of its own fault. */
   readonly crash: (error: unknown) => void;
+  /** See `HangProbes`. Absent on a thread that others share. */
+  readonly isIdle?: () => Promise<boolean>;
   /** Set once the module is loaded. */
   host: ActorHost | undefined;
   isReady: boolean;
@@ -100,7 +102,7 @@ async function recorderOf({ name, tracing }: WorkerStart): Promise<SpanRecorder 
 function createHost(
   definition: ActorDefinition<Protocol, unknown>,
   { name, incarnation, config, quarantine }: WorkerStart,
-  { log, box, delay, recorder, clock, notify, crash }: Thread & { recorder: SpanRecorder | undefined },
+  { log, box, delay, recorder, clock, notify, crash, isIdle }: Thread & { recorder: SpanRecorder | undefined },
 ): ActorHost {
   const host = new ActorHost(definition, {
     name,
@@ -114,7 +116,7 @@ function createHost(
       box.blameRunning();
       crash(error);
     },
-    thread: { box, quarantine, notify },
+    thread: { box, quarantine, notify, isIdle },
     recorder,
   });
   threadMetrics(host.registry, delay, box);

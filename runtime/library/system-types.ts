@@ -24,7 +24,7 @@ export interface ChildOptions {
   /** The longest time for which a handler may wait. */
   readonly handlerTimeoutMs?: number;
   readonly maxHeapMb?: number;
-  /** The limit of its buffers, and before Node.js 26 its WebAssembly memory. */
+  /** The limit of its buffers and WebAssembly memory. */
   readonly maxExternalMb?: number;
 }
 
@@ -44,8 +44,8 @@ export interface SuperviseOptions {
 export interface ActorSystem {
   /** Returns the handle of an actor, which stays valid across restarts. @throws ACTOR_UNKNOWN */
   peer<P extends Protocol>(protocol: P): ActorHandle<P>;
-  /** In start order. */
-  status(): { name: string; up: boolean; restarts: number }[];
+  /** In start order. `slowHandler` is one that has outlasted its limit, and is kept because it may be a slow job. */
+  status(): { name: string; up: boolean; restarts: number; slowHandler?: { name: string; waitedMs: number } }[];
   /** Restarts an actor and its dependents gracefully. @throws ACTOR_UNKNOWN, ACTOR_DOWN, SUPERVISOR_STOPPED */
   restartActor(actor: Protocol | string): Promise<void>;
   /** Stops one actor gracefully. @throws ACTOR_UNKNOWN, SUPERVISOR_STOPPED */

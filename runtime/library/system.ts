@@ -117,7 +117,13 @@ function controlsOf({ supervisor, deliveries, sender, callbacks, roster }: Parts
   };
   return {
     peer: (protocol) => sender.peer(protocol),
-    status: () => supervisor.status().map(({ name, up, restarts }) => ({ name, up, restarts })),
+    status: () =>
+      supervisor.status().map(({ name, up, restarts, slow_handler: slow }) => ({
+        name,
+        up,
+        restarts,
+        ...(slow && { slowHandler: { name: slow.name, waitedMs: slow.waited_ms } }),
+      })),
     restartActor: command(restart),
     startActor: command(start),
     stopActor: command((member) => {

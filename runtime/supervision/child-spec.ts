@@ -110,4 +110,6 @@ export interface ActorStatus {
   readonly delay_ms: number | null;
   /** The number of messages in its mailbox. */
   readonly waiting: number | null;
+  /** A handler that has outlasted its limit, and is kept because it may be a slow job. */
+  readonly slow_handler?: { readonly name: string; readonly waited_ms: number } | undefined;
 }

@@ -1,4 +1,4 @@
-import type { DeclaredActor } from '../actor/control.ts';
+import type { DeclaredActor, SlowHandler } from '../actor/control.ts';
 import { readThreadStats } from '../actor/vitals/flight-recorder.ts';
 import type { Random } from '../random.ts';
 import type { ActorPhase, ActorStatus, ChildSpec, GroupSpec, LastDeath } from './child-spec.ts';
@@ -36,6 +36,7 @@ export interface Child {
   lostMs: number | null;
   recoveryMs: number | null;
   lastDeath: LastDeath | null;
+  slowHandler: SlowHandler | undefined;
 }
 
 const NOTHING_DECLARED: DeclaredActor = {
@@ -66,6 +67,7 @@ export function createChild(spec: ChildSpec, group: GroupSpec, random: Random): 
     lostMs: null,
     recoveryMs: null,
     lastDeath: null,
+    slowHandler: undefined,
   };
 }
 
@@ -80,6 +82,7 @@ export function detach(child: Child, nowMs: number): ActorThread | undefined {
     child.ended = thread.died;
   }
   child.thread = undefined;
+  child.slowHandler = undefined;
   child.isStarted = false;
   child.phase = 'down';
   return thread;
@@ -98,7 +101,7 @@ export function markRunning(child: Child, nowMs: number): void {
 }
 
 export function statusOf(child: Child, nowMs: number): ActorStatus {
-  const { spec, group, thread, phase, incarnation, recoveryMs, lastDeath } = child;
+  const { spec, group, thread, phase, incarnation, recoveryMs, lastDeath, slowHandler: slow } = child;
   const figures = thread && readThreadStats(thread.box);
   return {
     name: spec.name,
@@ -118,5 +121,6 @@ export function statusOf(child: Child, nowMs: number): ActorStatus {
     external_bytes: figures?.externalBytes ?? null,
     delay_ms: figures?.delayMs ?? null,
     waiting: figures?.waiting ?? null,
+    ...(slow && { slow_handler: { name: slow.name, waited_ms: Math.round(nowMs - slow.sinceMs) } }),
   };
 }

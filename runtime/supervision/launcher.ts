@@ -135,7 +135,9 @@ export class Launcher {
     else if (notice.notice === 'output') showOutput(notice);
     else if (notice.notice === 'refused') this.#options.deliveries?.refused(notice.from, name);
     else if (notice.notice === 'deadLetter') this.#parts.records.complete(name, notice);
-    else if (child.thread === thread) {
+    else if (child.thread !== thread) return;
+    else if (notice.notice === 'slowHandler') child.slowHandler = notice.handler;
+    else {
       const peer = this.#parts.children.find(({ spec }) => spec.name === notice.peer);
       // Ignore the closed port of an earlier incarnation.
       if (!peer || peer.incarnation === notice.incarnation) this.#parts.connections.repair(name, notice.peer);

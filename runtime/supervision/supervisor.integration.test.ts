@@ -1,3 +1,4 @@
+// @every-node: they differ in how they terminate and measure a thread
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';

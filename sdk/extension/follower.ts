@@ -8,7 +8,8 @@ import {
   writeCursor,
 } from '../../actors/nodes/extensions/cursor-files.ts';
 import { positionOf } from '../../actors/pocket/api/client/subscriber.ts';
-import { afterAwake, type Clock } from '../../runtime/clock.ts';
+import type { HangDetector } from '../../runtime/actor/dispatch/hang-detector.ts';
+import type { Clock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { type BlockSource, type Resumption, readBlocks } from './blocks.ts';
 import type { CheckedFilter } from './filter.ts';
@@ -24,6 +25,8 @@ interface FollowerOptions extends BlockSource {
   /** That of the extension. */
   readonly directory: string;
   readonly clock: Clock;
+  /** Its own, with the filter's limit. */
+  readonly hangs: HangDetector;
   /** True once the extension has called `fail`. Its running handlers then do not count as finished. */
   readonly hasFailed: () => boolean;
 }
@@ -68,6 +71,7 @@ export class Follower {
       // An event whose handler fails during a stop is delivered again.
       if (!signal.aborted) throw error;
     } finally {
+      this.#options.hangs.stop();
       this.#save();
     }
   }
@@ -84,22 +88,19 @@ export class Follower {
     return { cursor: readCursor(file)!, file, isChosen: false };
   }
 
-  async #handle(event: StoredEvent): Promise<void> {
-    const { clock, filter, handler } = this.#options;
+  #handle(event: StoredEvent): Promise<unknown> {
+    const { hangs, filter, handler } = this.#options;
     const { name, handlerTimeoutMs } = filter;
-    let cancel!: () => void;
-    const overdue = new Promise<never>((_, reject) => {
-      cancel = afterAwake(clock, handlerTimeoutMs, () => {
+    return new Promise((resolve, reject) => {
+      const end = (): void => {
         const message = `The handler of follow "${name}" did not finish an event of block ${event.height} within ${handlerTimeoutMs} ms. Give its requests a timeout, or raise handlerTimeoutMs.`;
         reject(new CodedError('HANDLER_STUCK', message));
-      });
-    });
-    try {
+      };
       // The cursor is computed from the event, so the handler gets a copy.
-      await Promise.race([handler({ ...event }), overdue]);
-    } finally {
-      cancel();
-    }
+      const running = Promise.resolve(handler({ ...event }));
+      const unwatch = hangs.watch({ name: `follow "${name}"`, lane: 'normal', deadlineMs: Infinity, end }, running);
+      running.finally(unwatch).then(resolve, reject);
+    });
   }
 
   #saveLater(cursor: Cursor): void {

@@ -20,7 +20,10 @@ const MAX_FOLLOWS = 16;
 /** The message of the last crash is part of every status of the node. */
 const MAX_MESSAGE_CHARACTERS = 2_000;
 
-type HostContext = Pick<Context<Protocol, ExtensionStart>, 'config' | 'incarnation' | 'clock' | 'log' | 'fail'>;
+type HostContext = Pick<
+  Context<Protocol, ExtensionStart>,
+  'config' | 'incarnation' | 'clock' | 'log' | 'watchHandlers' | 'fail'
+>;
 
 /** The actor that runs a user's extension. */
 export class ExtensionHost implements Behaviour<Protocol> {
@@ -102,6 +105,7 @@ export class ExtensionHost implements Behaviour<Protocol> {
       directory: this.#directory,
       clock,
       log,
+      hangs: this.#context.watchHandlers!({ limitMs: filter.handlerTimeoutMs, from: 'start' }),
       signal: this.#ending.signal,
       hasFailed: () => this.#hasFailed,
     });

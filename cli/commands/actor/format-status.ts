@@ -17,9 +17,13 @@ const COLUMNS = [
 ];
 const TEXT_COLUMNS = ['actor', 'group', 'state', 'last crash'].map((name) => COLUMNS.indexOf(name));
 
-/** A table of actors, one line each. */
+/** A table of actors, one line each, and then their slow handlers. */
 export function formatActorList(actors: readonly ActorStatus[]): string[] {
-  return formatColumns([COLUMNS, ...actors.map(cells)], TEXT_COLUMNS);
+  return [...formatColumns([COLUMNS, ...actors.map(cells)], TEXT_COLUMNS), ...actors.flatMap(describeSlowHandler)];
+}
+
+function describeSlowHandler({ name, slow_handler: slow }: ActorStatus): string[] {
+  return slow ? [`${name}: the handler ${slow.name} has been waiting for ${formatDuration(slow.waited_ms)}`] : [];
 }
 
 function cells(actor: ActorStatus): string[] {

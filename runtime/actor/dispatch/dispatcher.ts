@@ -104,7 +104,15 @@ export class Dispatcher {
       const result = route.handler(wire.body as object, envelope);
       if (result instanceof Promise) {
         box.waits(entry);
-        unwatch = hangs?.watch(route.name, route.lane, envelope.deadlineMs, () => box.blame(entry, boxed, clock.now()));
+        unwatch = hangs?.watch(
+          {
+            name: route.name,
+            lane: route.lane,
+            deadlineMs: envelope.deadlineMs,
+            end: (error) => this.#crash(entry, boxed, error),
+          },
+          result,
+        );
         return result.then(answer, refuse);
       }
       answer(result);

@@ -1,3 +1,4 @@
+// @every-node: they differ in how they collect garbage
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';

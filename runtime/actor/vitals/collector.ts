@@ -1,6 +1,8 @@
 import type { Session } from 'node:inspector/promises';
 import { getHeapStatistics } from 'node:v8';
 import { measureMemory, runInNewContext } from 'node:vm';
+import { afterIo } from '../../clock.ts';
+import { externalBytes } from './external-memory.ts';
 import type { FlightRecorder } from './flight-recorder.ts';
 
 /**
@@ -44,8 +46,9 @@ export class Collector {
   /** Calls `report`, after a collection if the thread is above a limit, so that garbage is never taken for a leak. */
   check(nowMs: number, report: () => void): void {
     this.#checkedMs = nowMs;
-    const { used_heap_size: usedBytes, external_memory: externalBytes } = getHeapStatistics();
-    if (usedBytes > this.#box.heapLimitBytes || this.#exceedsExternalLimit(externalBytes)) {
+    const heap = getHeapStatistics();
+    const usedBytes = heap.used_heap_size;
+    if (usedBytes > this.#box.heapLimitBytes || this.#exceedsExternalLimit(externalBytes(heap))) {
       this.#collection ??= this.#collect().then(() => {
         this.#collection = undefined;
         this.#recordLiveHeap();
@@ -65,9 +68,11 @@ export class Collector {
   async #collect(): Promise<void> {
     const gc = findExposedGc();
     if (gc === undefined) return collectWithoutFlag();
+    // This task has read the WebAssembly memories, which keeps them.
+    await new Promise<void>(afterIo);
     gc();
     // Buffers are freed in the background, and the next collection waits for that.
-    if (this.#exceedsExternalLimit(getHeapStatistics().external_memory)) gc();
+    if (this.#exceedsExternalLimit(externalBytes())) gc();
   }
 
   /** This only serves a node's statistics, which are not worth the slower kind of collection. */
@@ -130,7 +135,7 @@ export function findExposedGc(): Gc | undefined {
 }
 
 /** Collects and compacts in a later task. The inspector's session stays within this thread, and opens no port. */
-async function collectWithoutFlag(): Promise<void> {
+export async function collectWithoutFlag(): Promise<void> {
   try {
     const inspector = await import('node:inspector/promises');
     if (session === undefined) {

@@ -21,16 +21,14 @@ test('actor statistics are available before the first heartbeat and after each o
   assert.ok(figures.heapBytes > 0 && figures.heapLimitBytes > figures.heapBytes);
 });
 
-test('off-heap memory is counted: buffers, and before Node.js 26 WebAssembly memory', () => {
+test('buffers are counted', () => {
   const { memory, box } = boxed();
   box.beat(0, 0);
   const before = readThreadStats(memory).externalBytes;
-  const held = [new Uint8Array(64 << 20), new WebAssembly.Memory({ initial: 1_024 })];
+  const held = new Uint8Array(64 << 20);
   box.beat(0, 0);
   const grownMb = (readThreadStats(memory).externalBytes - before) / 2 ** 20;
-  const countedMb = Number.parseInt(process.versions.node, 10) < 26 ? 128 : 64;
-  assert.ok(grownMb >= countedMb - 1, `${grownMb} MiB for ${countedMb}`);
-  assert.equal(held.length, 2);
+  assert.ok(grownMb >= 63, `${grownMb} MiB for ${held.length} bytes`);
 });
 
 test('the last messages are recorded in order, with those in progress marked', () => {

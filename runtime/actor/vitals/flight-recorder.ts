@@ -1,5 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import type { Op } from '../../messaging/wire.ts';
+import { externalBytes } from './external-memory.ts';
 
 /**
  * The data that a thread keeps in shared memory: its heartbeat, its statistics and the last messages that it started to
@@ -26,8 +27,9 @@ const HEAD = {
   ended: 12,
   taskId: 13,
   flushing: 14,
+  probing: 15,
 };
-const HEAD_FIELDS = 15;
+const HEAD_FIELDS = 16;
 
 /** Offsets within a slot. */
 const SLOT = { sequence: 0, atMs: 1, from: 2, op: 3, type: 4, fingerprint: 5, state: 6 };
@@ -82,7 +84,7 @@ export class FlightRecorder {
     const box = this.#box;
     box[HEAD.beatMs] = nowMs;
     box[HEAD.heap] = heap.used_heap_size;
-    box[HEAD.external] = heap.external_memory;
+    box[HEAD.external] = externalBytes(heap);
     box[HEAD.cpuSeconds] = cpuSeconds;
     // The delay decays by half with each heartbeat, so a reader that polls less often still sees a long one.
     box[HEAD.delayMs] = Math.max(lateMs, box[HEAD.delayMs]! / 2);
@@ -109,6 +111,10 @@ export class FlightRecorder {
 
   setFlushing(isFlushing: boolean): void {
     this.#box[HEAD.flushing] = Number(isFlushing);
+  }
+
+  setProbing(isProbing: boolean): void {
+    this.#box[HEAD.probing] = Number(isProbing);
   }
 
   /** See `Context.reserveMemory`. */
@@ -187,6 +193,8 @@ export interface RecorderReading {
   readonly taskId: number;
   /** True during a synchronous flush of a file. */
   readonly isFlushing: boolean;
+  /** True while the hang detector collects garbage, which is not the actor's own time. */
+  readonly isProbing: boolean;
   readonly heapBytes: number;
   /** The heap after the last full garbage collection, or 0 before the first. */
   readonly liveHeapBytes: number;
@@ -210,6 +218,7 @@ export function readThreadStats(memory: SharedArrayBuffer): RecorderReading {
     steps: box[HEAD.begun]! + box[HEAD.ended]!,
     taskId: box[HEAD.taskId]!,
     isFlushing: box[HEAD.flushing] === 1,
+    isProbing: box[HEAD.probing] === 1,
     heapBytes: box[HEAD.heap]!,
     liveHeapBytes: box[HEAD.liveHeap]!,
     heapLimitBytes: heapLimitOf(box),

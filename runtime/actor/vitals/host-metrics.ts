@@ -2,6 +2,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { Registry } from 'prom-client';
 import { LANES, type Lane } from '../../messaging/protocol.ts';
 import { metricFactory, plainMetricFactory } from '../../metrics/metric-factory.ts';
+import { externalBytes } from './external-memory.ts';
 import type { FlightRecorder } from './flight-recorder.ts';
 import type { LoopDelay } from './loop-delay.ts';
 import { readTaskStat } from './task-stat.ts';
@@ -72,13 +73,13 @@ export function threadMetrics(registry: Registry, delay: LoopDelay, box?: Flight
   );
   collected(
     'memory_bytes',
-    'Memory of the thread: V8 heap in use, heap limit, and ArrayBuffers outside the heap',
+    'Memory of the thread: V8 heap in use, heap limit, and buffers and WebAssembly memory outside the heap',
     ['kind'],
     (gauge) => {
       const heap = getHeapStatistics();
       gauge.set({ kind: 'heap_used' }, heap.used_heap_size);
       gauge.set({ kind: 'heap_limit' }, box?.heapLimitBytes ?? heap.heap_size_limit);
-      gauge.set({ kind: 'external' }, heap.external_memory);
+      gauge.set({ kind: 'external' }, externalBytes(heap));
     },
   );
 }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
 /** Linux reports CPU time in ticks of 10 ms, regardless of the kernel's tick rate. */
 const TICK_MS = 10;
@@ -26,5 +26,13 @@ export function readTaskStat(id?: number): TaskStat | null {
     };
   } catch {
     return null;
+  }
+}
+
+export function isAnyThreadWaitingForDisk(): boolean {
+  try {
+    return readdirSync('/proc/self/task').some((id) => readTaskStat(Number(id))?.state === 'D');
+  } catch {
+    return false;
   }
 }

@@ -21,6 +21,7 @@ function watch(
       steps: 0,
       taskId: 0,
       isFlushing: false,
+      isProbing: false,
       heapBytes: 0,
       liveHeapBytes: 0,
       heapLimitBytes: 0,

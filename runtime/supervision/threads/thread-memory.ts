@@ -2,33 +2,32 @@
 import type { Session } from 'node:inspector/promises';
 import type { HeapInfo } from 'node:v8';
 import { isMainThread, type Worker } from 'node:worker_threads';
+import { MEMORY_PROBE } from '../../actor/vitals/external-memory.ts';
 import { afterIo } from '../../clock.ts';
-
-type Heap = Pick<HeapInfo, 'used_heap_size' | 'external_memory'>;
 
 const EVALUATION = JSON.stringify({
   id: 1,
   method: 'Runtime.evaluate',
-  params: { expression: 'process.getBuiltinModule("node:v8").getHeapStatistics()', returnByValue: true },
+  params: { expression: `globalThis[Symbol.for('${MEMORY_PROBE}')]()`, returnByValue: true },
 });
 
 /**
- * The bytes in a worker's heap and buffers, including garbage, or null if it cannot be measured. A thread in native
+ * The bytes in a worker's heap, buffers and WebAssembly memories, including garbage, or null if it cannot be measured. A thread in native
  * code answers only when it returns. Do not terminate the worker meanwhile: during the inspector's evaluation, V8 loses
  * a termination or aborts the process.
  */
-export async function measureWorker(worker: Worker & { getHeapStatistics?(): Promise<Heap> }): Promise<number | null> {
-  try {
-    const heap = await (worker.getHeapStatistics?.() ?? inspectHeap(worker));
-    return heap ? heap.used_heap_size + heap.external_memory : null;
-  } catch {
-    // The thread has ended, or the inspector is not permitted.
-    return null;
-  }
+export async function measureWorker(
+  worker: Worker & { getHeapStatistics?(): Promise<HeapInfo> },
+): Promise<number | null> {
+  const bytes = await inspectMemory(worker).catch(() => undefined);
+  if (bytes !== undefined) return bytes;
+  // The inspector is not permitted, or the thread has ended. This figure may lack WebAssembly memories.
+  const heap = await worker.getHeapStatistics?.().catch(() => undefined);
+  return heap ? heap.used_heap_size + heap.external_memory : null;
 }
 
-/** For Node.js before 22.16. The session stays within the process, and only the main thread's can reach workers. */
-async function inspectHeap(worker: Worker): Promise<Heap | undefined> {
+/** The session stays within the process, and only the main thread's can reach workers. */
+async function inspectMemory(worker: Worker): Promise<number | undefined> {
   if (!isMainThread) return undefined;
   const session = new (await import('node:inspector/promises')).Session();
   session.connect();

@@ -1,8 +1,8 @@
 /** Asks the operating system what a thread is doing. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { readThreadStats } from '../../actor/vitals/flight-recorder.ts';
-import { readTaskStat } from '../../actor/vitals/task-stat.ts';
+import { isAnyThreadWaitingForDisk, readTaskStat } from '../../actor/vitals/task-stat.ts';
 import type { ThreadUsage } from '../limits/own-time.ts';
 
 /** The smallest size of a page. */
@@ -12,7 +12,8 @@ const STATES: Readonly<Record<string, 'runnable' | 'disk'>> = { R: 'runnable', D
 
 /** @param box the thread's flight recorder */
 export function readUsage(box: SharedArrayBuffer): ThreadUsage {
-  const { taskId, isFlushing } = readThreadStats(box);
+  const { taskId, isFlushing, isProbing } = readThreadStats(box);
+  if (isProbing) return { state: 'unknown', coreShare: 0 };
   const stat = taskId === 0 ? null : readTaskStat(taskId);
   if (stat === null) {
     if (isFlushing) return { state: 'disk' };
@@ -28,14 +29,6 @@ export function readUsage(box: SharedArrayBuffer): ThreadUsage {
 export function readUsageWithAsyncIo(box: SharedArrayBuffer): ThreadUsage {
   const usage = readUsage(box);
   return usage.state === 'sleeping' && isAnyThreadWaitingForDisk() ? { ...usage, state: 'disk' } : usage;
-}
-
-function isAnyThreadWaitingForDisk(): boolean {
-  try {
-    return readdirSync('/proc/self/task').some((id) => readTaskStat(Number(id))?.state === 'D');
-  } catch {
-    return false;
-  }
 }
 
 /** Returns 0 if the kernel was built without scheduler statistics. */

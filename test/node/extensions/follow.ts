@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { homeLayout } from '../../../actors/home-layout.ts';
 import { cursorPath, readCursor, writeCursor } from '../../../actors/nodes/extensions/cursor-files.ts';
+import { type HandlerLimit, HangDetector } from '../../../runtime/actor/dispatch/hang-detector.ts';
+import { hangProbes } from '../../../runtime/actor/dispatch/hang-probes.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import type { CodedError } from '../../../runtime/errors.ts';
 import type { ExtensionContext } from '../../../sdk/client.ts';
@@ -25,7 +27,10 @@ export async function testFollow(suite: TestContext, { network }: ExtendedNode):
   const run = (name: string, start: Start) => {
     const { promise: failure, resolve: fail } = Promise.withResolvers<unknown>();
     const config = { name, module: '', config: {}, home, rpc, token: '' };
-    const context = { config, incarnation: 1, clock: systemClock, log: recordLog().log, fail };
+    const common = { clock: systemClock, log: recordLog().log };
+    const detector = { ...common, actor: name, mailbox: { depth: () => 0 }, markSlow: () => () => undefined };
+    const watchHandlers = (limit: HandlerLimit) => new HangDetector({ ...detector, ...limit, probes: hangProbes() });
+    const context = { ...common, config, incarnation: 1, watchHandlers, fail };
     const host = new ExtensionHost(context, async () => ({ start: (given) => void start(given) }));
     void host.ready();
     suite.after(() => void host.stop());

@@ -31,7 +31,7 @@ export const actorStats = z
     memory_bytes: figure('Heap and external memory.'),
     heap_bytes: figure('V8 heap in use.'),
     live_heap_bytes: figure('V8 heap after its last full garbage collection. Steady growth is a leak.').optional(),
-    external_bytes: figure('ArrayBuffers, and before Node.js 26 WebAssembly memories.'),
+    external_bytes: figure('ArrayBuffers and WebAssembly memories.'),
   })
   .meta({ title: 'ActorStats' });
 export type ActorStats = z.infer<typeof actorStats>;
