@@ -1,0 +1,11 @@
+/** An actor beside the subject, which must never be restarted. */
+import { defineActor, defineProtocol, request } from '../actor-contract/library.ts';
+
+export const bystander = defineProtocol('bystander', {
+  ask: { describe: request<Record<string, never>, { incarnation: number }>() },
+});
+
+export default defineActor({
+  protocol: bystander,
+  start: ({ incarnation }) => ({ ask: { describe: () => ({ incarnation }) } }),
+});
