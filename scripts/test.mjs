@@ -4,8 +4,9 @@
  *
  * - `npm test` runs all other files.
  * - `npm test -- PART…` runs every file of either tier whose path contains one of the parts, for example `runtime/io`.
- * - `--integration` runs the integration tests outside test/node/ and test/cluster/.
+ * - `--integration` runs the integration tests outside the directories that have a scenario of their own.
  * - `--integration PART…` runs the integration tests that match, also in those directories.
+ * - `--every-node` runs the files that have the line `// @every-node: REASON`, from any tier and directory.
  * - `--reverse` runs the tests of each file in reverse order, and each file in its own process.
  */
 import { spawn } from 'node:child_process';
@@ -17,10 +18,10 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { withoutExtraCertificates } from '../dist/test/support/environment.js';
 import { printFailures, printSlowest } from './test/report.mjs';
-import { isSelected, NETWORKS, networkOf } from './test/select.mjs';
+import { isForEveryNode, isSelected, SUITES, suiteOf } from './test/select.mjs';
 import { ownProcess, shareProcesses } from './test/shared-processes.mjs';
 
-const flags = { integration: { type: 'boolean' }, reverse: { type: 'boolean' } };
+const flags = { integration: { type: 'boolean' }, 'every-node': { type: 'boolean' }, reverse: { type: 'boolean' } };
 const { values, positionals: parts } = parseArgs({ allowPositionals: true, options: flags });
 
 /** The slowest process takes five minutes on a busy machine. One that reaches this limit is hanging. */
@@ -59,15 +60,15 @@ async function run({ processes, concurrency }) {
 
 /** The groups of processes that run one after another. */
 function planBatches(files) {
-  const modules = files.filter((file) => networkOf(file) === undefined);
+  const modules = files.filter((file) => suiteOf(file) === undefined);
   return [
     {
       processes: values.reverse ? modules.map(ownProcess) : shareProcesses(modules, scratch),
       // Two more than the core count, because many tests wait for a process to start or a peer to time out.
       concurrency: availableParallelism() + 2,
     },
-    ...Object.entries(NETWORKS).map(([directory, concurrency]) => ({
-      processes: files.filter((file) => networkOf(file) === directory).map(ownProcess),
+    ...Object.entries(SUITES).map(([directory, concurrency]) => ({
+      processes: files.filter((file) => suiteOf(file) === directory).map(ownProcess),
       concurrency,
     })),
   ];
@@ -76,7 +77,7 @@ function planBatches(files) {
 const files = readdirSync('dist', { recursive: true })
   .filter((name) => name.endsWith('.test.js'))
   .map((name) => name.replaceAll('\\', '/').replace(/\.js$/, '.ts'))
-  .filter((file) => isSelected(file, parts, values.integration))
+  .filter((file) => (values['every-node'] ? isForEveryNode(file) : isSelected(file, parts, values.integration)))
   .sort();
 if (files.length === 0) {
   console.error(`No test file matches ${process.argv.slice(2).join(' ')}`);

@@ -1,3 +1,4 @@
+// @every-node: they differ in the code cache, the kernels' build and what libp2p needs
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';

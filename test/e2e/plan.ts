@@ -21,7 +21,7 @@ export function planJobs(table: readonly Scenario[], options: Options): Job[] {
       const releases = [...new Set(args.filter((arg) => typeof arg !== 'string'))];
       const size = options.args ? ['--', ...options.args.map(quote)] : options.full ? ['--full'] : [];
       return {
-        name,
+        ...scenario,
         command: [...command, ...args.map((arg) => (typeof arg === 'string' ? arg : checkoutOf(arg.commit)))],
         scenario,
         releases,

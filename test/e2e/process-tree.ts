@@ -7,8 +7,10 @@
  */
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { attempt } from '../../runtime/util/attempt.ts';
 
 const IS_LINUX = process.platform === 'linux';
 /** USER_HZ, the unit of the times in /proc. */
@@ -18,6 +20,8 @@ export const SAMPLE_MS = 1_000;
 const POLL_MS = 50;
 /** A process that survives SIGKILL for this long is stuck in the kernel. */
 const KILL_MS = 5_000;
+/** It leaves a tree about a tenth of a core that another one wants. */
+const LOW_PRIORITY = 10;
 
 interface Member {
   readonly isZombie: boolean;
@@ -67,6 +71,13 @@ export class ProcessTree {
 
   get cpuSeconds(): number {
     return this.#ticks / TICKS_PER_SECOND;
+  }
+
+  /** Call it before the root has started others, which inherit its priority. */
+  lowerPriority(): void {
+    setPriority(this.root.pid!, LOW_PRIORITY);
+    // Linux may first divide the cores among sessions, and the root has begun one.
+    attempt(() => writeFileSync(`/proc/${this.root.pid}/autogroup`, String(LOW_PRIORITY)));
   }
 
   signalGroup(name: NodeJS.Signals): void {

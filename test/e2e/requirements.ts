@@ -1,7 +1,10 @@
 import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { CACHE } from '../support/cache.ts';
 import { ROOT } from '../support/pages.ts';
 import { findChromium, findProgram } from '../support/programs.ts';
+import { hasCommit } from './git.ts';
 import type { Job } from './plan.ts';
 import type { Requirement } from './scenario.ts';
 
@@ -10,14 +13,9 @@ export function findMissing({ scenario, releases }: Job): string[] {
   return [
     ...(scenario.needs ?? []).flatMap((requirement) => requirement() ?? []),
     ...releases
-      .filter(({ commit }) => !hasCommit(commit))
+      .filter(({ commit }) => !hasCommit(ROOT, commit))
       .map(({ commit }) => `commit ${commit} in the Git history`),
   ];
-}
-
-/** Git may be missing, and a source archive has no history. */
-function hasCommit(commit: string): boolean {
-  return spawnSync('git', ['rev-parse', '--verify', `${commit}^{commit}`], { cwd: ROOT }).status === 0;
 }
 
 export function programs(...names: string[]): Requirement {
@@ -34,6 +32,11 @@ export function goFor(directory: string): Requirement {
     return status === 0 ? null : `the version of Go that ${directory}/go.mod names`;
   };
 }
+
+/** `.ci/install-programs` puts the oldest supported Node.js there. */
+export const OLDEST_NODE = join(CACHE, 'node', 'oldest', 'bin');
+
+export const oldestNode: Requirement = () => (existsSync(OLDEST_NODE) ? null : 'the oldest supported Node.js');
 
 export const linux: Requirement = () => (process.platform === 'linux' ? null : 'Linux');
 

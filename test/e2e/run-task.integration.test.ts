@@ -125,6 +125,6 @@ describe('a task', { concurrency: true }, () => {
 it('missing programs and commits are named', () => {
   const short = [{ commit: '0'.repeat(40) }];
   const row = { name: 'a', summary: '', cpuSeconds: 1, command: [], needs: [programs('sh', 'no-such-program')], short };
-  const [job] = planJobs([row], parseOptions([]), () => false);
+  const [job] = planJobs([row], parseOptions([]));
   assert.deepEqual(findMissing(job!), ['no-such-program on PATH', `commit ${'0'.repeat(40)} in the Git history`]);
 });

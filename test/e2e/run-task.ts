@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { withoutExtraCertificates } from '../support/environment.ts';
 import { ROOT } from '../support/pages.ts';
 import { ProcessTree } from './process-tree.ts';
@@ -25,11 +26,14 @@ export async function runTask(task: Task, options: RunOptions): Promise<Result> 
   const { timeoutSeconds, log, interrupt, graceMs = GRACE_MS } = options;
   const startMs = performance.now();
   const output = log === null ? 'inherit' : openSync(log, 'w');
-  const tree = new ProcessTree([process.execPath, ...task.command], {
+  const { nodeDirectory } = task;
+  const PATH = nodeDirectory && [nodeDirectory, process.env.PATH].join(delimiter);
+  const tree = new ProcessTree([nodeDirectory ? join(nodeDirectory, 'node') : process.execPath, ...task.command], {
     cwd: ROOT,
-    env: withoutExtraCertificates(),
+    env: { ...withoutExtraCertificates(), ...(PATH && { PATH }) },
     stdio: ['ignore', output, output],
   });
+  if (task.isBackground) tree.lowerPriority();
   if (output !== 'inherit') closeSync(output);
 
   let stoppedAs: string | undefined;

@@ -1,7 +1,17 @@
 /** The table of `npm run test:e2e`. See docs/internals/testing.md. */
 import { randomInt } from 'node:crypto';
 import { PUBLIC_DATA } from '../support/public-data.ts';
-import { chromium, goFor, linux, mountNamespace, programs, python, valkey } from './requirements.ts';
+import {
+  chromium,
+  goFor,
+  linux,
+  mountNamespace,
+  OLDEST_NODE,
+  oldestNode,
+  programs,
+  python,
+  valkey,
+} from './requirements.ts';
 import { preparation, type Release, type Scenario } from './scenario.ts';
 
 /** The last release whose local network has relays and protocol version 1. */
@@ -40,7 +50,6 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'One or two real nodes: actor crashes, bad input, failover, a remote signer',
     command: [...INTEGRATION_FILES, 'test/node/'],
     cpuSeconds: 450,
-    isAlone: true,
   },
   {
     name: 'cluster',
@@ -49,11 +58,18 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 300,
   },
   {
+    name: 'oldest-node',
+    summary: 'On the oldest supported Node.js, the integration files of behaviour that differs between versions',
+    command: ['scripts/test.mjs', '--every-node'],
+    cpuSeconds: 300,
+    nodeDirectory: OLDEST_NODE,
+    needs: [oldestNode],
+  },
+  {
     name: 'manual',
     summary: 'The commands of the README and the manual, on the built product with its defaults',
     command: ['dist/test/manual/main.js'],
     cpuSeconds: 320,
-    isAlone: true,
   },
   {
     name: 'generations',
@@ -97,12 +113,20 @@ export const SCENARIOS: readonly Scenario[] = [
     needs: [programs('spin', 'gcc')],
   },
   {
+    name: 'simulator-tests',
+    summary: 'The integration files of the three simulators: fixed cases, strategies, and rules broken on purpose',
+    command: [...INTEGRATION_FILES, 'test/simulation/', 'test/ledger-simulation/', 'test/gateway-simulation/'],
+    cpuSeconds: 300,
+    isBackground: true,
+  },
+  {
     name: 'simulation',
     summary: 'The consensus core with 4 to 10 validators, under simulated faults',
     command: ['dist/test/simulation/run.js', '--nodes', '4..10'],
     cpuSeconds: 30,
     short: ['--seeds', '1..100'],
     full: newSeeds(10_000),
+    isBackground: true,
   },
   {
     name: 'topologies',
@@ -111,6 +135,7 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 60,
     short: ['--seeds', '1..30'],
     full: newSeeds(1_000),
+    isBackground: true,
   },
   {
     name: 'ledger-simulation',
@@ -119,6 +144,7 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 60,
     short: ['--seeds', '1..91', '--jobs', '1'],
     full: newSeeds(1_000),
+    isBackground: true,
   },
   {
     name: 'gateway-simulation',
@@ -127,6 +153,7 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 35,
     short: ['--seeds', '1..200', '--strict', '--jobs', '1'],
     full: ['--seeds', '1..2000', '--strict'],
+    isBackground: true,
   },
   {
     name: 'raintree',
@@ -135,6 +162,7 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 30,
     short: ['sockets', 'floods'],
     full: ['targets', 'sockets', 'floods'],
+    isFullOnly: true,
   },
 
   {
@@ -242,6 +270,7 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 60,
     short: ['--blows', '5', ...FIXED_SEED],
     full: [],
+    isFullOnly: true,
   },
   {
     name: 'byron-schedule',
@@ -260,6 +289,7 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 5,
     needs: [goFor('test/peers/gouroboros'), programs('cargo')],
     prepare: [byronPeer('gouroboros', 'buildGouroboros'), byronPeer('pallas', 'buildPallas')],
+    isFullOnly: true,
   },
   {
     name: 'peers-legacy',
@@ -269,6 +299,7 @@ export const SCENARIOS: readonly Scenario[] = [
     needs: [python, programs('cc')],
     data: PUBLIC_DATA.byron,
     prepare: [byronPeer('python-cardano', 'installPythonCardano')],
+    isFullOnly: true,
   },
 
   {
@@ -277,7 +308,6 @@ export const SCENARIOS: readonly Scenario[] = [
     command: ['dist/test/kubernetes/main.js'],
     cpuSeconds: 410,
     full: ['--long', '--released', RELEASE_0_5],
-    isAlone: true,
     needs: [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')],
   },
   {
@@ -286,7 +316,6 @@ export const SCENARIOS: readonly Scenario[] = [
     command: ['dist/test/release/main.js'],
     cpuSeconds: 255,
     full: ['--images', '--git'],
-    isAlone: true,
     needs: [chromium, programs('shasum')],
   },
   {

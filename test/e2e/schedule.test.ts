@@ -39,15 +39,22 @@ test('every job runs once, in two lanes or alone, also after a failure', async (
 test('a job runs alone only in the size that has a release which ignores reserved ports', async () => {
   const old = [{ commit: 'old', ignoresReservedPorts: true } as const];
   const { starts } = await run({ x: { short: old }, a: { full: old }, b: {} });
-  assert.deepEqual(starts, ['a', 'a+b', 'prepare-old', 'x']);
+  assert.deepEqual(starts, ['a', 'a+b', 'a+b+prepare-old', 'x']);
 });
 
 test('a preparation runs once before its jobs, which fail with it', async () => {
   const prepare = [{ name: 'build', command: [] }];
   assert.deepEqual((await run({ a: { prepare }, b: { prepare } })).starts, ['build', 'a', 'a+b']);
   const { starts, summary } = await run({ a: { prepare }, b: { prepare }, c: {} }, ['build']);
-  assert.deepEqual(starts, ['build', 'c']);
+  assert.deepEqual(starts, ['c', 'c+build']);
   assert.match(summary, /1 passed, 2 failed/);
+});
+
+test('preparations and background jobs have a lane of their own, and a job that is ready goes first', async () => {
+  const prepare = [{ name: 'build', command: [] }];
+  const { starts } = await run({ a: { prepare }, b: {}, c: {}, s: { isBackground: true }, x: { isAlone: true } });
+  assert.deepEqual(starts.slice(0, 3), ['b', 'b+c', 'b+c+build']);
+  assert.deepEqual(starts.slice(3), ['a', 'a+s', 'x']);
 });
 
 test('a job that lacks a program fails only a strict run', async () => {

@@ -1,3 +1,4 @@
+// @every-node: they differ in their hooks for modules
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,0 +1,39 @@
+# Runs .ci/run, which installs its other programs and both versions of Node.js. See docs/internals/testing.md.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      # .ci/install-programs needs Debian and root.
+      image: node:26-bookworm
+      # The tests kill processes, which something must reap. The scenario `full-disk` mounts a file system.
+      options: --init --privileged --shm-size 1g
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The scenarios build earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache-dependency-path: test/ibc/go/go.sum
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run
