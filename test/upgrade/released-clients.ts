@@ -53,8 +53,9 @@ export async function transferThroughEach(network: TestNetwork): Promise<void> {
   await pay(network, signer.address, 1_000_000_000);
   const message = Sdk.messages.send({ from: signer.address, to, amount: 1n });
   await Promise.all(clients.map((client) => client.send(signer, message)));
-  await Promise.all(clients.map(async (client) => client.submit(await client.sign(signer, message))));
-  await network.reaches(await network.advance());
+  const last = await Promise.all(clients.map(async (client) => client.submit(await client.sign(signer, message))));
+  // Another node may have confirmed a transfer that the first one has yet to commit.
+  await network.reaches(Math.max(...last.map(({ height }) => Number(height))));
   assert.equal(await clients[0]!.balance(to), BigInt(2 * clients.length));
 }
 
