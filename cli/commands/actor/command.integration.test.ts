@@ -49,7 +49,7 @@ class StandIn implements AdminTarget {
   #actors: ActorStatus[] = [
     ALIVE,
     { ...ALIVE, name: 'utility', dependents: [] },
-    { ...ALIVE, name: 'rpc', group: 'edge', dependents: [] },
+    { ...ALIVE, name: 'rpc', group: 'edge', dependents: [], slow_handler: { name: 'work', waited_ms: 45_000 } },
   ];
 
   status(): ActorStatus[] {
@@ -109,6 +109,7 @@ describe('potoroo actor, on a running node', () => {
       /^actor +group +state +restarts +uptime +last crash +recovery +silent +CPU +heap +external$/,
     );
     assert.match(lines[1]!, /^persistence +core +running +0 +65\.0 s +- +- +4 ms +1\.3 s +34 MB +1\.2 MB$/);
+    assert.equal(lines.at(-1), 'rpc: the handler work has been waiting for 45.0 s');
     const [first] = JSON.parse((await actor('list', '--home', home, '--json')).stdout);
     assert.deepEqual(
       [first.name, first.state, first.last_death, first.heap_bytes],
