@@ -21,6 +21,9 @@ const UNIT = { groupOf: (file) => GROUPS.find(([, pattern]) => pattern.test(file
 /** Fewer integration files share a process, so that all cores have work until the end. */
 const INTEGRATION = { groupOf: (file) => MODULE.exec(file)[0], most: 8 };
 
+/** These groups take longest, or wait longest, so they start first. */
+const SLOW = /^(runtime|test\/(read-sweep|restart-guarantees|sql|upgrade))\b/;
+
 /** V8's optimizer takes a fifth of a test's CPU time, and the test ends before inlining pays off. */
 const NO_INLINING = `import { setFlagsFromString } from 'node:v8';
 setFlagsFromString('--no-turbo-inlining');
@@ -47,13 +50,14 @@ export function shareProcesses(files, directory) {
     groups.set(name, [...(groups.get(name) ?? []), file]);
   }
   return [...groups].flatMap(([name, all]) => {
-    if (all.length === 1) return all.map(ownProcess);
+    if (all.length === 1 && !SLOW.test(name)) return all.map(ownProcess);
     const count = Math.max(1, Math.ceil(all.length / most));
     return Array.from({ length: count }, (_, part) => {
       const own = all.filter((_file, index) => index % count === part);
-      const path = join(directory, `${name.replaceAll('/', '-')}-${part + 1}.shared.mjs`);
-      // The runtime's tests start many threads, which a changed flag slows down.
-      writeFileSync(path, (name === 'runtime' ? '' : NO_INLINING) + wrapperOf(own));
+      // Node.js starts the processes in the order of their paths.
+      const path = join(directory, `${SLOW.test(name) ? '0-' : ''}${name.replaceAll('/', '-')}-${part + 1}.shared.mjs`);
+      // These tests start many threads, which a changed flag slows down.
+      writeFileSync(path, (/^(runtime|test\/restart-guarantees)\b/.test(name) ? '' : NO_INLINING) + wrapperOf(own));
       return { path, files: own };
     });
   });
