@@ -1,7 +1,9 @@
-/** Checks the variants of voting.pml. See docs/internals/voting-model.md. */
+/** Checks the variants of voting.pml, and compares its signer with the real one. See docs/internals/voting-model.md. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { signerTransitions } from './signer-transitions.ts';
 import { search } from './spin.ts';
+import { modelTransitions } from './transitions.ts';
 
 type Variant = readonly [name: string, ...flags: string[]];
 
@@ -18,6 +20,30 @@ const REACHABLE: readonly Variant[] = [
   // Every run of three phases is also a run with TWO_PHASES.
   ['the last round decides after a lock is released', 'FIND_DECISION_AFTER_UNLOCK'],
 ];
+
+const LISTED_DIFFERENCES = 10;
+
+function missingFrom(others: ReadonlySet<string>, transitions: ReadonlySet<string>): string[] {
+  return [...transitions].filter((one) => !others.has(one)).slice(0, LISTED_DIFFERENCES);
+}
+
+test("the signer's core and the model", async (t) => {
+  const signer = signerTransitions();
+
+  await t.test('have the same transitions', async () => {
+    const model = await modelTransitions(['TWO_PHASES']);
+    assert.deepEqual(
+      { onlySigner: missingFrom(model, signer), onlyModel: missingFrom(signer, model) },
+      { onlySigner: [], onlyModel: [] },
+    );
+    t.diagnostic(`${model.size} transitions`);
+  });
+
+  await t.test('differ if an old prepareQC releases a lock in the model', async () => {
+    const broken = await modelTransitions(['TWO_PHASES', 'UNLOCK_BY_OLD_QC']);
+    assert.notDeepEqual(missingFrom(signer, broken), []);
+  });
+});
 
 for (const [name, ...flags] of SAFE) {
   test(name, async (t) => {

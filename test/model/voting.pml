@@ -90,9 +90,33 @@ inline sync() {
 #endif
 }
 
+#ifdef ONE_SIGNER
+/* Lists what validator 0 does in each of its states, if it is shown any one QC or none. See transitions.ts. */
+Signer before;
+byte shown;
+
+inline showQc() {
+  before.last = memory[v].last;
+  before.lock = memory[v].lock;
+  select (shown : NONE .. LAST_VOTE);
+  voters[shown] = QUORUM
+}
+
+inline forgetQc() {
+  for (i : NONE .. LAST_VOTE) {
+    voters[i] = NONE
+  }
+  decided[0] = false; decided[1] = false; before.last = NONE; before.lock = NONE; shown = NONE
+}
+#endif
+
 /* The Byzantine validator signs everything, so two honest votes make a quorum. */
 inline release() {
+#ifdef ONE_SIGNER
+  printf("transition %d %d %d %d %d %d\n", before.last, before.lock, shown, vote, record[v].last, record[v].lock);
+#else
   printf("validator %d votes: round %d, step %d, block %d\n", v, ROUND(vote), STEP(vote), BLOCK(vote));
+#endif
   voters[vote] = (voters[vote] == NONE || voters[vote] == ONLY(v) -> ONLY(v) : QUORUM);
   /* Rule V5. A commit QC of any round decides. */
   decided[BLOCK(vote)] = decided[BLOCK(vote)] || HAS_QC(ROUND(vote), COMMIT, BLOCK(vote))
@@ -150,7 +174,11 @@ inline forgetPastVotes() {
 active proctype adversary() {
   do
   :: atomic {
+#ifdef ONE_SIGNER
+      showQc();
+#else
       select (v : 0 .. HONEST - 1);
+#endif
       mayCrash();
       select (vote : FIRST_VOTE .. LAST_VOTE);
       require(IS_IN_ORDER && IS_JUSTIFIED);
@@ -173,7 +201,11 @@ done:
       d_step {
         isGoal = IS_GOAL;
         assert(!isGoal);
+#ifdef ONE_SIGNER
+        forgetQc();
+#else
         forgetPastVotes();
+#endif
         /* A finished request must not make equal states look different. */
         v = 0; vote = NONE; hasNewerQc = false; i = 0
       }
