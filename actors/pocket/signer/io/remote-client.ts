@@ -197,7 +197,9 @@ export class RemoteClient {
       metrics.connected.set(1);
       metrics.connects.inc({ outcome: 'connected' });
       log.info({ address, validator: toHex(identity.address) }, 'remote signer connected');
-      if (this.#protocol !== REMOTE_PROTOCOL) log.warn({ address, code: 'SIGNER_OUTDATED' }, OUTDATED);
+      const isOutdated = this.#protocol !== REMOTE_PROTOCOL;
+      metrics.outdated.set(Number(isOutdated));
+      if (isOutdated) log.warn({ address, code: 'SIGNER_OUTDATED' }, OUTDATED);
     } catch (error) {
       stream?.close('the handshake failed');
       if (this.#stopped) return;

@@ -24,7 +24,13 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { shownHeader, testCheckpoint } from '../../chain/ibc/testing/checkpoints.ts';
 import { TEST_NETWORK, testHeader, testHeaders, testValidators } from '../../chain/testing/fixtures.ts';
 import { createKey } from '../../keys/keystore.ts';
-import { decodeRequest, encodeResponse, FRAME_ANSWER, REMOTE_PROTOCOL_V1 } from '../core/remote-wire.ts';
+import {
+  decodeRequest,
+  encodeResponse,
+  FRAME_ANSWER,
+  REMOTE_PROTOCOL_V1,
+  REMOTE_PROTOCOL_V3,
+} from '../core/remote-wire.ts';
 import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
 import { Signer } from '../signer.ts';
 import { createLinkHost } from './link-host.ts';
@@ -77,6 +83,27 @@ async function served(record: string, options: { port?: number; networkId?: stri
   };
   ends.push(stop);
   return { address: server.addresses[0]!, stop };
+}
+
+/** Stands for a signer that has only this version of the link. It answers every request with its identity. */
+async function releasedSigner(protocol: string) {
+  const host = await createLinkHost({ key: serverKey!, listen: ['/ip4/127.0.0.1/tcp/0'], gate: {} });
+  const stop = () => host.stop();
+  ends.push(stop);
+  const identity = { publicKey, address: validators[0]!.address };
+  const asked: string[] = [];
+  await host.handle(protocol, (stream) => {
+    const link: LinkStream = new LinkStream(stream, systemClock, {
+      frame: ({ payload }) => {
+        const { id, ask } = decodeRequest(payload);
+        asked.push(ask);
+        link.send(FRAME_ANSWER, encodeResponse({ id, body: identity }));
+      },
+      closed: () => undefined,
+    });
+  });
+  await host.start();
+  return { address: String(host.getMultiaddrs()[0]), asked, stop };
 }
 
 /** A log that collects warnings and errors. */
@@ -175,24 +202,27 @@ describe('a remote signer', () => {
     });
   });
 
-  it('that predates the beacon keeps its connection, and the node says that it must be upgraded', async () => {
-    const host = await createLinkHost({ key: serverKey!, listen: ['/ip4/127.0.0.1/tcp/0'], gate: {} });
-    ends.push(() => host.stop());
-    const identity = { publicKey, address: validators[0]!.address };
-    const asked: string[] = [];
-    await host.handle(REMOTE_PROTOCOL_V1, (stream) => {
-      const link: LinkStream = new LinkStream(stream, systemClock, {
-        frame: ({ payload }) => {
-          const { id, ask } = decodeRequest(payload);
-          asked.push(ask);
-          link.send(FRAME_ANSWER, encodeResponse({ id, body: identity }));
-        },
-        closed: () => undefined,
-      });
-    });
-    await host.start();
+  it('of the last release is reported when it connects, until a current one replaces it', async () => {
+    const released = await releasedSigner(REMOTE_PROTOCOL_V3);
     const { log, warnings } = recordWarnings();
-    const client = await node(String(host.getMultiaddrs()[0]), { log });
+    const registry = new Registry();
+    const isOutdated = async () => /^potoroo_signer_remote_outdated 1$/m.test(await registry.metrics());
+    const client = await node(released.address, { log, metrics: remoteSignerMetrics(registry) });
+    assert.equal(warnings[0]?.code, 'SIGNER_OUTDATED');
+    assert.equal(await isOutdated(), true);
+    await client.ask('identity', {});
+
+    await released.stop();
+    await served('upgraded', { port: Number(released.address.split('/')[4]) });
+    await persist(() => client.ask('identity', {}));
+    assert.equal(await isOutdated(), false);
+    assert.equal(warnings.filter(({ code }) => code === 'SIGNER_OUTDATED').length, 1);
+  });
+
+  it('that predates the beacon keeps its connection, and the node says that it must be upgraded', async () => {
+    const { address, asked } = await releasedSigner(REMOTE_PROTOCOL_V1);
+    const { log, warnings } = recordWarnings();
+    const client = await node(address, { log });
     assert.equal(warnings[0]?.code, 'SIGNER_OUTDATED');
     assert.deepEqual(client.capabilities(), { hasTwoPhases: false });
     await assert.rejects(client.ask('beacon', { height: 5n, previous: blockHash }), { code: 'SIGNER_OUTDATED' });
