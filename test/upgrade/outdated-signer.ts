@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { getHealth } from '../../actors/pocket/api/routes/node.ts';
 import { RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
+import { potoroo } from '../support/command.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
 import { TestNetwork } from '../support/networks/test-network.ts';
 import type { ScenarioContext } from '../support/scenario.ts';
@@ -21,6 +22,10 @@ export async function switchWithOutdatedSigner(context: ScenarioContext, bin: st
   context.defer(stop);
   const health = () => network.client(1).call(getHealth, undefined);
   const reports = async (reason: RegExp) => (await health()).reasons.some((one) => reason.test(one));
+  const isWarned = async () => {
+    const { stdout } = await potoroo('status', '--home', network.home(1).home);
+    return /^warning +the remote signer lacks/m.test(stdout);
+  };
   const nextRound = async () => {
     await network.advance();
     return (await network.client(1).call(listBlocks, { per_page: 1, sort: 'desc' })).blocks[0]!.round;
@@ -28,6 +33,7 @@ export async function switchWithOutdatedSigner(context: ScenarioContext, bin: st
 
   await network.control('start', ...network.numbers);
   await network.advance();
+  await network.until('the warning before a version is scheduled', isWarned);
   assert.equal(await reports(/SIGNER_OUTDATED/), false);
   const upgrade = await govern(network, network.layout.ownerKey, 'upgrade', String(RULES_SINCE.twoPhases), 'next');
   const early = new RegExp(`^protocol: SIGNER_OUTDATED.* begins at block ${upgrade.activation_height}$`);

@@ -68,9 +68,12 @@ export interface StatusReport extends RelayStatus {
   readonly last_death: { readonly actor: string; readonly code: string; readonly ago_s: number } | null;
   /** The problems of the node and of the relay roles. */
   readonly problems: readonly Problem[];
-  /** Risks in the configuration of the network, if any. They do not affect the exit code. */
+  /** Risks in the configuration of the network, and an outdated signer. They do not affect the exit code. */
   readonly warnings?: readonly string[];
 }
+
+const OUTDATED_SIGNER =
+  'the remote signer lacks a protocol version of this node. Upgrade it before that version is scheduled (docs/operate/troubleshooting.md#an-upgrade-is-needed)';
 
 const NO_ROLES: RelayStatus = { servicer: null, gateway: null, fisherman: null };
 
@@ -109,8 +112,15 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     last_death: lastDeath(actors, nowMs),
     ...relays,
     problems,
-    ...(health?.warnings && { warnings: health.warnings }),
+    ...warningsOf(view),
   };
+}
+
+/** An outdated signer is a problem only once a version that it lacks is scheduled, which can be seconds before it begins. */
+function warningsOf({ health, isSignerOutdated }: NodeProbe): Pick<StatusReport, 'warnings'> {
+  const isProblem = health?.reasons.some((reason) => reason.includes('SIGNER_OUTDATED'));
+  const warnings = [...(health?.warnings ?? []), ...(isSignerOutdated && !isProblem ? [OUTDATED_SIGNER] : [])];
+  return warnings.length > 0 ? { warnings } : {};
 }
 
 /** Block 0 has the genesis time. */

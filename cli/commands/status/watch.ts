@@ -17,7 +17,8 @@ export async function* watch(layout: HomeLayout): AsyncGenerator<NodeProbe> {
     yield view;
     for await (const event of nodeEvents(readNodeFile(layout)?.rpc_url)) {
       const parsed = liveEvent.safeParse(event).data;
-      view = parsed?.event === 'node' ? applyEvent(view, parsed) : await probeNode(layout);
+      // No event reports that the signer has been upgraded.
+      view = parsed?.event === 'node' && !view.isSignerOutdated ? applyEvent(view, parsed) : await probeNode(layout);
       yield view;
     }
     await sleep(WATCH_MS);
