@@ -5,6 +5,7 @@ import { runSeed } from './batch.ts';
 import { balanceChange } from './oracle/facts.ts';
 import { poolRewardOf } from './oracle/funds.ts';
 import type { Weights } from './oracle/observation.ts';
+import { allowanceFor } from './oracle/turns.ts';
 import { type Choices, scenarioOf } from './scenario.ts';
 import { simulate } from './simulate.ts';
 import { STRATEGIES } from './strategies.ts';
@@ -84,12 +85,26 @@ test('a holder of 33 % gains no reward by timestamps, pausing or stuffing blocks
   for (const tactic of ['steer', 'stuff'] as const) assert.ok((await shareWith(tactic)) < passive, tactic);
 });
 
-test('choosing seeds pays with very short epochs', async () => {
-  // This seed has epochs of 4 blocks.
-  const ledWith = async (tactics: readonly 'grind'[]): Promise<number> =>
-    (await runSeed({ seed: 2, args: { strategy: 'short-epochs', tactics, blocks: 3_000 } })).led;
-  const [passive, grinding] = [await ledWith([]), await ledWith(['grind'])];
+/** The adversary's blocks in a run that the oracle accepts. This seed has epochs of 4 blocks. */
+async function ledInShortEpochs(choices: Choices): Promise<number> {
+  const { led, failures } = await runSeed({ seed: 2, args: { strategy: 'short-epochs', ...choices } });
+  assert.deepEqual(failures, []);
+  return led;
+}
+
+test('choosing seeds pays with very short epochs, and a hidden lock pays more, within the allowance', async (t) => {
+  const blocks = 3_000;
+  const ledWith = (...tactics: TacticName[]) => ledInShortEpochs({ tactics, blocks });
+  const [passive, grinding, hiding] = [await ledWith(), await ledWith('grind'), await ledWith('hide-lock')];
+  t.diagnostic(`led ${passive}, ${grinding} and ${hiding} of ${blocks} blocks`);
   assert.ok(grinding > passive + 60, `${grinding} blocks against ${passive}`);
+  assert.ok(hiding > grinding + 60, `${hiding} blocks against ${grinding}`);
+  assert.ok(hiding / blocks < 0.33 + allowanceFor(4), `${hiding} blocks`);
+});
+
+test('version 5 has no hidden locks', async () => {
+  const ledWith = (tactic: TacticName) => ledInShortEpochs({ tactics: [tactic], blocks: 300, protocolVersion: 5 });
+  assert.equal(await ledWith('hide-lock'), await ledWith('grind'));
 });
 
 test('the cover of a slash ends after 100,000 blocks, unless the validator stays paused', async () => {

@@ -45,13 +45,13 @@ const TABLE = {
   siege: {
     summary: '33 % omits votes, censors proofs and chooses seeds, with epochs of 1,200 blocks',
     network: (random) => ({ ...contestedNetwork(random), params: LONG_EPOCHS }),
-    tactics: ['relays', 'grind', 'omit-votes', 'censor'],
+    tactics: ['relays', 'hide-lock', 'omit-votes', 'censor'],
     blocks: [150, 1_300],
   },
   'short-epochs': {
     summary: '33 % pauses, omits votes and chooses seeds across many epochs',
     network: contestedNetwork,
-    tactics: ['grind', 'omit-votes', 'steer'],
+    tactics: ['hide-lock', 'omit-votes', 'steer'],
     extras: ['abstain', 'govern', 'subsidize', 'stamp-behind'],
     blocks: [150, 600],
   },

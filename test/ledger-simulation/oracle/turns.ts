@@ -40,6 +40,11 @@ function withAllHostile(state: StateFacts, { hostile }: Truth): Weights {
   return set;
 }
 
+/** A choice among seeds is worth a part of the standard deviation of an epoch's turns. */
+export function allowanceFor(epochBlocks: number): number {
+  return ALLOWANCE * Math.sqrt(Math.max(1, GUARANTEED_EPOCH_BLOCKS / epochBlocks));
+}
+
 /** Compares the blocks that the adversary proposed with its share of the weight that could have proposed them. */
 export class ShareCheck {
   readonly #test = new ExcessTest();
@@ -55,10 +60,8 @@ export class ShareCheck {
     const hostile = weightOf(weights, (address) => truth.hostile.has(address));
     const honest = weightOf(weights, (address) => before.set.has(address) && isHonestAndRunning(truth, address));
     const share = hostile === 0n ? 0 : Number(hostile) / Number(hostile + honest);
-    // A choice among seeds is worth a part of the standard deviation of an epoch's turns.
-    const allowance = ALLOWANCE * Math.sqrt(Math.max(1, GUARANTEED_EPOCH_BLOCKS / this.#epochBlocks));
     const isLed = truth.hostile.has(proposer);
-    this.#test.add(isLed, Math.min(1, share + allowance));
+    this.#test.add(isLed, Math.min(1, share + allowanceFor(this.#epochBlocks)));
     this.#blocks++;
     this.#led += Number(isLed);
     this.#expected += share;

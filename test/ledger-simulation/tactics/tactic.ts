@@ -12,6 +12,8 @@ export interface Request {
 
 /** One behaviour of the adversary or of honest participants. Its methods are called in this order for each block. */
 export interface Tactic {
+  /** True if the adversary hides a lock at every height where it can. */
+  readonly hidesLocks?: boolean;
   /** The next height at which it does anything. The blocks in which all tactics are idle can be skipped. */
   idleUntil?(): bigint;
   restartsNode?(): boolean;
@@ -22,8 +24,8 @@ export interface Tactic {
   /** Transactions of honest users, who ask for a dry run first. It is called only in a network with a node. */
   request?(): Request[];
   /**
-   * The adversary lets the rounds before this leader time out.
-   * @param leaders its own of the first rounds, and then an honest one
+   * The adversary lets all rounds fail but those that propose this leader's block.
+   * @param leaders its own of the first rounds, an honest one, and with a hidden lock its own that follow
    */
   chooseProposer?(leaders: readonly string[]): string | undefined;
   /** The validators that the header proves present, whoever proposes. */

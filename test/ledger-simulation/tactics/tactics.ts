@@ -4,7 +4,7 @@ import { delegate, exhaustEntries, flee, skim } from './delegation.ts';
 import { abandonedBranch, doubleSign, outlastCover } from './evidence.ts';
 import { floodBatches, floodExpired, floodVotes, probe, restart } from './floods.ts';
 import { errands, payroll, petition, profiles } from './goals.ts';
-import { grind } from './grind.ts';
+import { grind, hideLock } from './grind.ts';
 import { churn, govern, newcomers, outage, relays, transfers } from './honest.ts';
 import { stealKeys } from './listed-keys.ts';
 import { buyVotes, ignoreOutage } from './outsider.ts';
@@ -40,6 +40,7 @@ export const TACTICS = {
   probe: [probe, 'fills the mempool again after a flood, and that of a new node for comparison'],
   withhold: [withhold, 'lets some or all of its rounds time out'],
   grind: [grind, "withholds an epoch's last blocks to choose the best seed"],
+  'hide-lock': [hideLock, "like grind, but from version 6 it also sees an honest leader's beacon before it chooses"],
   abstain: [abstain, 'stops voting for a while'],
   'omit-votes': [omitVotes, "leaves out its victims' votes, and hides its blocks from them"],
   'steal-keys': [stealKeys, 'stakes listed keys of others'],

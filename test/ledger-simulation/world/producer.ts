@@ -37,7 +37,8 @@ export class Producer {
     const { chain, voters, state: before } = world;
     const { height, election } = chain;
     await this.#mempool.admit(this.#tactics);
-    const leaders = world.leadersAt(height);
+    const hidesLocks = this.#tactics.some((tactic) => tactic.hidesLocks);
+    const leaders = world.leadersAt(height, hidesLocks);
     const round = this.#decidingRound(leaders);
     while (height % SAMPLED_EVERY === 0n && leaders.length < SAMPLED_ROUNDS) {
       leaders.push(chain.leader(election, height, leaders.length));
@@ -72,7 +73,8 @@ export class Producer {
 
   #decidingRound(leaders: readonly string[]): number {
     const world = this.#world;
-    expect(isHonestAndRunning(world, leaders.at(-1)!), 'halt', () => `no honest leader runs in ${MAX_ROUNDS} rounds`);
+    const hasHonest = leaders.some((leader) => isHonestAndRunning(world, leader));
+    expect(hasHonest, 'halt', () => `no honest leader runs in ${MAX_ROUNDS} rounds`);
     const running = leaders.filter((leader) => !world.dead.has(leader));
     let proposer = running[0]!;
     if (running.length > 1) for (const tactic of this.#tactics) proposer = tactic.chooseProposer?.(running) ?? proposer;

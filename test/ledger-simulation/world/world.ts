@@ -1,6 +1,7 @@
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import { ACTOR_VALIDATOR } from '../../../actors/pocket/chain/state/actor.ts';
 import type { UnbondingEntry } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
 import { shareValue } from '../../../actors/pocket/chain/state/delegation/shares.ts';
@@ -144,11 +145,22 @@ export class World implements Truth {
     return this.hostile.has(this.chain.leader(election, height, 0));
   }
 
-  /** The leaders of a height, up to the first that the adversary cannot get past: an honest one that is running. */
-  leadersAt(height: bigint): string[] {
+  /** Rule V16. As the leader of a round 0 with two phases, the adversary can lock one honest validator on its block. */
+  canHideLock(election: Election, height: bigint): boolean {
+    return hasRule(this.chain.rules.version, 'twoPhases') && this.hasTurn(election, height);
+  }
+
+  /**
+   * The leaders of a height whose block can be decided. The adversary cannot get past an honest one that is running,
+   * except with a hidden lock. It gets past one then, and by rule V17 the next proposes the locked block again.
+   */
+  leadersAt(height: bigint, hidesLocks = false): string[] {
     const leaders: string[] = [];
-    do leaders.push(this.chain.leader(this.chain.election, height, leaders.length));
+    const next = (): string => this.chain.leader(this.chain.election, height, leaders.length);
+    do leaders.push(next());
     while (!isHonestAndRunning(this, leaders.at(-1)!) && leaders.length < MAX_ROUNDS);
+    if (hidesLocks && this.canHideLock(this.chain.election, height))
+      while (!isHonestAndRunning(this, next()) && leaders.length < MAX_ROUNDS) leaders.push(next());
     return leaders;
   }
 
