@@ -3,10 +3,7 @@ import { readFileSync } from 'node:fs';
 
 const readPatch = (name) => readFileSync(new URL(`../../patches/${name}.patch`, import.meta.url), 'utf8');
 
-export const PATCHES = [
-  { filter: /[\\/]postgres[\\/]src[\\/]connection\.js$/, patch: readPatch('postgres') },
-  { filter: /[\\/]protobuf[\\/]dist[\\/]esm[\\/]codegenv2[\\/]boot\.js$/, patch: readPatch('protobuf') },
-];
+export const PATCHES = [{ filter: /[\\/]postgres[\\/]src[\\/]connection\.js$/, patch: readPatch('postgres') }];
 
 export const patchedPackages = {
   name: 'patched-packages',
