@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { getDefaultHighWaterMark } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
+import { LIMIT_MS, until } from '../../../../../test/support/command.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
 
 const databases = await suiteDatabases();
@@ -35,4 +38,16 @@ test('a statement that fails changes no other result of its connection', async (
     const results = await Promise.all([echo(1), fail().catch(() => 'failed'), echo(2), echo(3)]);
     assert.deepEqual(results, [[[1]], 'failed', [[2]], [[3]]]);
   }
+});
+
+test('a connection answers after a COPY whose last row filled the stream', { timeout: LIMIT_MS }, async (t) => {
+  const sql = databases.connect();
+  t.after(() => sql.end({ timeout: 0 }));
+  const fullBytes = getDefaultHighWaterMark(false);
+  // The server sends a short last row together with the end of the COPY.
+  const rows = `select repeat('x', n) from unnest(array[${fullBytes - 1_000}, 4000]) n`;
+  const stream = await sql.unsafe(`copy (${rows}) to stdout`).readable();
+  await until('the stream is full', () => stream.readableLength >= fullBytes);
+  assert.equal((await text(stream)).split('\n').length, 3);
+  assert.deepEqual([...(await sql`select 1`.values())], [[1]]);
 });

@@ -71,8 +71,6 @@ export async function copyOut(
     stream.on('error', () => undefined);
     throw new AbandonedStatement(error);
   }
-  // postgres.js pauses its socket while the stream is full, and leaves it paused if the last row came just then.
-  stream._read(0);
   await consume(Buffer.concat(parts));
 }
 

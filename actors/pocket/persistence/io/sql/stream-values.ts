@@ -24,6 +24,4 @@ export async function streamValues(tx: Transaction, query: string, consume: (val
     }
   });
   await finished(stream);
-  // As in `copyOut`, the socket may have been left paused.
-  stream._read(0);
 }
