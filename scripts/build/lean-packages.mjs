@@ -1,5 +1,3 @@
-import { join } from 'node:path';
-
 /**
  * Replaces the main files of some packages with only the exports that we use. Otherwise every thread would load fifty
  * locales, proxy agents and more at start-up. Importing a name that is not listed here fails the build.
@@ -31,15 +29,11 @@ export const leanPackages = {
       const usual = await resolve(path, { kind, resolveDir, pluginData: 'usual' });
       return { ...usual, path: usual.path.replace(/(@opentelemetry.[\w-]+.build.)src/, '$1esm') };
     });
-    // Fastify loads these for HTTP/2 and for Swagger's YAML output, which we do not use. Others get the real modules.
-    onResolve({ filter: /^(node:http2|yaml)$/ }, ({ path, importer }) =>
-      /node_modules.@?fastify/.test(importer) ? { path, namespace: 'empty' } : undefined,
+    // Fastify's Swagger plugin loads this for YAML output, which we do not use. Our own imports get the real package.
+    onResolve({ filter: /^yaml$/ }, ({ path, importer }) =>
+      /node_modules.@fastify/.test(importer) ? { path, namespace: 'empty' } : undefined,
     );
     onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
-    // The formatter of jsonc-parser fills a table of 270 kB when it is loaded. This leaves it out unless it is used.
-    onResolve({ filter: /^\.\/impl\/(format|edit)$/ }, ({ path, resolveDir }) =>
-      resolveDir.includes('jsonc-parser') ? { path: join(resolveDir, `${path}.js`), sideEffects: false } : undefined,
-    );
     // Fastify loads its default compilers, with Ajv, although rpc sets its own.
     onLoad({ filter: /[\\/]@fastify[\\/](ajv|fast-json-stringify)-compiler[\\/]index\.js$/ }, () => ({
       contents: "module.exports = () => () => { throw new Error('the default schema compilers are not bundled'); };",
