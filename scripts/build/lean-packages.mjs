@@ -20,6 +20,23 @@ const NEEDED = [
   [/[\\/]light-my-request[\\/]index\.js$/, {}],
 ];
 
+/** Fastify loads its default compilers, with Ajv, although rpc sets its own. */
+const COMPILERS = [
+  /[\\/]@fastify[\\/]ajv-compiler[\\/]index\.js$/,
+  /[\\/]@fastify[\\/]fast-json-stringify-compiler[\\/]index\.js$/,
+];
+const NO_COMPILER =
+  "module.exports = () => () => { throw new Error('the default schema compilers are not bundled'); };";
+
+/** For each rewrite, an input that shows that it has applied. The build fails if the threads lack one. */
+export const LEAN_INPUTS = [
+  ...NEEDED.map(([filter]) => filter),
+  ...COMPILERS,
+  /\/@opentelemetry\/otlp-transformer\/build\/esm\//,
+  /^empty:yaml$/,
+  /^required:node:http$/,
+];
+
 export const leanPackages = {
   name: 'lean-packages',
   setup({ onResolve, onLoad, resolve }) {
@@ -34,10 +51,7 @@ export const leanPackages = {
       /node_modules.@fastify/.test(importer) ? { path, namespace: 'empty' } : undefined,
     );
     onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
-    // Fastify loads its default compilers, with Ajv, although rpc sets its own.
-    onLoad({ filter: /[\\/]@fastify[\\/](ajv|fast-json-stringify)-compiler[\\/]index\.js$/ }, () => ({
-      contents: "module.exports = () => () => { throw new Error('the default schema compilers are not bundled'); };",
-    }));
+    for (const filter of COMPILERS) onLoad({ filter }, () => ({ contents: NO_COMPILER }));
     // Importing node:http into an ES module reads all its exports. Its WebSocket loads Node's fetch, TLS and HTTP/2.
     onResolve({ filter: /^node:http$/ }, ({ path, kind }) =>
       kind === 'import-statement' ? { path, namespace: 'required' } : undefined,

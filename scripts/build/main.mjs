@@ -19,6 +19,7 @@ import { findDeclarations } from './declarations.mjs';
 import { licences } from './licences.mjs';
 import { checkNamedFiles } from './named-files.mjs';
 import { newestMs } from './newest.mjs';
+import { checkRewrittenInputs } from './rewritten-inputs.mjs';
 import { sbom } from './sbom.mjs';
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
@@ -64,6 +65,7 @@ const BUILD = {
       kernels.then(() => bundlePage(dist)),
       compile('tsconfig.types.json'),
     ]);
+    checkRewrittenInputs(threads);
     checkNamedFiles(root, join(dist, 'threads'));
     // Earlier releases have the library at this path.
     writeFileSync(join(dist, 'threads', 'client.js'), "export * from '../client/index.js';\n");

@@ -123,6 +123,15 @@ process.report.getReport = () => ({ header: { glibcVersionRuntime: '${glibc}' } 
     assert.throws(() => applyPatch('a\n', 'Reason\n'), /no hunks/);
   });
 
+  it('fails for a rewrite or a patch that matches no file', async () => {
+    const { checkRewrittenInputs } = await script('rewritten-inputs.mjs');
+    const inputs = { 'node_modules/undici/index.js': {}, 'node_modules/postgres/lib/connection.js': {} };
+    assert.throws(
+      () => checkRewrittenInputs([{ inputs }]),
+      ({ message }: Error) => /zod.*postgres/s.test(message) && !message.includes('undici'),
+    );
+  });
+
   it('fails for a bundled package without a licence text', async () => {
     const { licences } = await script('licences.mjs');
     const root = write('unlicensed', {
