@@ -45,3 +45,47 @@ for (const NODE_OPTIONS of ['', '--expose-gc --max-old-space-size=48']) {
     assert.match(reason, /in its heap, more than the 128 MiB that maxHeapMb allows/);
   });
 }
+
+/** Prints what a new thread sees before and after the process becomes a node. */
+const NODE = `
+import { once } from 'node:events';
+import { getHeapStatistics } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { isMainThread, parentPort, Worker } from 'node:worker_threads';
+import { adoptNodeFlags } from '${new URL(`./v8-flags${EXTENSION}`, import.meta.url)}';
+
+const usedBytes = () => getHeapStatistics().used_heap_size;
+
+/** The ratio of the heap's sizes around a collection. Symbols begin in the old generation, so only a full one frees them. */
+function measureGrowth() {
+  globalThis.live = Array.from({ length: 16 }, () => new Array(2 ** 17).fill(0));
+  for (let collections = 0; ; ) {
+    const before = usedBytes();
+    for (let i = 0; i < 10_000; i++) globalThis.garbage = Symbol();
+    // The first limit does not depend on the live size.
+    if (usedBytes() < before - 4e6 && ++collections === 2) return before / usedBytes();
+  }
+}
+
+async function observeThread() {
+  const resourceLimits = { maxOldGenerationSizeMb: 256, maxYoungGenerationSizeMb: 4 };
+  return (await once(new Worker(new URL(import.meta.url), { resourceLimits }), 'message'))[0];
+}
+
+if (isMainThread) {
+  const before = await observeThread();
+  adoptNodeFlags();
+  console.log(JSON.stringify([before, await observeThread()]));
+} else parentPort.postMessage({ doubles: measureGrowth() > 2, gc: runInNewContext('typeof gc') });`;
+
+test("a node's threads let their heaps double between collections, and can force one", async () => {
+  const file = join(temporaryDirectory(), 'main.mjs');
+  writeFileSync(file, NODE);
+  // A collection in the background would end later on a busy machine.
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, ['--no-incremental-marking', file]);
+  assert.equal(stderr, '', 'V8 knows every flag');
+  assert.deepEqual(JSON.parse(stdout), [
+    { doubles: false, gc: 'undefined' },
+    { doubles: true, gc: 'function' },
+  ]);
+});

@@ -6,40 +6,30 @@ import { setFlagsFromString } from 'node:v8';
 import { isMainThread } from 'node:worker_threads';
 
 /**
- * The flags of a node between starts. An old generation grows by 150% before it is collected: actor heaps are small, and
- * V8 also counts the frames and buffers that they hold, so by default it would collect every other second. This relies on
- * the launcher's single malloc arena, which reuses the memory of collected buffers. `gc` is for actor/vitals/collector.ts.
+ * An old generation grows by 150% before it is collected: actor heaps are small, and V8 also counts the frames and
+ * buffers that they hold, so by default it would collect every other second. This relies on the launcher's single malloc
+ * arena, which reuses the memory of collected buffers. `gc` is for actor/vitals/collector.ts.
  */
-const NODE_RUNNING = '--heap-growing-percent=150 --expose-gc';
-/** V8's defaults. With any others, Node.js cannot use the code cache of its own modules, and a start takes 50% longer. */
-const NODE_STARTING = '--heap-growing-percent=0 --no-expose-gc';
+const NODE_FLAGS = '--heap-growing-percent=150 --expose-gc';
 /** A heap size for the process would replace the limit of every new thread. */
 const NO_HEAP_SIZE = '--max-old-space-size=0 --max-heap-size=0';
 
 let isNode = false;
-/** The calls of `whileStarting`, and of `suspendHeapSize`, that are in progress. */
-let starts = 0;
+/** The calls of `suspendHeapSize` that are in progress. */
 let suspensions = 0;
 
 function setFlags(flags: string): void {
   if (isMainThread) setFlagsFromString(flags);
 }
 
-/** Declares that this process is a node, before its first actor starts. Any other program keeps its own flags. */
+/**
+ * Declares that this process is a node, before its first actor starts. Any other program keeps its own flags.
+ * The flags never change again, because Node.js calls a change unpredictable while threads run. The price is that
+ * Node.js cannot use the code cache of its own modules, which costs each thread a few milliseconds.
+ */
 export function adoptNodeFlags(): void {
   isNode = true;
-  setFlags(NO_HEAP_SIZE);
-}
-
-/** Keeps a node's flags at their defaults during `start`, which must include reading and writing the code cache. */
-export async function whileStarting<T>(start: () => Promise<T>): Promise<T> {
-  if (!isNode) return start();
-  if (starts++ === 0) setFlags(NODE_STARTING);
-  try {
-    return await start();
-  } finally {
-    if (--starts === 0) setFlags(NODE_RUNNING);
-  }
+  setFlags(`${NO_HEAP_SIZE} ${NODE_FLAGS}`);
 }
 
 /**

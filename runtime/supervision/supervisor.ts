@@ -1,6 +1,5 @@
 import { CodedError, toErrorRecord } from '../errors.ts';
 import type { LogLevel } from '../logging/logging.ts';
-import { whileStarting } from '../v8-flags.ts';
 import { type Child, detach, markRunning, statusOf } from './child.ts';
 import type { ActorStatus, Fault } from './child-spec.ts';
 import { ConnectionManager } from './connections.ts';
@@ -283,7 +282,7 @@ export class Supervisor {
     });
     try {
       await Promise.race([Promise.all(children.map(({ ended }) => ended)), interrupted]);
-      await Promise.race([whileStarting(() => this.#startAll(children).then(last)), interrupted]);
+      await Promise.race([this.#startAll(children).then(last), interrupted]);
     } catch (error) {
       await Promise.all(children.map((child) => this.#detach(child)?.terminate()));
       throw error;
@@ -503,8 +502,7 @@ export class Supervisor {
     try {
       await this.#bringUp([group], members, async (incarnations) => {
         for (const incarnation of incarnations) incarnation.child.phase = 'readying';
-        // A thread writes its code cache when it is ready.
-        void whileStarting(() => this.#getReady(incarnations));
+        void this.#getReady(incarnations);
       });
     } catch (error) {
       if (this.#stopping) return;

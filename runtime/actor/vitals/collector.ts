@@ -123,7 +123,7 @@ type Gc = (options?: object) => void;
 let exposedGc: Gc | undefined;
 let session: Session | undefined;
 
-/** A new context has `gc` while `--expose-gc` is set, as it is in a node between starts (v8-flags.ts). */
+/** A new context has `gc` while `--expose-gc` is set, as it is in a node (v8-flags.ts). */
 export function findExposedGc(): Gc | undefined {
   exposedGc ??= runInNewContext('globalThis.gc');
   return exposedGc;
