@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 /** For each connection, the responses that still wait behind another. */
 const queues = new WeakMap<Socket, Set<ServerResponse>>();
 
-/** Makes a pipelined response emit `close` if its connection ends before its turn. Node.js would leave it open. */
+/** Makes a pipelined response emit `close` if its connection ends before its turn. Node.js 20 would leave it open. */
 export function closeWithConnection(response: ServerResponse): void {
   if (response.socket !== null) return;
   const { socket } = response.req;
@@ -16,8 +16,10 @@ export function closeWithConnection(response: ServerResponse): void {
 function watch(socket: Socket): Set<ServerResponse> {
   const queue = new Set<ServerResponse>();
   queues.set(socket, queue);
-  socket.once('close', () => {
+  const closeQueued = (): void => {
     for (const response of queue) response.emit('close');
-  });
+  };
+  // Node.js 26 closes them itself, in a tick that it has queued before this one.
+  socket.once('close', () => process.nextTick(closeQueued));
   return queue;
 }

@@ -86,7 +86,7 @@ test('a pipelined response that never had its turn is released with its connecti
   await requests.next();
   const [, waiting] = (await requests.next()).value;
   const onClose = t.mock.fn();
-  waiting.once('close', onClose);
+  waiting.on('close', onClose);
   client.destroy();
   await released;
   assert.equal(onClose.mock.callCount(), 1);
