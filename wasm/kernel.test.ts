@@ -10,7 +10,7 @@ import { hasCode, isTrap } from '../runtime/errors.ts';
 import { toHex } from './bytes.ts';
 import { HashKernel } from './hash/kernel.ts';
 import { sha256Batch } from './hash/sha256-batch.ts';
-import { readModule, sharedAs, shareKernels, vectorBuild } from './kernel.ts';
+import { instantiateKernel, readModule, sharedAs, shareKernels, vectorBuild } from './kernel.ts';
 
 const expected = (message: Uint8Array): string => createHash('sha256').update(message).digest('hex');
 
@@ -102,6 +102,10 @@ test('a thread started later uses the module compiled here', async () => {
   const [shared] = await once(worker, 'message');
   assert.equal(shared, true);
   await worker.terminate();
+});
+
+test('every supported Node.js compiles the build with relaxed SIMD', () => {
+  assert.ok(instantiateKernel('ed25519', 'relaxed').memory instanceof WebAssembly.Memory);
 });
 
 test('the code cache of Node still matches the V8 flags after the kernels are loaded', () => {

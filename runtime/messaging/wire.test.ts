@@ -124,6 +124,12 @@ test('an encoded frame owns its buffer, so that it can be transferred', () => {
   assert.equal(bytes.byteLength, bytes.buffer.byteLength);
 });
 
+test('a large frame is packed straight into its own buffer', () => {
+  const [sender] = codecs();
+  const bytes = sender.encode(frame([new Uint8Array(60_000)]));
+  assert.ok(bytes.byteLength < bytes.buffer.byteLength, 'a copy would have no spare room');
+});
+
 test('frames of any size can be transferred, carry nothing else, and leave the results of other encoders intact', () => {
   const [sender, receiver] = codecs();
   const message = fc.tuple(fc.nat(60_000), fc.nat(6_000), fc.boolean());

@@ -50,6 +50,17 @@ describe('bin/potoroo', () => {
     }
   });
 
+  it("sets variables that glibc's allocator still reads", (t) => {
+    const { sharedObjects } = process.report.getReport() as { sharedObjects: string[] };
+    const loader = sharedObjects.find((path) => path.includes('/ld-linux'));
+    const listed = loader && spawnSync(loader, ['--list-tunables'], { env: MALLOC_SETTINGS, encoding: 'utf8' }).stdout;
+    if (!listed) return t.skip('glibc 2.33 and later only');
+    for (const [variable, value] of Object.entries(MALLOC_SETTINGS)) {
+      const tunable = variable.replace(/^MALLOC_|_$/g, '').toLowerCase();
+      assert.match(listed, new RegExp(`^glibc.malloc.${tunable}: 0x${Number(value).toString(16)} `, 'm'));
+    }
+  });
+
   it('names an address-space limit', { skip: process.platform !== 'linux' }, () => {
     const network = ['localnet', '--validators', '1', '--no-relays', '--blocks', '1', '--dir', join(directory, 'net')];
     const limited = ['-c', 'ulimit -v 50000000; exec "$@"', 'sh', process.execPath, POTOROO, ...network];
