@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
+import { Socket } from 'node:net';
 import { getDefaultHighWaterMark } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { LIMIT_MS, until } from '../../../../../test/support/command.ts';
+import { until } from '../../../../../test/support/command.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
 
 const databases = await suiteDatabases();
@@ -40,14 +41,19 @@ test('a statement that fails changes no other result of its connection', async (
   }
 });
 
-test('a connection answers after a COPY whose last row filled the stream', { timeout: LIMIT_MS }, async (t) => {
+test('a connection answers after a COPY whose last row filled the stream', async (t) => {
   const sql = databases.connect();
-  t.after(() => sql.end({ timeout: 0 }));
+  await sql`select 1`;
+  const pauses = t.mock.method(Socket.prototype, 'pause').mock;
   const fullBytes = getDefaultHighWaterMark(false);
   // The server sends a short last row together with the end of the COPY.
   const rows = `select repeat('x', n) from unnest(array[${fullBytes - 1_000}, 4000]) n`;
   const stream = await sql.unsafe(`copy (${rows}) to stdout`).readable();
   await until('the stream is full', () => stream.readableLength >= fullBytes);
+  const socket = pauses.calls.at(-1)!.this as Socket;
+  // A paused connection could not even be closed.
+  t.after(() => socket.resume());
   assert.equal((await text(stream)).split('\n').length, 3);
+  assert.equal(socket.isPaused(), false);
   assert.deepEqual([...(await sql`select 1`.values())], [[1]]);
 });
