@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
+import { invariant } from '../../../../runtime/errors.ts';
 import { attempt } from '../../../../runtime/util/attempt.ts';
 import { listTxHashes, MAX_HASH_BLOCKS } from '../../api/routes/blocks.ts';
 import { BINARY_TYPE } from '../../api/routes/route.ts';
@@ -39,7 +40,8 @@ export class FastPath {
 
   /** It serves the routes that are registered afterwards. */
   static install(app: FastifyInstance, options: FastPathOptions): void {
-    const [fastify] = app.server.listeners('request') as [RequestListener];
+    const fastify = app.routing;
+    invariant(app.server.listeners('request').includes(fastify), "Fastify's router listens for requests");
     const path = new FastPath(options, fastify);
     app.server.off('request', fastify).on('request', (request, response) => path.#route(request, response));
     app.addHook('onRoute', ({ url, config }) => {
