@@ -10,7 +10,7 @@ import { forwardedLog } from '../logging/log-forwarder.ts';
 import { createLog, logTo } from '../logging/logging.ts';
 import type { Notice, WorkerControl, WorkerStart } from './control.ts';
 import { createControl, type Load, type Thread } from './serve-control.ts';
-import { Collector, compactAfterStart } from './vitals/collector.ts';
+import { Collector } from './vitals/collector.ts';
 import { FlightRecorder } from './vitals/flight-recorder.ts';
 import { recordFlushes } from './vitals/flushes.ts';
 import { threadCpuSeconds } from './vitals/host-metrics.ts';
@@ -40,10 +40,7 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
     delay: new LoopDelay(),
     clock: systemClock,
     load,
-    started() {
-      started();
-      compactAfterStart();
-    },
+    started,
     notify,
     crash,
     host: undefined,
