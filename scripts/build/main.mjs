@@ -19,7 +19,6 @@ import { findDeclarations } from './declarations.mjs';
 import { licences } from './licences.mjs';
 import { checkNamedFiles } from './named-files.mjs';
 import { newestMs } from './newest.mjs';
-import { checkRewrittenInputs } from './rewritten-inputs.mjs';
 import { sbom } from './sbom.mjs';
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
@@ -57,6 +56,7 @@ const BUILD = {
     const { bundleClient } = await import('./client.mjs');
     const { buildKernels } = await import('./kernels.mjs');
     const { bundlePage } = await import('./page.mjs');
+    const { checkRewrittenInputs } = await import('./rewritten-inputs.mjs');
     rmSync(types, { recursive: true, force: true });
     const kernels = buildKernels();
     const [threads, client, page] = await Promise.all([
