@@ -56,6 +56,7 @@ const BUILD = {
     const { bundleClient } = await import('./client.mjs');
     const { buildKernels } = await import('./kernels.mjs');
     const { bundlePage } = await import('./page.mjs');
+    const { checkRewrittenInputs } = await import('./rewritten-inputs.mjs');
     rmSync(types, { recursive: true, force: true });
     const kernels = buildKernels();
     const [threads, client, page] = await Promise.all([
@@ -64,6 +65,7 @@ const BUILD = {
       kernels.then(() => bundlePage(dist)),
       compile('tsconfig.types.json'),
     ]);
+    checkRewrittenInputs(threads);
     checkNamedFiles(root, join(dist, 'threads'));
     // Earlier releases have the library at this path.
     writeFileSync(join(dist, 'threads', 'client.js'), "export * from '../client/index.js';\n");
