@@ -44,6 +44,8 @@ export type Invariant =
   | 'rejoin'
   /** A chain resumes within a few rounds of having a quorum. */
   | 'resume'
+  /** A transfer that waits with a connected quorum is committed within a few rounds, whatever the empty interval. */
+  | 'latency'
   /** Every validator that can be dialled is connected, and no full node loses its slot. */
   | 'connections'
   /** A transfer reaches every validator, and crosses its links about twice at most. */

@@ -5,6 +5,9 @@ import { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts
 import { type BrokenRules, type BrokenRulesName, brokenRules } from './broken-rules.ts';
 import { ALL_FAULTS, addCounts, type Fault, type FaultCounts } from './faults/faults.ts';
 import { FaultInjector } from './faults/injector.ts';
+import { drawLongIntervalMs } from './idle/empty-interval.ts';
+import { createIdleWorld } from './idle/idle-world.ts';
+import { runWake } from './idle/wake.ts';
 import { Violation } from './invariants.ts';
 import { type Membership, modelKeys, realKeys } from './node/keys.ts';
 import type { Protocol } from './node/protocol.ts';
@@ -33,7 +36,7 @@ const WAN_SHARE = 0.25;
 /** The share of runs in which the fault `batches` happens. */
 const BATCHES_SHARE = 0.5;
 /** Among other faults, only every nth seed has these. A life costs as much CPU time as several ordinary runs. */
-const RECOVERY_EVERY = { life: 20, join: 4 };
+const RECOVERY_EVERY = { life: 20, join: 4, wake: 2 };
 /** One continent, the whole world, and a mix of nearby and distant nodes. */
 const WAN_RTTS_MS: readonly Range[] = [
   [20, 100],
@@ -135,8 +138,10 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
 function simulateMesh(drawn: Drawn, broken: BrokenRules | null): Outcome {
   const { seed, nodes, faultsMs, real } = drawn;
   const own = RandomSource.of(seed, 'scenario');
+  const longIntervalMs = drawLongIntervalMs(seed, drawn.faults);
   const settings = {
     ...drawSettings(own),
+    ...(longIntervalMs && { emptyBlockIntervalMs: longIntervalMs }),
     ...(drawn.election && { election: drawn.election }),
     // Twice the padding leaves room for the framing of its transactions.
     maxBlockBytes: TEST_SETTINGS.maxBlockBytes + 2_000 * drawn.blockKb,
@@ -158,10 +163,12 @@ function simulateMesh(drawn: Drawn, broken: BrokenRules | null): Outcome {
     const injector = new FaultInjector(world, seed, faults, faultsMs, coalition);
     world.run(faultsMs);
     injector.end();
+    if (longIntervalMs) world.mempools.fill();
     recover(world);
     // With a broken rule, honest nodes forward invalid data and are rightly accused.
     if (!broken) checkAccusations(world);
     addCounts(counts, injector.counts);
+    if (longIntervalMs) addCounts(counts, { idle: 1 });
     if (wideArea) addCounts(counts, { wan: 1 });
     if (world.gossip) addCounts(counts, { batches: world.gossip.links.outcomes.requested });
     if (protocol.upgrade && world.checker.height > protocol.upgrade.height) addCounts(counts, { upgrade: 1 });
@@ -175,15 +182,16 @@ function simulateMesh(drawn: Drawn, broken: BrokenRules | null): Outcome {
 /** These faults have nodes of their own, whose blocks and traffic are not part of the outcome. */
 function simulateRecovery(drawn: Drawn): FaultCounts {
   const { seed, faults, protocolVersion } = drawn;
-  const kinds = faults.filter((fault) => fault === 'life' || fault === 'join');
+  const kinds = faults.filter((fault) => fault === 'life' || fault === 'join' || fault === 'wake');
   const due = kinds.filter((kind) => kinds.length === faults.length || seed % RECOVERY_EVERY[kind] === 0);
   for (const kind of due) {
-    const world = new LifeWorld(seed, protocolVersion);
+    const world = kind === 'wake' ? createIdleWorld(seed, protocolVersion) : new LifeWorld(seed, protocolVersion);
     const beganMs = world.nowMs;
     try {
       // On the world's timeline, a core that throws is reported as a violation.
       if (kind === 'join') world.after(0, () => runJoin(seed, world.trace));
-      else runLife(world);
+      else if (world instanceof LifeWorld) runLife(world);
+      else runWake(world.start(), RandomSource.of(seed, 'wake'), world.nodes);
       world.run(0);
     } catch (error) {
       if (error instanceof Violation) throw new FailedRun(drawn, error, world, beganMs);

@@ -19,6 +19,7 @@ export const FAULTS = {
   load: 'blocks are full, and take each machine its own time to build and execute',
   trouble: 'actors respond with unexpected errors',
   validators: 'validators join and leave',
+  idle: 'the empty interval is up to an hour, so blocks depend on transactions',
   upgrade: 'the chain starts at an earlier protocol version, from 2 on, and switches within its first blocks',
   mixed:
     'some validators broadcast every NEWROUND, vote only to leaders, and get whole proposals or no previews, as earlier releases do',
@@ -34,6 +35,7 @@ export const FAULTS = {
   twins: 'byzantine: two honest instances share one key, each with its own disk',
   life: 'recovery: a further, honest network has passing troubles over a long life',
   join: 'recovery: a further node joins from a snapshot, whose peers are now and then wrong, slow, silent or gone',
+  wake: 'recovery: a further, idle network with unequal stakes gets a transfer, and its leader freezes or restarts',
   pause: 'topology: a validator or its sentries freeze',
   outage: 'topology: a validator or its sentries are down, for up to hours',
   signer: 'topology: a signer refuses every message, and is repaired',
@@ -59,6 +61,7 @@ export const TOPOLOGY_FAULTS: readonly Fault[] = [
   'power',
   'slow-disk',
   'trouble',
+  'idle',
   ...INCIDENTS,
 ];
 
@@ -68,9 +71,9 @@ export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {
   none: [],
   network: ['loss', 'delay', 'duplication', 'reordering', 'partition', 'links', 'one-way', 'wan', 'batches'],
   clocks: ['skew', 'drift'],
-  chain: ['validators', 'upgrade', 'mixed'],
+  chain: ['validators', 'idle', 'upgrade', 'mixed'],
   machines: ['crash', 'power', 'slow-disk', 'load', 'trouble'],
-  recovery: ['life', 'join'],
+  recovery: ['life', 'join', 'wake'],
   byzantine: [...(Object.keys(BEHAVIOURS) as BehaviourName[]), 'siege', 'twins'],
 };
 

@@ -283,6 +283,10 @@ export class SimulatedNode {
 
   /** @param from the peer that delivers it */
   receive(message: ConsensusMessage, from: Uint8Array) {
+    if (this.#backlog) {
+      this.#backlog.push(() => this.receive(message, from));
+      return;
+    }
     if (!this.state || isStale(this.state, message)) return;
     const isForLeader = message.type === MESSAGE_VOTE && message.step !== STEP_COMMIT;
     if (this.options.isOlderRelease && isForLeader && !isLeader(this.state) && !this.state.forwarding.wanted.size)

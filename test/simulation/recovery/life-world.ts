@@ -1,6 +1,7 @@
 import { modelKeys } from '../node/keys.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import { countTransfers, Processor, type WorkCosts } from '../node/processor.ts';
+import { failedRounds } from '../testing.ts';
 import { World } from '../world/world.ts';
 import { checkRecovery } from './checks.ts';
 
@@ -9,10 +10,11 @@ const EMPTY_INTERVAL_MS = 60_000;
 /** Enough for the blocks of any trouble. */
 const PATIENCE_MS = 1_200_000;
 
-/** The means over some blocks. */
+/** The means over some blocks, and the rounds that failed in all of them. */
 export interface Pace {
   readonly intervalMs: number;
   readonly transfers: number;
+  readonly failedRounds: number;
 }
 
 /** Four honest validators and a full node, with the product's timeouts. Healthy, they fill their blocks in time. */
@@ -51,6 +53,7 @@ export class LifeWorld extends World {
     checkRecovery(isDone, `block ${from + blocks} is not committed within ${withinMs} ms`);
     const added = this.nodes.find(({ height }) => height >= from + blocks)!.disk.committed.slice(from);
     const transfers = added.reduce((sum, { bytes }) => sum + countTransfers(bytes), 0);
-    return { intervalMs: Math.round((this.nowMs - beganMs) / blocks), transfers: Math.round(transfers / blocks) };
+    const intervalMs = Math.round((this.nowMs - beganMs) / blocks);
+    return { intervalMs, transfers: Math.round(transfers / blocks), failedRounds: failedRounds(added) };
   }
 }

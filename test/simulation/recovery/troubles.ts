@@ -32,12 +32,13 @@ function overloadMachines(world: LifeWorld) {
   world.setLoad(true);
 }
 
-/** Smaller blocks would be no quicker, so blocks must stay large. */
+/** Smaller blocks would be no quicker, so blocks must stay large, and the timeout must grow to fit them. */
 export function delayBlocks(world: LifeWorld, blockMs = world.random.between(400, 2_000)) {
   const { nodes, costs } = world;
   for (const { processor } of nodes) processor!.costs = { ...costs, blockMs };
   world.advance(16);
-  const { transfers } = world.advance(8);
+  const { transfers, failedRounds } = world.advance(8);
+  checkRecovery(failedRounds === 0, `a fixed delay of ${blockMs} ms still fails ${failedRounds} rounds in 8 blocks`);
   checkRecovery(transfers >= MAX_TRANSFERS / 2, `a fixed delay of ${blockMs} ms shrinks blocks to ${transfers}`);
   for (const { processor } of nodes) processor!.costs = costs;
 }

@@ -1,6 +1,6 @@
-import { firstLeader } from '../../../actors/pocket/consensus/core/voting/schedule.ts';
 import { type Invariant, Violation } from '../invariants.ts';
 import type { SimulatedNode } from '../node/node.ts';
+import { sumTimeoutsMs } from '../world/round-timeouts.ts';
 import type { TopologyWorld } from './topology-world.ts';
 
 /** The bounds of a run with a topology. Each check advances the world, and throws a Violation. */
@@ -41,22 +41,18 @@ export function checkRejoin(world: TopologyWorld) {
 
 /** The next block comes within a few rounds of the lowest round in which another validator waits. */
 export function checkResume(world: TopologyWorld, repaired: SimulatedNode) {
-  const { checker, settings } = world;
+  const { checker } = world;
   const { height } = checker;
   const states = world.validators.flatMap(({ node }) => (node.state && node.height === height ? [node.state] : []));
   const waiting = states.filter((state) => state !== repaired.state);
   const first = Math.min(...(waiting.length > 0 ? waiting : states).map(({ view }) => view.round));
   const [state] = states;
-  let limitMs = RESUME_SLACK_MS;
-  for (let round = first, led = 0; state && led <= RESUME_ROUNDS; round++) {
-    if (world.nodesOf(firstLeader(state, state.height, round).address)[0]!.up) led++;
-    limitMs += Math.min(settings.timeoutCapMs, settings.timeoutMs * 1.5 ** round);
-  }
-  if (world.run(Math.ceil(limitMs), () => checker.height > height)) return;
+  const limitMs = RESUME_SLACK_MS + (state ? sumTimeoutsMs(world, state, first, RESUME_ROUNDS + 1) : 0);
+  if (world.run(limitMs, () => checker.height > height)) return;
   const rounds = states.map(({ view }) => view.round);
   throw new Violation(
     'resume',
-    `no block ${Math.round(limitMs)} ms after the repair in round ${first}; the rounds are ${[...new Set(rounds)]}`,
+    `no block ${limitMs} ms after the repair in round ${first}; the rounds are ${[...new Set(rounds)]}`,
   );
 }
 

@@ -1,6 +1,7 @@
 import type { GossipRole } from '../../../actors/pocket/p2p/core/gossip/routes.ts';
 import type { Link } from '../world/links.ts';
 import type { RandomSource } from '../world/random-source.ts';
+import { drawStakes } from '../world/stakes.ts';
 
 /** A full node dials until it has this many peers. */
 const FULL_NODE_PEERS = 8;
@@ -46,14 +47,6 @@ export function drawLayout(random: RandomSource, validators: number): Layout {
   const [one, other] = random.sample(others, random.pick([0, 0, 2]));
   sites.push(...drawFullNodes(random, listening, sites.length));
   return { stakes, sites, blocked: one === undefined || other === undefined ? [] : [[one, other]] };
-}
-
-/** Similar stakes, a long tail, or one validator that is a quorum alone. */
-function drawStakes(random: RandomSource, validators: number): bigint[] {
-  const exponent = random.pick([1, 3]);
-  const stakes = Array.from({ length: validators }, () => BigInt(random.between(2, 10) ** exponent));
-  if (random.happens(0.1)) stakes[0] = 10n * stakes.reduce((sum, stake) => sum + stake);
-  return stakes;
 }
 
 /** Up to three layers, each of which reaches only the one above it. */

@@ -2,6 +2,8 @@ import type { LeaderElection } from '../../../actors/pocket/chain/genesis/genesi
 import { Coalition } from '../byzantine/coalition.ts';
 import { addCounts, type Fault, type FaultCounts, INCIDENTS } from '../faults/faults.ts';
 import { FaultInjector } from '../faults/injector.ts';
+import { drawLongIntervalMs } from '../idle/empty-interval.ts';
+import { runWake } from '../idle/wake.ts';
 import { Violation } from '../invariants.ts';
 import { RandomSource } from '../world/random-source.ts';
 import type { Range, WideAreaProfile } from '../world/wide-area.ts';
@@ -44,15 +46,15 @@ export function drawValidatorCount(seed: number): number {
   return seed % LARGE_EVERY === 0 ? LARGE : RandomSource.of(seed, 'nodes').pick(SIZES);
 }
 
-/** The timeouts are the product's defaults, and blocks come every 500 ms as under load. */
-export function createTopology({ seed, nodes, election, protocolVersion }: TopologyScenario): TopologyWorld {
+/** The timeouts are the product's defaults, and blocks come every 500 ms: by the empty interval, or under load. */
+export function createTopology({ seed, nodes, faults, election, protocolVersion }: TopologyScenario): TopologyWorld {
   const random = RandomSource.of(seed, 'layout');
   const layout = drawLayout(random, nodes);
   const drawn = nodes <= SMALL && random.happens(0.15) ? 'sortition' : 'round_robin';
   return new TopologyWorld(
     layout,
     seed,
-    { emptyBlockIntervalMs: 500, election: election ?? drawn },
+    { emptyBlockIntervalMs: drawLongIntervalMs(seed, faults) ?? 500, election: election ?? drawn },
     { version: protocolVersion },
   );
 }
@@ -64,14 +66,17 @@ export function runTopology(
 ): FaultCounts {
   const random = RandomSource.of(seed, 'topology');
   const rttMs = random.pick(RTTS_MS);
+  const isIdle = drawLongIntervalMs(seed, faults) !== null;
+  if (isIdle) world.mempools.fill();
   warmUp(world.connect(seed, wideArea ?? { rttMs, kbitPerSecond: null }));
   checkCalm(world, random);
-  const counts: FaultCounts = {};
+  const counts: FaultCounts = isIdle ? { idle: 1 } : {};
   const kinds = INCIDENTS.filter((kind) => faults.includes(kind));
   if (faults.length > kinds.length && (kinds.length === 0 || (nodes <= SMALL && random.happens(0.3)))) {
     const injector = new FaultInjector(world, seed, new Set(faults), faultsMs, new Coalition());
     world.run(faultsMs);
     injector.end();
+    if (isIdle) world.mempools.fill();
     addCounts(counts, injector.counts);
     checkRejoin(world);
   }
@@ -79,6 +84,12 @@ export function runTopology(
     world.run(random.between(0, world.settings.blockIntervalMs));
     runIncident(world, drawIncident(world, random, kind));
     counts[kind] = 1;
+  }
+  if (isIdle && nodes <= SMALL) {
+    // Validator 0 connects the others.
+    const optional = world.validators.slice(1).map(({ node }) => node);
+    runWake(world, RandomSource.of(seed, 'wake'), optional);
+    counts.wake = 1;
   }
   return counts;
 }

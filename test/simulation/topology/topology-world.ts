@@ -73,6 +73,7 @@ export class TopologyWorld extends World {
 
   override started(node: SimulatedNode) {
     this.hosts[node.index]!.forgetReports();
+    this.mempools.onStarted(node);
     this.#settle();
   }
 

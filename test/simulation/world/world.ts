@@ -27,6 +27,7 @@ import { DEFAULT_PROTOCOL, type Protocol } from '../node/protocol.ts';
 import { safeSigner } from '../node/signer.ts';
 import { announceBlock } from './announcements.ts';
 import type { BatchGossip } from './batch-gossip.ts';
+import { Mempools } from './mempools.ts';
 import { Mesh } from './mesh.ts';
 import { Network } from './network.ts';
 import { RandomSource } from './random-source.ts';
@@ -47,6 +48,7 @@ export class World implements NodeEnvironment {
   readonly mesh: Mesh;
   readonly checker: InvariantChecker;
   readonly isAuthentic: NodeEnvironment['isAuthentic'];
+  readonly mempools = new Mempools(this);
   readonly trace = new Trace();
   readonly nodes: SimulatedNode[] = [];
   /** Inputs that the cores processed. */
@@ -246,6 +248,7 @@ export class World implements NodeEnvironment {
 
   started(node: SimulatedNode) {
     this.mesh.introduce(node);
+    this.mempools.onStarted(node);
     this.gossip?.links.restart(node);
     if (!this.network.wideArea || node.options.isOlderRelease) return;
     const isDistant = (other: SimulatedNode): boolean =>
@@ -274,6 +277,7 @@ export class World implements NodeEnvironment {
   committed(node: SimulatedNode, height: number) {
     this.trace.note(this.nowMs, node.name, `commits height ${height}`);
     this.checker.committed(node, height);
+    this.mempools.onCommitted(node, height);
     this.gossip?.links.onCommitted(node, node.disk.committed[height - 1]!.hash);
     announceBlock(this, node, BigInt(height));
   }
