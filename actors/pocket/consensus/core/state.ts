@@ -129,8 +129,12 @@ export interface View {
   /** Sortition results by sender. Null means that the sender was not selected as a candidate. */
   readonly drawn: Map<string, Candidate | null>;
   readonly enteredMs: number;
-  /** Since when a block is needed, because transactions wait or one was proposed. Otherwise null. */
+  /** Since when a block is needed, because one is wanted or was proposed. Otherwise null. */
   neededMs: number | null;
+  /** True while this validator leaves it to others to end the round before the empty interval does. */
+  isDeferring: boolean;
+  /** When the view timer was started. It has a meaning only in the phase `timed`. */
+  timedMs: number;
   /** When the commit QC of this view became known. Otherwise null. */
   decidedMs: number | null;
   phase: ViewPhase;
@@ -253,6 +257,8 @@ export interface State {
   /** When a block was last large enough to change those limits. */
   largeBlockMs: number;
   mempool: number;
+  /** When the mempool was last empty. It has a meaning only while transactions wait. */
+  mempoolEmptyMs: number;
   manual: boolean;
   readonly forwarding: ForwardingState;
 }

@@ -156,6 +156,7 @@ export function initialState(start: Start, nowMs: number): State {
     sharedBudget: null,
     largeBlockMs: nowMs,
     mempool,
+    mempoolEmptyMs: nowMs,
     manual,
     forwarding: newForwardingState(),
   };
@@ -180,6 +181,7 @@ function handle(s: State, input: Input) {
     case 'timer':
       return onTimer(s, input.timer, input.token);
     case 'mempool':
+      if (s.mempool === 0) s.mempoolEmptyMs = s.nowMs;
       s.mempool = input.transactions;
       return;
     case 'rebound':

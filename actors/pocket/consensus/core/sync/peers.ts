@@ -5,6 +5,7 @@ import type { SyncMetadata } from '../../../chain/sync/sync.ts';
 import { blockSources, otherValidators } from '../commit/blocks.ts';
 import type { FetchOutcome, SyncPeerRequest } from '../effect.ts';
 import { ask, emit, findPendingRequest, report, type State } from '../state.ts';
+import { GOSSIP_MS } from '../voting/schedule.ts';
 import { type PendingRequest, type SyncPeer, smoothed } from './state.ts';
 
 /** Concurrent requests per peer. With two, one response arrives while the next is being prepared. */
@@ -167,10 +168,16 @@ function limitPolls(s: State, due: readonly SyncPeer[]): readonly SyncPeer[] {
   return [...urgent, ...routine.slice(0, s.catchup ? MAX_METADATA_REQUESTS : 1)];
 }
 
-/** True if no height was decided for longer than a round should take. */
+/**
+ * Rule C12. True if no height was decided for longer than a round should take. The peers may have decided it without
+ * this node, and on an idle chain they send nothing more.
+ */
 export function isSilent(s: State, marginMs = 0): boolean {
-  const { timeoutMs, emptyBlockIntervalMs } = s.settings;
-  return s.nowMs - s.sync.enteredMs > 2 * timeoutMs + emptyBlockIntervalMs + marginMs;
+  const { timeoutMs, blockIntervalMs, emptyBlockIntervalMs } = s.settings;
+  const { enteredMs } = s.sync;
+  const neededMs = s.mempool > 0 ? Math.max(s.mempoolEmptyMs, enteredMs + blockIntervalMs) : Number.POSITIVE_INFINITY;
+  const dueMs = Math.min(neededMs + GOSSIP_MS, enteredMs + emptyBlockIntervalMs);
+  return s.nowMs - dueMs > 2 * timeoutMs + marginMs;
 }
 
 /** Polls this peer soon, because it referred to a height that cannot be verified yet. */

@@ -6,8 +6,13 @@ import {
   STEP_NEWROUND,
   STEP_PREPARE,
 } from '../../../chain/consensus/consensus.ts';
-import { isAboveFaultThreshold, nextValidatorSet, type Validator } from '../../../chain/consensus/validators.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import {
+  isAboveFaultThreshold,
+  nextValidatorSet,
+  powerOf,
+  type Validator,
+} from '../../../chain/consensus/validators.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
 import type { ViewCause } from '../effect.ts';
 import {
@@ -28,7 +33,14 @@ import { pruneCommitVotes, redirectCommitVote } from './late-votes.ts';
 import { buildLeaderTables } from './leader-tables.ts';
 import { updateBudgets } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
-import { expectedLeader, firstLeader, latestProposalMs, type ScheduleState } from './schedule.ts';
+import {
+  expectedLeader,
+  firstLeader,
+  isBlockWanted,
+  latestProposalMs,
+  proposalTimeMs,
+  type ScheduleState,
+} from './schedule.ts';
 
 /** Each round is 50% longer than the one before. */
 const TIMEOUT_GROWTH = 1.5;
@@ -47,6 +59,8 @@ export function newView(context: ScheduleState & Pick<State, 'height' | 'nowMs'>
     drawn: new Map(),
     enteredMs: nowMs,
     neededMs: null,
+    isDeferring: false,
+    timedMs: nowMs,
     decidedMs: null,
     phase: 'idle',
     isInStep: false,
@@ -179,29 +193,52 @@ function roundOfOthers(s: State): number | null {
 export function maybeStartViewTimer(s: State) {
   const { view } = s;
   if (view.phase !== 'gathering') return;
-  if (view.proposals.size === 0 && ![...view.ownMessages.values()].includes(null) && !hasQuorumEntered(s)) return;
+  const isRefused = [...view.ownMessages.values()].includes(null);
+  if (view.proposals.size === 0 && !isRefused && !s.rules.isQuorum(s.validators, enteredValidators(s))) return;
   view.phase = 'timed';
-  setTimer(s, 'view', viewTimeoutMs(s) - waitedForSilentLeaderMs(s));
+  const waitedMs = waitedForSilentLeaderMs(s);
+  view.timedMs = s.nowMs - waitedMs;
+  setTimer(s, 'view', viewTimeoutMs(s) - waitedMs);
 }
 
-/** Rule P11. Moves the end of the view when a block becomes needed, or is needed no longer. */
+/** Rules P11 and P13. Moves the end of the view when a block becomes needed, or is needed no longer. */
 export function adjustViewTimer(s: State) {
   const { view } = s;
-  // A slow leader stays until the replicas leave, because those of earlier releases wait for the empty interval.
-  const isNeeded = !isLeader(s) && (s.mempool > 0 || view.proposals.size > 0);
-  if (isNeeded === (view.neededMs !== null)) return;
-  const beforeMs = latestProposalMs(s);
-  view.neededMs = isNeeded ? s.nowMs : null;
-  if (view.phase === 'timed' && latestProposalMs(s) !== beforeMs) setTimer(s, 'view', viewTimeoutMs(s));
+  const beforeMs = timeoutStartMs(s);
+  const isNeeded = isBlockWanted(s) || view.proposals.size > 0;
+  view.neededMs = isNeeded ? (view.neededMs ?? s.nowMs) : null;
+  const canDefer = isNeeded && latestProposalMs(s) < proposalTimeMs(s, s.settings.emptyBlockIntervalMs);
+  view.isDeferring = canDefer && (isLeader(s) ? canRelyOnReplicas(s) : mustAwaitLeader(s));
+  if (view.phase === 'timed' && timeoutStartMs(s) !== beforeMs) setTimer(s, 'view', viewTimeoutMs(s));
 }
 
-function hasQuorumEntered(s: State): boolean {
+/**
+ * Rule P13. The replicas that a small leader needs can take it to the next round. If it left first, those of releases
+ * without rule P11 would not follow before the empty interval ends.
+ */
+function canRelyOnReplicas(s: State): boolean {
+  return !isAboveFaultThreshold(s.validators, s.view.leader.power) && !isAnyoneAhead(s);
+}
+
+/**
+ * Rule P13. True if no round can succeed without the leader, and the replicas cannot take it to the next one. Leaving
+ * would only deny it their votes when it returns. After a proposal, replicas no longer show each other that they run.
+ */
+function mustAwaitLeader(s: State): boolean {
+  const { leader, proposals } = s.view;
+  if (proposals.size > 0 || !isAboveFaultThreshold(s.validators, leader.power)) return false;
+  const replicas = enteredValidators(s).filter(({ address }) => !equalBytes(address, leader.address));
+  return !isAboveFaultThreshold(s.validators, powerOf(s.validators, replicas));
+}
+
+/** The validators that are known to have reached this round, including this one. */
+function enteredValidators(s: State): Validator[] {
   const here: Validator[] = [];
   for (const [sender, round] of s.rounds) {
     const validator = round >= s.view.round && s.validators.byAddress(sender);
     if (validator) here.push(validator);
   }
-  return s.rules.isQuorum(s.validators, here);
+  return here;
 }
 
 /**
@@ -210,13 +247,18 @@ function hasQuorumEntered(s: State): boolean {
  */
 function waitedForSilentLeaderMs(s: State): number {
   if (!isLeaderOnlyView(s) || s.rounds.has(toHex(s.view.leader.address))) return 0;
-  const overdueMs = s.nowMs - latestProposalMs(s);
+  const overdueMs = s.nowMs - timeoutStartMs(s);
   return Math.round(Math.min(Math.max(0, overdueMs), 2 * s.settings.resendMs, roundTimeMs(s) / 2));
+}
+
+/** The earliest time from which the round's timeout counts. */
+function timeoutStartMs(s: State): number {
+  return s.view.isDeferring ? proposalTimeMs(s, s.settings.emptyBlockIntervalMs) : latestProposalMs(s);
 }
 
 /** The remaining wait for the block interval, plus the duration of the round. */
 function viewTimeoutMs(s: State): number {
-  return Math.max(0, latestProposalMs(s) - s.nowMs) + roundTimeMs(s);
+  return Math.max(0, timeoutStartMs(s) - s.nowMs) + roundTimeMs(s);
 }
 
 export function roundTimeMs(s: State, round = s.view.round): number {
@@ -231,9 +273,9 @@ export function roundTimeMs(s: State, round = s.view.round): number {
  * height is not enough: it may just have waited for a validator that was offline.
  */
 export function adaptTimeout(s: State) {
-  const timer = s.timers.get('view');
-  if (!timer) return;
-  const usedMs = roundTimeMs(s) - (timer.setMs + timer.delayMs - s.nowMs);
+  if (!s.timers.has('view')) return;
+  // The timer of a validator that defers to others includes the empty interval, so it does not show the time used.
+  const usedMs = s.nowMs - Math.max(s.view.timedMs, latestProposalMs(s));
   // A block that is proposed again is quick, because its work was done in the round that was too short for it.
   const justify = s.view.proposals.get(STEP_PREPARE)?.justify;
   const isRepeated = justify && isEarlierPrepareQc(s, justify, s.view.round);

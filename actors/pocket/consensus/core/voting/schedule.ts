@@ -13,7 +13,7 @@ import type { LeaderTable } from './leader-tables.ts';
 /** The leader schedule and the proposal times, under the tip's protocol version. */
 
 /** The time that a transaction gets to reach the leader. */
-const GOSSIP_MS = 1_000;
+export const GOSSIP_MS = 1_000;
 
 export type ScheduleState = Pick<State, 'settings' | 'validators' | 'tip' | 'leaders'>;
 
@@ -78,10 +78,20 @@ export function proposalTimeMs(s: State, intervalMs: number): number {
   return Math.min(Number(s.tip.timestamp_ms) + s.setBackMs, s.view.enteredMs) + intervalMs;
 }
 
-/** When the next block is due. The interval depends on whether the mempool is empty. */
+/**
+ * Rule P14. True if the next block does not wait for the empty interval. A validator in a later round has waited for
+ * it in vain, so it may have transactions that this node has lost or never got.
+ */
+export function isBlockWanted(s: State): boolean {
+  if (s.mempool > 0) return true;
+  for (const round of s.rounds.values()) if (round > 0) return true;
+  return false;
+}
+
+/** When the next block is due. */
 export function proposalDueMs(s: State): number {
   const { blockIntervalMs, emptyBlockIntervalMs } = s.settings;
-  return proposalTimeMs(s, s.mempool > 0 ? blockIntervalMs : emptyBlockIntervalMs);
+  return proposalTimeMs(s, isBlockWanted(s) ? blockIntervalMs : emptyBlockIntervalMs);
 }
 
 /** Rule P11. When a running leader has proposed at the latest. Its mempool may differ from this node's. */
