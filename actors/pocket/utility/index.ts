@@ -81,7 +81,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
             blocks.previews.onCommitted(mempoolSync.nextHeight);
             if (mustReconcile) intake.reconcile();
             else intake.wake();
-            regossip.sendDue();
+            regossip.onBlock();
           },
         }),
         ...listen(p2pProtocol, {
@@ -95,6 +95,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
         // Consensus may still have the mempool size from before the restart.
         if (context.incarnation > 1) mempoolSync.announce(true);
         mempoolSync.delivery.start();
+        regossip.watchIdleChain(context.config.genesis);
         intake.reconcile();
       },
       rebound: (peer) => {

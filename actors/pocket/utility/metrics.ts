@@ -43,7 +43,7 @@ export function utilityMetrics(registry: Registry) {
     gossipOut: counter('utility_gossip_out_transactions', 'Transactions sent to p2p for gossip'),
     regossiped: counter(
       'utility_regossiped_transactions',
-      'Pending transactions sent to p2p again, because blocks with room left them out or a peer connected',
+      'Pending transactions sent to p2p again, because blocks with room left them out, no block came or a peer connected',
     ),
     gossipDropped: counter(
       'utility_gossip_dropped_transactions',

@@ -174,6 +174,25 @@ test('a new peer is offered a backlog of several steps, and reconnecting does no
   assert.equal(origin.gossiped.length, 0, 'a peer that leaves is no reason');
 });
 
+test('on an idle chain, a transaction is repeated ever more rarely until a block comes', async (t) => {
+  const origin = new World(genesisText([leader], [[alice, 10n ** 12n]], { empty_block_interval_ms: 600_000 }));
+  await origin.host.start();
+  t.after(() => origin.host.stop());
+  const commit = async () => origin.commit((await origin.propose(leader.address)).blockHash);
+  const repeatsIn = async (durationMs: number) => {
+    origin.gossiped.length = 0;
+    await origin.host.advance(durationMs);
+    return origin.gossiped.length;
+  };
+  // A block with an earlier transfer makes the next one look queued.
+  await origin.submit(...transfers(1, 50n, 'earlier'));
+  await commit();
+  await origin.submit(...transfers(1, 50n));
+  assert.deepEqual([await repeatsIn(5_000), await repeatsIn(7_000), await repeatsIn(100_000)], [0, 1, 3]);
+  await commit();
+  assert.equal(await repeatsIn(100_000), 0);
+});
+
 test('only the node that accepted a transaction reports that it stays pending, and then that it expired', async (t) => {
   const line = await Line.start(t, {}, {}, {});
   const [origin, hop] = line.nodes as [World, World];

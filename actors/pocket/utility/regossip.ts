@@ -1,5 +1,6 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import type { Genesis } from '../chain/genesis/genesis.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
 import type { MempoolSync } from './mempool-sync.ts';
@@ -9,6 +10,8 @@ import type { UtilityMetrics } from './metrics.ts';
 const SETTLE_MS = 2_000;
 /** Anyone can connect, so connections cause at most one repeat in this time. */
 const CONNECT_INTERVAL_MS = 15_000;
+/** How much longer than the block interval it takes to check for a block. A failed round takes less. */
+const IDLE_CHECK_MS = 5_000;
 /** A backlog is sent in steps: at most a megabyte a second, a quarter of what peers accept. */
 const STEP_MS = 500;
 const STEP_BYTES = 512 * 1024;
@@ -28,12 +31,38 @@ export class Regossip {
   #nextConnectMs = 0;
   #cancelConnect: (() => void) | null = null;
   #cancelPause: (() => void) | null = null;
+  #cancelIdleCheck: (() => void) | null = null;
+  /** The checks in a row that found transactions waiting, since the last block. */
+  #idleChecks = 0;
 
   constructor(clock: Clock, mempoolSync: MempoolSync, admitter: BatchAdmitter, metrics: UtilityMetrics) {
     this.#clock = clock;
     this.#mempoolSync = mempoolSync;
     this.#admitter = admitter;
     this.#metrics = metrics;
+  }
+
+  /**
+   * Repeats are counted in blocks, and a validator that lacks a transaction may make none for the empty interval. If
+   * that is long, transactions are also repeated at the second check without a block, the fourth, the eighth and so on.
+   */
+  watchIdleChain(genesis: Genesis): void {
+    const periodMs = genesis.blockInterval_ms + IDLE_CHECK_MS;
+    if (genesis.emptyBlockInterval_ms <= periodMs) return;
+    this.#cancelIdleCheck = this.#clock.after(periodMs, () => {
+      const { mempool } = this.#mempoolSync;
+      this.#idleChecks = mempool.hasUrgent ? this.#idleChecks + 1 : 0;
+      if (this.#idleChecks > 1 && Number.isInteger(Math.log2(this.#idleChecks))) {
+        mempool.offers.onIdle();
+        this.#sendDue();
+      }
+      this.watchIdleChain(genesis);
+    });
+  }
+
+  onBlock(): void {
+    this.#idleChecks = 0;
+    this.#sendDue();
   }
 
   onPeersChanged(addresses: readonly Uint8Array[]): void {
@@ -45,12 +74,11 @@ export class Regossip {
       this.#cancelConnect = null;
       this.#nextConnectMs = this.#clock.monotonicMs() + CONNECT_INTERVAL_MS;
       this.#mempoolSync.mempool.offers.onPeerConnected();
-      this.sendDue();
+      this.#sendDue();
     });
   }
 
-  /** Call after each block. */
-  sendDue(): void {
+  #sendDue(): void {
     if (this.#cancelPause !== null || this.#mempoolSync.isCatchingUp) return;
     const { mempool } = this.#mempoolSync;
     const due = mempool.dueForOffer();
@@ -65,12 +93,13 @@ export class Regossip {
     if (this.#admitter.gossip(mempool.store.toList(entries), true)) this.#metrics.regossiped.inc(entries.length);
     this.#cancelPause = this.#clock.after(STEP_MS, () => {
       this.#cancelPause = null;
-      this.sendDue();
+      this.#sendDue();
     });
   }
 
   stop(): void {
     this.#cancelConnect?.();
     this.#cancelPause?.();
+    this.#cancelIdleCheck?.();
   }
 }

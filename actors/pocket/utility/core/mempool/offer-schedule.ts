@@ -100,6 +100,12 @@ export class OfferSchedule {
     this.#connectedAt = this.#now;
   }
 
+  /** No block comes, so nothing is waiting for its turn. A validator may have lost the offers. */
+  onIdle(): void {
+    this.#recent = [];
+    this.onPeerConnected();
+  }
+
   resetBackoff(entry: Entry): void {
     this.#doublings[entry] = 0;
   }
