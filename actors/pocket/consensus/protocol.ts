@@ -25,7 +25,7 @@ export interface ConsensusState {
   clockErrorMs: number;
   /** Why sync cannot continue, if no peer serves the next block. Empty otherwise. */
   missingBlock: string;
-  /** Why a stalled chain decides no block: a code and its details. Empty otherwise. */
+  /** Why a stalled chain, or one with overdue transactions, decides no block: a code and its details. Empty otherwise. */
   halt: string;
 }
 

@@ -126,6 +126,7 @@ function stateOf({ pid, startedMs, health }: NodeProbe): NodeState {
   if (health === null) return 'silent';
   const has = (pattern: RegExp): boolean => health.reasons.some((reason) => pattern.test(reason));
   if (has(/NO_BLOCK_FOR|SYNC_BLOCKS_PRUNED|NO_PEERS_FOR|NO_QUORUM|^(database|persistence): /)) return 'standing_still';
+  if (has(/^halt: TRANSACTIONS_WAITING/)) return 'standing_still';
   if (has(/^consensus: SYNCING/)) return 'syncing';
   if (has(/^signer: |CONSENSUS_STARTING: /)) return 'signing_nothing';
   return health.sync_state === 'synced' ? 'following' : 'voting';

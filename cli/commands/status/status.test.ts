@@ -117,6 +117,7 @@ test('scripts can distinguish a healthy node from one that is not ready yet and 
   assert.deepEqual(verdict({ pid: null, startedMs: null, health: null }), ['stopped', 1, 1]);
   assert.deepEqual(verdict({ health: null, silence: 'NODE_TIMEOUT: late' }), ['silent', 1, 1]);
   assert.deepEqual(verdict(sick('consensus: NO_BLOCK_FOR 75 s', 'consensus: SYNCING')), ['standing_still', 1, 1]);
+  assert.deepEqual(verdict(sick('halt: TRANSACTIONS_WAITING for 61 s: PEERS_STALLED')), ['standing_still', 1, 1]);
   const withExtension = sick('hook: RESTING EXTENSION_FAILED', 'consensus: NO_BLOCK_FOR 75 s');
   assert.deepEqual(verdict(withExtension), ['standing_still', 1, 2]);
   const cutOff = sick('p2p: NO_PEERS_FOR 72 s', 'consensus: NO_BLOCK_FOR 72 s', 'validators: NO_QUORUM');

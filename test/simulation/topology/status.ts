@@ -1,4 +1,4 @@
-import { describeHalt } from '../../../actors/pocket/consensus/core/halt.ts';
+import { describeHalt, describeWait } from '../../../actors/pocket/consensus/core/halt.ts';
 import type { State } from '../../../actors/pocket/consensus/core/state.ts';
 import { getSyncStatus, isSyncing } from '../../../actors/pocket/consensus/core/sync/sync.ts';
 import { findRootCauses, getAdvice } from '../../../actors/pocket/rpc/core/health/advice.ts';
@@ -10,18 +10,25 @@ import type { TopologyWorld } from './topology-world.ts';
 
 /** A node reports a stalled chain after this long. */
 export const STALL_MS = 60_000;
+/** Until this many empty intervals have passed too, it reports only the transactions that wait. */
+const STALL_BLOCKS = 10;
+
+function isStalled({ nowMs, blockMs, settings }: TopologyWorld): boolean {
+  return nowMs - blockMs > STALL_BLOCKS * settings.emptyBlockIntervalMs;
+}
 
 /** The problems that `potoroo status` shows on a running node of a stalled chain. */
 function listProblems(world: TopologyWorld, { node, peers, reachability }: Host, state: State): string[] {
-  const stalledSeconds = Math.floor((world.nowMs - world.blockMs) / 1_000);
+  const seconds = Math.floor((world.nowMs - world.blockMs) / 1_000);
+  const quorum = !state.isValidator || reachability.hasQuorum(state.validators, state.settings.self);
   const consensus = {
     syncing: isSyncing(state),
-    quorum: !state.isValidator || reachability.hasQuorum(state.validators, state.settings.self),
+    quorum,
     sync: getSyncStatus(state),
     signer: node.refusal,
-    stalledSeconds,
-    aloneSeconds: peers.length === 0 ? stalledSeconds : 0,
-    halt: describeHalt(state),
+    stalledSeconds: isStalled(world) ? seconds : 0,
+    aloneSeconds: peers.length === 0 ? seconds : 0,
+    halt: isStalled(world) ? describeHalt(state) : describeWait(state, quorum ? seconds : 0),
   };
   const { reasons } = computeHealth({
     database: { answer: state.tip },
@@ -52,6 +59,10 @@ export function checkStatus(world: TopologyWorld, expectedAt: (validator: Host) 
     const connected: readonly HaltCause[] = state.isValidator ? expectedAt(host) : ['halt: PEERS_STALLED'];
     const expected: readonly HaltCause[] = host.peers.length === 0 ? ['p2p: NO_PEERS_FOR'] : connected;
     if (named.some((cause) => expected.includes(cause))) return named;
+    // The report of waiting transactions goes on with the cause.
+    const details = problems.map((reason) => reason.replace(/TRANSACTIONS_WAITING for \d+ s: /, ''));
+    const isDetailed = expected.some((cause) => details.some((reason) => reason.startsWith(cause)));
+    if (named.includes('halt: TRANSACTIONS_WAITING') && isDetailed) return named;
     throw new Violation(
       'status',
       `${host.role} ${name} reports "${problems.join('; ')}" instead of ${expected.join(' or ')}`,

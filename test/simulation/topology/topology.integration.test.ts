@@ -26,8 +26,8 @@ function layoutOf(stakes: number[], sites = times(stakes.length, open)): Layout 
   return { stakes: stakes.map(BigInt), sites, blocked: [] };
 }
 
-function connect(layout: Layout, rttMs: Range = [2, 10]): TopologyWorld {
-  return new TopologyWorld(layout, 1, { emptyBlockIntervalMs: 500 }).connect(1, { rttMs, kbitPerSecond: null });
+function connect(layout: Layout, rttMs: Range = [2, 10], emptyBlockIntervalMs = 500): TopologyWorld {
+  return new TopologyWorld(layout, 1, { emptyBlockIntervalMs }).connect(1, { rttMs, kbitPerSecond: null });
 }
 
 function running(layout: Layout, rttMs?: Range): TopologyWorld {
@@ -162,6 +162,10 @@ test('the simulator produces every cause of a halt, and status names it', () => 
   for (const node of early.nodes) node.clockErrorMs = -2 * STALL_MS;
   early.start().run(STALL_MS);
   named.push(...checkStatus(early, () => ['halt: BEFORE_GENESIS']));
+  const idle = connect(layoutOf(times(3, 1)), [2, 10], 600_000);
+  idle.mempools.fill();
+  warmUp(idle);
+  named.push(...runIncident(idle, { kind: 'pause', victim: idle.hosts[1]!, durationMs: 100_000 }));
   assert.deepEqual(new Set(named), new Set(Object.keys(HALT_CAUSES)));
 });
 

@@ -1,6 +1,6 @@
 import { powerOf } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { State } from './state.ts';
+import { isLeader, type State } from './state.ts';
 import { isDoubted } from './sync/peers.ts';
 import { roundTimeMs } from './voting/pacemaker.ts';
 import { isBeforeGenesis } from './voting/schedule.ts';
@@ -23,14 +23,26 @@ export function describeHalt(s: State): string {
       [...s.sync.peers.values()].every((peer) => !peer.isReachable || peer.max < s.height || isDoubted(peer));
     return isAtTip ? `PEERS_STALLED: no peer has block ${s.height}` : '';
   }
-  const { round, phase, enteredMs } = s.view;
+  const { round, phase, enteredMs, leader } = s.view;
   // After it has rejected a proposal, a validator waits for the others until their round ends.
   const patienceMs = s.lastRejection === null ? 2 * s.settings.resendMs : roundTimeMs(s) + s.settings.timeoutMs;
   if (phase !== 'timed' && s.nowMs - enteredMs > patienceMs) return describeSilent(s);
   if (s.lastRejection === 'time_ahead' || s.lastRejection === 'time_behind') {
     return `CLOCKS_DIFFER: proposals are ${s.lastRejection === 'time_ahead' ? 'ahead of' : 'behind'} this machine's clock`;
   }
+  if (s.view.isDeferring && !isLeader(s)) {
+    return `VALIDATORS_SILENT: the leader of round ${round} is needed, and has not proposed: ${toHex(leader.address)}`;
+  }
   return `ROUNDS_FAIL: a quorum is present, but block ${s.height} is undecided in round ${round}`;
+}
+
+/**
+ * Like `describeHalt`, for a chain that has not stalled by the measure of its empty interval.
+ * @param seconds for how long transactions have waited for the block, or 0 if they are not overdue
+ */
+export function describeWait(s: State, seconds: number): string {
+  const cause = seconds > 0 ? describeHalt(s) : '';
+  return cause && `TRANSACTIONS_WAITING for ${seconds} s: ${cause}`;
 }
 
 function describeSilent({ validators, rounds, view }: State): string {

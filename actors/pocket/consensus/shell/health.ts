@@ -1,6 +1,6 @@
 import { isQuorumOf } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { describeHalt } from '../core/halt.ts';
+import { describeHalt, describeWait } from '../core/halt.ts';
 import { isLeader, type State } from '../core/state.ts';
 import { findMissingBlock, type MissingBlock } from '../core/sync/pruned.ts';
 import { getSyncStatus, isSyncing } from '../core/sync/sync.ts';
@@ -9,6 +9,7 @@ import type { ConsensusState } from '../protocol.ts';
 import type { ConsensusContext } from './context.ts';
 import type { Reachability } from './reachability.ts';
 import type { Reporter } from './reporter.ts';
+import { TransactionWait } from './transaction-wait.ts';
 
 /** How often to check that blocks are being committed. */
 const STALL_CHECK_MS = 60_000;
@@ -26,12 +27,14 @@ export class HealthMonitor {
   readonly #context: ConsensusContext;
   readonly #reporter: Reporter;
   readonly #reachability: Reachability;
+  readonly #wait: TransactionWait;
   #cancelStallCheck = (): void => undefined;
 
   constructor(context: ConsensusContext, reporter: Reporter, reachability: Reachability) {
     this.#context = context;
     this.#reporter = reporter;
     this.#reachability = reachability;
+    this.#wait = new TransactionWait(context.clock);
   }
 
   /** Logs a warning once a minute while the chain is stalled. */
@@ -48,11 +51,20 @@ export class HealthMonitor {
     this.#cancelStallCheck();
   }
 
+  /** Call after each input of the core. */
+  observe(state: State): void {
+    this.#wait.observe(state);
+    // A quorum can return through forwarded messages, without a change of the peers.
+    if (state.mempool > 0 && !this.#wait.hasQuorum) this.#updateQuorum(state);
+  }
+
   /** Only a validator needs to reach a quorum of validators. */
   checkQuorum(state: State | null): void {
-    if (!state?.isValidator) return;
+    if (!state) return;
+    const hasQuorum = this.#updateQuorum(state);
+    if (!state.isValidator) return;
     const fields = { peers: this.#reachability.connected.length, validators: state.validators.list.length };
-    this.#reporter.quorum(this.#reachability.hasQuorum(state.validators, state.settings.self), fields);
+    this.#reporter.quorum(hasQuorum, fields);
   }
 
   describe(state: State): ConsensusState {
@@ -63,6 +75,7 @@ export class HealthMonitor {
     const stalledSeconds = manual
       ? 0
       : this.#reporter.stalledSeconds(settings.emptyBlockIntervalMs, stuckTipAgeMs(state));
+    const quorum = this.#updateQuorum(state);
     return {
       height,
       round: view.round,
@@ -71,8 +84,7 @@ export class HealthMonitor {
       isLeader: isLeader(state),
       manual,
       syncing: isSyncing(state),
-      // A full node needs only one peer that has the blocks.
-      quorum: !isValidator || this.#reachability.hasQuorum(validators, settings.self),
+      quorum,
       sync: getSyncStatus(state),
       // A full node never requests a signature, so it would not notice that the signer has recovered.
       signer: isValidator ? this.#reporter.refusal : '',
@@ -80,7 +92,14 @@ export class HealthMonitor {
       aloneSeconds: isOwnQuorum ? 0 : this.#reporter.aloneSeconds,
       missingBlock: describeMissingBlock(findMissingBlock(state)),
       clockErrorMs: this.#reporter.clockMonitor.check(),
-      halt: stalledSeconds > 0 ? describeHalt(state) : '',
+      halt: stalledSeconds > 0 ? describeHalt(state) : describeWait(state, this.#wait.overdueSeconds),
     };
+  }
+
+  /** A full node needs only one peer that has the blocks. @returns true if this node reaches all that it needs */
+  #updateQuorum({ isValidator, validators, settings }: State): boolean {
+    const hasQuorum = !isValidator || this.#reachability.hasQuorum(validators, settings.self);
+    this.#wait.setQuorum(hasQuorum);
+    return hasQuorum;
   }
 }

@@ -136,6 +136,7 @@ export class Shell {
     }
     this.#effects.run(this.#driver.apply(input));
     this.#subscription.update(state);
+    this.#health.observe(state);
   }
 
   onMessage(from: Uint8Array, bytes: Uint8Array): void {

@@ -38,6 +38,12 @@ export const HALT_CAUSES = {
     todo: 'run `potoroo status` on a validator; if the chain is running, add a peer that follows it',
     section: 'no-new-blocks',
   },
+  'halt: TRANSACTIONS_WAITING': {
+    meaning:
+      'Transactions have waited a minute for a block, and the empty interval is too long for `NO_BLOCK_FOR`. The cause follows',
+    todo: 'have the validators run `potoroo status`, first any that are named; check that they run and get the transactions',
+    section: 'no-new-blocks',
+  },
   'halt: BEFORE_GENESIS': {
     meaning: 'The genesis time has not come yet',
     todo: 'wait; if it should have come, check genesis_time and the clock of this machine',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ActorHealth } from '../../../../../runtime/supervision/main-protocol.ts';
+import { getAdvice } from './advice.ts';
 import { canServeQueries, computeHealth, type ProbeResults } from './health.ts';
 
 const NAMES = ['signer', 'persistence', 'p2p', 'utility', 'consensus', 'rpc', 'telemetry'];
@@ -111,6 +112,12 @@ test('a node with no recent block is not ready, whatever its sync status; one th
   assert.deepEqual(syncingIn('sync_mode'), { ready: false, degraded: false, reasons: ['consensus: SYNCING'] });
   const unserved = { ready: false, degraded: true, reasons: [...reasons, 'consensus: SYNCING'] };
   assert.deepEqual(syncingIn('unsynced'), unserved);
+});
+
+test('transactions that wait for a block are reported with advice, and the node stays ready', () => {
+  const halt = 'TRANSACTIONS_WAITING for 61 s: PEERS_STALLED: no peer has block 8';
+  assert.deepEqual(withConsensus({ halt }), { ready: true, degraded: true, reasons: [`halt: ${halt}`] });
+  assert.match(getAdvice(`halt: ${halt}`).todo, /get the transactions$/);
 });
 
 test('an isolated node is not ready, even if blocks are infrequent', () => {
