@@ -185,9 +185,9 @@ test('on an idle chain, a transaction is repeated ever more rarely until a block
     return origin.gossiped.length;
   };
   // A block with an earlier transfer makes the next one look queued.
-  await origin.submit(...transfers(1, 50n, 'earlier'));
+  await origin.submit(...transfers(1, 15n, 'earlier'));
   await commit();
-  await origin.submit(...transfers(1, 50n));
+  await origin.submit(...transfers(1, 15n));
   assert.deepEqual([await repeatsIn(5_000), await repeatsIn(7_000), await repeatsIn(100_000)], [0, 1, 3]);
   await commit();
   assert.equal(await repeatsIn(100_000), 0);

@@ -100,9 +100,10 @@ export class OfferSchedule {
     this.#connectedAt = this.#now;
   }
 
-  /** No block comes, so nothing is waiting for its turn. A validator may have lost the offers. */
+  /** No block comes, so nothing is waiting for room or for its turn. A validator may have lost the offers. */
   onIdle(): void {
     this.#recent = [];
+    this.#isLastBlockFull = false;
     this.onPeerConnected();
   }
 
