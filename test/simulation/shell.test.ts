@@ -34,3 +34,24 @@ test('the actor runs a chain with the real signer, and continues when either of 
   assert.ok(hasCode(refused, 'NOT_MANUAL'));
   await host.stop();
 });
+
+test('the actor reports a transaction that waits with a quorum, long before the chain counts as stalled', async () => {
+  const { validators, seeds } = keysOf(4);
+  const [seed] = seeds.values();
+  const genesis = { empty_block_interval_ms: 600_000 };
+  const validator = await HostedValidator.start(temporaryDirectory(), validators, seed!, genesis);
+  const haltAfter = async (durationMs: number) => {
+    await validator.host.advance(durationMs);
+    const { halt, stalledSeconds } = await validator.state();
+    assert.equal(stalledSeconds, 0);
+    return halt;
+  };
+  await validator.reportMempool(1);
+  assert.equal(await haltAfter(65_000), '', 'without a quorum');
+  await validator.reportPeers(validators.list.map(({ address }) => address));
+  assert.equal(await haltAfter(55_000), '');
+  assert.match(await haltAfter(10_000), /^TRANSACTIONS_WAITING for 65 s: VALIDATORS_SILENT: 75% /);
+  await validator.reportMempool(0);
+  assert.equal(await haltAfter(0), '');
+  await validator.host.stop();
+});

@@ -53,6 +53,7 @@ export class HostedValidator {
   gapChecks = 0;
   #store: Context<typeof persistenceProtocol, unknown> | undefined;
   #network: Context<typeof p2pProtocol, unknown> | undefined;
+  #ledger: Context<typeof utilityProtocol, unknown> | undefined;
   #probe: Context<typeof PROBE, unknown> | undefined;
 
   private constructor(validators: ValidatorSet, own: OwnConfigs) {
@@ -68,8 +69,11 @@ export class HostedValidator {
     this.host = new SingleThreadHost(actors, { seed: 1n, startMs: GENESIS_MS });
   }
 
-  /** @param home the directory of its key and its record, which may exist from an earlier run */
-  static async start(home: string, validators: ValidatorSet, seed: Uint8Array): Promise<HostedValidator> {
+  /**
+   * @param home the directory of its key and its record, which may exist from an earlier run
+   * @param genesis further fields of its genesis file
+   */
+  static async start(home: string, validators: ValidatorSet, seed: Uint8Array, genesis = {}): Promise<HostedValidator> {
     const { path } = await createKey(home, { unencrypted: true, name: 'validator', seed });
     const own: OwnConfigs = {
       signer: {
@@ -85,7 +89,7 @@ export class HostedValidator {
       },
       consensus: {
         consensus: consensusConfigSchema.parse({ journal_file: join(home, 'consensus', 'journal') }),
-        genesis: parseGenesis(genesisOf(validators)),
+        genesis: parseGenesis(genesisOf(validators, genesis)),
         version: 'test',
       },
     };
@@ -104,6 +108,16 @@ export class HostedValidator {
       this.#network?.emit('consensusMessage', { from: message.address, message: encodeConsensusMessage(message) });
       await this.host.advance(1);
     }
+  }
+
+  async reportPeers(addresses: Uint8Array[]): Promise<void> {
+    this.#network!.emit('connected', { validators: addresses.length, addresses });
+    await this.host.advance(1);
+  }
+
+  async reportMempool(transactions: number): Promise<void> {
+    this.#ledger!.emit('mempool', { transactions, bytes: transactions });
+    await this.host.advance(1);
   }
 
   async reportDamagedChange(): Promise<void> {
@@ -179,7 +193,7 @@ export class HostedValidator {
 
   #utility() {
     const { disk } = this;
-    return stubActor(utilityProtocol, {
+    const actor = stubActor(utilityProtocol, {
       propose: (plan) => disk.propose(copied(plan), []),
       executeRun: ({ blocks }) => ({ executed: disk.executeRun(blocks.map((block) => block.slice())) }),
       execute: ({ block }) => {
@@ -188,6 +202,11 @@ export class HostedValidator {
         return { blockHash: new Uint8Array(32) };
       },
     });
+    const start = (context: Context<typeof utilityProtocol, unknown>) => {
+      this.#ledger = context;
+      return actor.start();
+    };
+    return { ...actor, start };
   }
 
   #p2p() {
@@ -245,7 +264,7 @@ function ignored<P extends Protocol>({ tell }: P) {
   ) as unknown as Behaviour<P>['tell'];
 }
 
-function genesisOf(validators: ValidatorSet): string {
+function genesisOf(validators: ValidatorSet, fields: object): string {
   return JSON.stringify({
     genesis_time: new Date(GENESIS_MS).toISOString(),
     chain_id: NETWORK_ID,
@@ -257,6 +276,7 @@ function genesisOf(validators: ValidatorSet): string {
       staked_amount: '1',
       output: toHex(address),
     })),
+    ...fields,
   });
 }
 
