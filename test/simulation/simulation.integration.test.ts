@@ -7,6 +7,7 @@ import { NETWORK_ID } from '../../actors/pocket/consensus/testing/settings.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { commandOf } from './args.ts';
 import type { BrokenRules } from './broken-rules.ts';
+import { ALL_FAULTS } from './faults/faults.ts';
 import { signaturesFit } from './node/keys.ts';
 import { safeSigner } from './node/signer.ts';
 import { LifeWorld } from './recovery/life-world.ts';
@@ -100,5 +101,7 @@ test('validators whose core forgets its locks are stopped by their signers alone
 });
 
 test('repeated messages do not fill the slow links of partly connected validators', () => {
-  for (const seed of [754_878, 755_647]) assert.ifError(failure({ seed, nodes: [4, 10] }));
+  // A long empty interval would change these recorded runs.
+  const faults = ALL_FAULTS.filter((fault) => fault !== 'idle');
+  for (const seed of [754_878, 755_647]) assert.ifError(failure({ seed, nodes: [4, 10], faults }));
 });

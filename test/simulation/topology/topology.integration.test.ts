@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { MESSAGE_VOTE, STEP_COMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { HALT_CAUSES } from '../../../actors/pocket/rpc/core/health/halt-causes.ts';
 import { parseSimulationArgs, scenarioOf } from '../args.ts';
-import { INCIDENTS } from '../faults/faults.ts';
+import { INCIDENTS, TOPOLOGY_FAULTS } from '../faults/faults.ts';
 import { failure, simulate } from '../scenario.ts';
 import { advance } from '../testing.ts';
 import type { Range } from '../world/wide-area.ts';
@@ -175,7 +175,9 @@ test('a seed with a topology gives the same run twice', () => {
 });
 
 test('a validator votes although each decision reaches it before the proposal', () => {
-  assert.ifError(failure(scenarioOf(parseSimulationArgs(['--topology'])!, 153_869)));
+  // A long empty interval would change this recorded run.
+  const faults = TOPOLOGY_FAULTS.filter((fault) => fault !== 'idle');
+  assert.ifError(failure({ ...scenarioOf(parseSimulationArgs(['--topology'])!, 153_869), faults }));
 });
 
 test('during a halt, peers that have not announced the last block share one poll per second', () => {

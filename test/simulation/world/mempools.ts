@@ -1,30 +1,32 @@
 import type { SimulatedNode } from '../node/node.ts';
-import type { World } from './world.ts';
+import type { Timeline } from './timeline.ts';
 
 /** Peers gossip their pending transactions again this long after a node has connected. */
 const REGOSSIP_MS = 2_000;
 
 /** Models transactions that gossip brings to every node. Without a call of `fill`, it tells the nodes nothing. */
 export class Mempools {
-  readonly #world: World;
+  readonly #timeline: Timeline;
+  readonly #nodes: readonly SimulatedNode[];
   #untilHeight = 0;
 
-  constructor(world: World) {
-    this.#world = world;
+  constructor(timeline: Timeline, nodes: readonly SimulatedNode[]) {
+    this.#timeline = timeline;
+    this.#nodes = nodes;
   }
 
   /** Transactions wait at each node until it has this many blocks, by default for ever. */
   fill(untilHeight = Number.POSITIVE_INFINITY) {
     this.#untilHeight = untilHeight;
-    for (const node of this.#world.nodes) this.#announce(node);
+    for (const node of this.#nodes) this.#announce(node);
   }
 
   onStarted(node: SimulatedNode) {
-    if (this.#untilHeight > 0) this.#world.after(REGOSSIP_MS, () => this.#announce(node));
+    if (this.#untilHeight > 0) this.#timeline.after(REGOSSIP_MS, () => this.#announce(node));
   }
 
   onCommitted(node: SimulatedNode, height: number) {
-    if (height === this.#untilHeight) this.#world.after(0, () => this.#announce(node));
+    if (height === this.#untilHeight) this.#timeline.after(0, () => this.#announce(node));
   }
 
   #announce(node: SimulatedNode) {

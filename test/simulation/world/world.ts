@@ -48,7 +48,7 @@ export class World implements NodeEnvironment {
   readonly mesh: Mesh;
   readonly checker: InvariantChecker;
   readonly isAuthentic: NodeEnvironment['isAuthentic'];
-  readonly mempools = new Mempools(this);
+  readonly mempools: Mempools;
   readonly trace = new Trace();
   readonly nodes: SimulatedNode[] = [];
   /** Inputs that the cores processed. */
@@ -79,6 +79,7 @@ export class World implements NodeEnvironment {
     this.random = new RandomSource(seededRandom(BigInt(seed)));
     this.network = new Network(this.#timeline, this.random);
     this.mesh = new Mesh(this.network);
+    this.mempools = new Mempools(this.#timeline, this.nodes);
     this.checker = new InvariantChecker(keys.validators);
     this.isAuthentic = authenticator(keys);
     this.headers = new HeaderRules(protocol, keys);
