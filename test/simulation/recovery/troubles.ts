@@ -35,6 +35,8 @@ function overloadMachines(world: LifeWorld) {
 /** Smaller blocks would be no quicker, so blocks must stay large, and the timeout must grow to fit them. */
 export function delayBlocks(world: LifeWorld, blockMs = world.random.between(400, 2_000)) {
   const { nodes, costs } = world;
+  // A validator that is still behind after an earlier trouble would fail its rounds for that reason.
+  world.run(BACKLOG_MS, () => world.validators.every(({ height }) => height >= world.checker.height - 1));
   for (const { processor } of nodes) processor!.costs = { ...costs, blockMs };
   world.advance(16);
   const { transfers, failedRounds } = world.advance(8);
