@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { MESSAGE_VOTE, STEP_COMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { HALT_CAUSES } from '../../../actors/pocket/rpc/core/health/halt-causes.ts';
 import { parseSimulationArgs, scenarioOf } from '../args.ts';
-import { INCIDENTS } from '../faults/faults.ts';
+import { INCIDENTS, TOPOLOGY_FAULTS } from '../faults/faults.ts';
 import { failure, simulate } from '../scenario.ts';
 import { advance } from '../testing.ts';
 import type { Range } from '../world/wide-area.ts';
@@ -26,8 +26,8 @@ function layoutOf(stakes: number[], sites = times(stakes.length, open)): Layout 
   return { stakes: stakes.map(BigInt), sites, blocked: [] };
 }
 
-function connect(layout: Layout, rttMs: Range = [2, 10]): TopologyWorld {
-  return new TopologyWorld(layout, 1, { emptyBlockIntervalMs: 500 }).connect(1, { rttMs, kbitPerSecond: null });
+function connect(layout: Layout, rttMs: Range = [2, 10], emptyBlockIntervalMs = 500): TopologyWorld {
+  return new TopologyWorld(layout, 1, { emptyBlockIntervalMs }).connect(1, { rttMs, kbitPerSecond: null });
 }
 
 function running(layout: Layout, rttMs?: Range): TopologyWorld {
@@ -162,6 +162,10 @@ test('the simulator produces every cause of a halt, and status names it', () => 
   for (const node of early.nodes) node.clockErrorMs = -2 * STALL_MS;
   early.start().run(STALL_MS);
   named.push(...checkStatus(early, () => ['halt: BEFORE_GENESIS']));
+  const idle = connect(layoutOf(times(3, 1)), [2, 10], 600_000);
+  idle.mempools.fill();
+  warmUp(idle);
+  named.push(...runIncident(idle, { kind: 'pause', victim: idle.hosts[1]!, durationMs: 100_000 }));
   assert.deepEqual(new Set(named), new Set(Object.keys(HALT_CAUSES)));
 });
 
@@ -171,7 +175,9 @@ test('a seed with a topology gives the same run twice', () => {
 });
 
 test('a validator votes although each decision reaches it before the proposal', () => {
-  assert.ifError(failure(scenarioOf(parseSimulationArgs(['--topology'])!, 153_869)));
+  // A long empty interval would change this recorded run.
+  const faults = TOPOLOGY_FAULTS.filter((fault) => fault !== 'idle');
+  assert.ifError(failure({ ...scenarioOf(parseSimulationArgs(['--topology'])!, 153_869), faults }));
 });
 
 test('during a halt, peers that have not announced the last block share one poll per second', () => {
