@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Directories of generated files. */
-const MADE = ['node_modules', 'build', 'results'];
+const MADE = /[\\/](node_modules|wasm[\\/]build|results)$/;
 
 /** The modification time of a file, or of the newest file in a directory. 0 if the path does not exist. */
 export function newestMs(path) {
@@ -11,7 +11,7 @@ export function newestMs(path) {
   if (!status.isDirectory()) return status.mtimeMs;
   let newest = status.mtimeMs;
   for (const entry of readdirSync(path)) {
-    if (!MADE.includes(entry)) newest = Math.max(newest, newestMs(join(path, entry)));
+    if (!MADE.test(join(path, entry))) newest = Math.max(newest, newestMs(join(path, entry)));
   }
   return newest;
 }
