@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { ROOT } from '../support/pages.ts';
 import { SCENARIOS } from './scenarios.ts';
 
-/** About an hour on the two slow cores on which the table was measured. */
-const BUDGET_CPU_SECONDS = 6_500;
+/** About half an hour on the two EPYC cores on which the table was measured. */
+const BUDGET_CPU_SECONDS = 3_000;
 
 const programs = SCENARIOS.flatMap(({ command }) => command).filter((word) => /\.m?js$/.test(word));
 
