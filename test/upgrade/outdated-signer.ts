@@ -12,7 +12,6 @@ import { govern } from './commands.ts';
 /** Switches a validator to two phases while its remote signer runs a release without them. */
 export async function switchWithOutdatedSigner(context: ScenarioContext, bin: string): Promise<void> {
   const directory = join(context.directory, 'outdated-signer');
-  // A replica ends a failed round. A leader alone would wait for the empty interval, which is long here (rule P11).
   const network = await TestNetwork.create(directory, {
     validators: 2,
     genesis: { protocol_version: RULES_SINCE.twoPhases - 1 },
