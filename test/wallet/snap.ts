@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { type Context, createContext, runInContext } from 'node:vm';
 import { cached, digestOf } from '../support/cache.ts';
+import { withExtraCertificates } from '../support/environment.ts';
 import { ROOT } from '../support/pages.ts';
 
 const PACKAGE = join(ROOT, 'test', 'wallet', 'metamask');
@@ -15,7 +16,8 @@ const PACKAGE = join(ROOT, 'test', 'wallet', 'metamask');
 export function installMetaMask(): string {
   return cached(`metamask-${digestOf(join(PACKAGE, 'package-lock.json'))}`, (cwd) => {
     for (const name of ['package.json', 'package-lock.json']) copyFileSync(join(PACKAGE, name), join(cwd, name));
-    execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], { cwd });
+    const options = { cwd, env: withExtraCertificates() };
+    execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], options);
   });
 }
 
