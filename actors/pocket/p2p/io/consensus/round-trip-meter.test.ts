@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DelayedLink } from '../../../../../test/generations/link.ts';
-import { hexOf, startNode, type TestNodeOptions, until } from '../../testing/network.ts';
+import { hexOf, startNode, type TestNodeOptions, until, untilValidators } from '../../testing/network.ts';
 
 test('validators behind a long link are distant, also for a hidden one, until they disconnect', async (t) => {
   const start = (options: TestNodeOptions) => startNode(t, { ...options, discover: false });
@@ -13,6 +13,7 @@ test('validators behind a long link are distant, also for a hidden one, until th
   const sentry = await start({ index: 10, privatePeers: [hexOf(1)], peers });
   const hidden = await start({ index: 1, sentries: [sentry.address] });
 
+  await untilValidators(2, hidden);
   await until(() => far.distant().join() === hexOf(1), 'the hidden validator to be distant');
   await until(() => hidden.distant().join() === hexOf(0), 'the report of the sentry');
   assert.equal(hidden.network.provenValidators, 2);
