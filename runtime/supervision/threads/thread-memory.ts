@@ -12,9 +12,9 @@ const EVALUATION = JSON.stringify({
 });
 
 /**
- * The bytes in a worker's heap, buffers and WebAssembly memories, including garbage, or null if it cannot be measured. A thread in native
- * code answers only when it returns. Do not terminate the worker meanwhile: during the inspector's evaluation, V8 loses
- * a termination or aborts the process.
+ * The bytes in a worker's heap, buffers and WebAssembly memories, including garbage, or null if it cannot be measured. A
+ * thread in native code answers only when it returns. Do not terminate the worker meanwhile: during the inspector's
+ * evaluation, V8 loses a termination or aborts the process.
  */
 export async function measureWorker(
   worker: Worker & { getHeapStatistics?(): Promise<HeapInfo> },

@@ -37,9 +37,13 @@ const YOUNG_GENERATION_MB = 24;
  */
 const HEAP_HEADROOM_MB = 12_288;
 
-/** A termination that takes this long is repeated, with this interval. */
+/** A termination that takes this long is repeated. */
 const FIRST_REPEAT_MS = 100;
-const REPEAT_MS = 1;
+/**
+ * The interval begins at 1 ms and grows by this factor. Each repeat adds a listener, and their removal takes quadratic
+ * time. So there are 1,000 in the first two seconds, and fewer than 6,000 in five minutes.
+ */
+const REPEAT_GROWTH = 1.001;
 
 /** How a thread ended. */
 export interface Death {
@@ -258,12 +262,11 @@ export class WorkerThread implements ActorThread {
     // See `measureWorker`. A thread that does not answer could not be terminated either.
     if (this.#measurement !== undefined) await Promise.race([this.#measurement, this.died]);
     const { clock } = this.#options;
-    const repeat = (): void => {
+    const repeat = (intervalMs: number): void => {
       void this.#worker.terminate();
-      cancel = clock.after(REPEAT_MS, repeat);
+      cancel = clock.after(intervalMs, () => repeat(intervalMs * REPEAT_GROWTH));
     };
-    let cancel = clock.after(FIRST_REPEAT_MS, repeat);
-    // Each call adds a listener.
+    let cancel = clock.after(FIRST_REPEAT_MS, () => repeat(1));
     await Promise.race([this.#worker.setMaxListeners(0).terminate(), late]);
     cancel();
   }
