@@ -177,7 +177,7 @@ test('a transaction shortens the wait for the next block', () => {
   reach(world, 2);
   const { timestamp_ms } = world.nodes[0]!.disk.tip();
   world.run(600);
-  for (const node of world.nodes) node.input({ kind: 'mempool', transactions: 1 });
+  for (const node of world.nodes) node.setMempool(1);
   reach(world, 3);
   const intervalMs = Number(world.nodes[0]!.disk.tip().timestamp_ms - timestamp_ms);
   assert.ok(intervalMs >= 500 && intervalMs < 900, `${intervalMs} ms`);

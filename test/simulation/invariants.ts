@@ -46,6 +46,8 @@ export type Invariant =
   | 'resume'
   /** A transfer that waits with a connected quorum is committed within a few rounds, whatever the empty interval. */
   | 'latency'
+  /** Blocks keep the limit on their rate, and an early one costs no round. */
+  | 'rate'
   /** Every validator that can be dialled is connected, and no full node loses its slot. */
   | 'connections'
   /** A transfer reaches every validator, and crosses its links about twice at most. */

@@ -5,6 +5,7 @@ import { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts
 import { type BrokenRules, type BrokenRulesName, brokenRules } from './broken-rules.ts';
 import { ALL_FAULTS, addCounts, type Fault, type FaultCounts } from './faults/faults.ts';
 import { FaultInjector } from './faults/injector.ts';
+import { createBurstWorld, runBursts } from './idle/bursts.ts';
 import { drawLongIntervalMs } from './idle/empty-interval.ts';
 import { createIdleWorld } from './idle/idle-world.ts';
 import { runWake } from './idle/wake.ts';
@@ -36,7 +37,7 @@ const WAN_SHARE = 0.25;
 /** The share of runs in which the fault `batches` happens. */
 const BATCHES_SHARE = 0.5;
 /** Among other faults, only every nth seed has these. A life costs as much CPU time as several ordinary runs. */
-const RECOVERY_EVERY = { life: 20, join: 4, wake: 2 };
+const RECOVERY_EVERY = { life: 20, join: 4, wake: 2, bursts: 8 };
 /** One continent, the whole world, and a mix of nearby and distant nodes. */
 const WAN_RTTS_MS: readonly Range[] = [
   [20, 100],
@@ -182,15 +183,16 @@ function simulateMesh(drawn: Drawn, broken: BrokenRules | null): Outcome {
 /** These faults have nodes of their own, whose blocks and traffic are not part of the outcome. */
 function simulateRecovery(drawn: Drawn): FaultCounts {
   const { seed, faults, protocolVersion } = drawn;
-  const kinds = faults.filter((fault) => fault === 'life' || fault === 'join' || fault === 'wake');
+  const kinds = faults.filter((fault): fault is keyof typeof RECOVERY_EVERY => fault in RECOVERY_EVERY);
   const due = kinds.filter((kind) => kinds.length === faults.length || seed % RECOVERY_EVERY[kind] === 0);
   for (const kind of due) {
-    const world = kind === 'wake' ? createIdleWorld(seed, protocolVersion) : new LifeWorld(seed, protocolVersion);
+    const world = createRecoveryWorld(kind, seed, protocolVersion);
     const beganMs = world.nowMs;
     try {
       // On the world's timeline, a core that throws is reported as a violation.
       if (kind === 'join') world.after(0, () => runJoin(seed, world.trace));
       else if (world instanceof LifeWorld) runLife(world);
+      else if (kind === 'bursts') runBursts(world.start(), RandomSource.of(seed, 'bursts'));
       else runWake(world.start(), RandomSource.of(seed, 'wake'), world.nodes);
       world.run(0);
     } catch (error) {
@@ -199,6 +201,11 @@ function simulateRecovery(drawn: Drawn): FaultCounts {
     }
   }
   return Object.fromEntries(due.map((kind) => [kind, 1]));
+}
+
+function createRecoveryWorld(kind: keyof typeof RECOVERY_EVERY, seed: number, version: number): World {
+  if (kind === 'wake') return createIdleWorld(seed, version);
+  return kind === 'bursts' ? createBurstWorld(seed, version) : new LifeWorld(seed, version);
 }
 
 function simulateTopology(drawn: Drawn): Outcome {

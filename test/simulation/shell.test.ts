@@ -35,6 +35,22 @@ test('the actor runs a chain with the real signer, and continues when either of 
   await host.stop();
 });
 
+for (const early_blocks of [true, false]) {
+  test(`with early_blocks ${early_blocks}, an idle chain commits a transaction ${early_blocks ? 'at once' : 'after the interval'}`, async () => {
+    const { validators, seeds } = keysOf(1);
+    const [seed] = seeds.values();
+    const validator = await HostedValidator.start(temporaryDirectory(), validators, seed!, {}, { early_blocks });
+    const { disk, host } = validator;
+    while (disk.committed.length < 4) await host.advance(50);
+    await validator.reportMempool(1);
+    while (disk.committed.length < 5) await host.advance(10);
+    const [parentMs, blockMs] = disk.committed.slice(3).map(({ block }) => Number(block.header.timestamp_ms));
+    const gapMs = blockMs! - parentMs!;
+    assert.ok(early_blocks ? gapMs < 100 : gapMs === 500, `${gapMs} ms`);
+    await host.stop();
+  });
+}
+
 test('the actor reports a transaction that waits with a quorum, long before the chain counts as stalled', async () => {
   const { validators, seeds } = keysOf(4);
   const [seed] = seeds.values();

@@ -20,7 +20,7 @@ export function advance(world: World, blocks: number, withinMs = 60_000, nodes =
 export function startUnderLoad(nodes: readonly SimulatedNode[]): Committed[] {
   for (const node of nodes) {
     node.start();
-    node.input({ kind: 'mempool', transactions: 1 });
+    node.setMempool(1);
   }
   return nodes[0]!.disk.committed;
 }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { UpgradeV2 } from '../chain/activation/activation.ts';
+import { EARLY_BLOCKS } from '../chain/consensus/early-blocks.ts';
 import type { Genesis } from '../chain/genesis/genesis.ts';
 
 /** The `consensus` section of the node configuration. Block intervals are set in the genesis file, not here. */
@@ -8,6 +9,12 @@ export const consensusConfigSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe('Start a view only when it is triggered, for debugging. Each trigger commits one block'),
+  early_blocks: z
+    .boolean()
+    .default(true)
+    .describe(
+      `As a leader, propose waiting transactions at once if the chain has been idle, for up to ${EARLY_BLOCKS} blocks in a row. The mean block rate keeps its limit. With false, a leader always waits for \`block_interval_ms\``,
+    ),
   timeout_ms: z
     .int()
     .min(100)

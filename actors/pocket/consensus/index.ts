@@ -23,7 +23,9 @@ export default defineActor<typeof consensusProtocol, ConsensusStart>({
         setManual: ({ manual }) => shell.setManual(manual),
       },
       on: {
-        ...listen(utilityProtocol, { mempool: ({ transactions }) => shell.onMempoolChanged(transactions) }),
+        ...listen(utilityProtocol, {
+          mempool: ({ transactions, height }) => shell.onMempoolChanged(transactions, height),
+        }),
         ...listen(persistenceProtocol, { changeDamaged: () => shell.fetchChanges() }),
         ...listen(p2pProtocol, {
           consensusMessage: ({ from, message }) => shell.onMessage(from, message),

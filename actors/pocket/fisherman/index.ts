@@ -10,14 +10,12 @@ import { NetworkDirectory } from '../relay/chain/network-directory.ts';
 import { NodeApi } from '../relay/chain/node-api.ts';
 import { Submitter } from '../relay/chain/submitter.ts';
 import type { FishermanConfig, FishermanStart } from './config.ts';
+import { BlockPace } from './core/block-pace.ts';
 import { SampleStore } from './io/sample-store.ts';
 import { fishermanMetrics } from './metrics.ts';
 import { type FishermanProtocol, fishermanProtocol } from './protocol.ts';
 import { Reporter } from './reporter.ts';
 import { Scheduler } from './scheduler.ts';
-
-/** Assumed until two blocks have been seen. */
-const FIRST_INTERVAL_MS = 250;
 
 /** Loads the keys and the samples of the previous run. @throws KEYS_MISSING, KEY_*, file system errors */
 async function open(context: Context<FishermanProtocol, FishermanStart>) {
@@ -35,7 +33,7 @@ async function open(context: Context<FishermanProtocol, FishermanStart>) {
 
   let isStopped = false;
   const blocks = new SerialQueue();
-  let lastBlockMs: number | undefined;
+  const pace = new BlockPace();
   const warn = (error: unknown): void => {
     if (hasCode(error, 'NETWORK_CHANGED')) context.fail(error);
     else if (!isStopped)
@@ -51,9 +49,7 @@ async function open(context: Context<FishermanProtocol, FishermanStart>) {
     await scheduler.follow(height, nextSession.height, intervalMs).catch(warn);
   };
   const onHeight = (height: bigint): void => {
-    const nowMs = clock.monotonicMs();
-    const intervalMs = lastBlockMs === undefined ? FIRST_INTERVAL_MS : nowMs - lastBlockMs;
-    lastBlockMs = nowMs;
+    const intervalMs = pace.measure(height, clock.monotonicMs());
     blocks.run(() => follow(height, intervalMs)).catch(warn);
   };
   const chain = new ChainView({

@@ -79,7 +79,7 @@ export const rpcConfigSchema = z.strictObject({
     .max(1_000)
     .default(120)
     .describe(
-      'Longest wait of a `broadcast_tx_commit` for others, with which it shares a disk flush. A submission to an idle node does not wait. Other submissions, and with 0 all, wait only while eight others are being validated.',
+      'Longest wait of a `broadcast_tx_commit` for others, with which it shares a disk flush. The first four submissions after a pause do not wait. Other submissions, and with 0 all, wait only while eight others are being validated.',
     ),
   max_concurrent_proofs: z
     .int()

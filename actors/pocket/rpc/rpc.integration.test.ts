@@ -184,7 +184,8 @@ test('a silent connection is closed after idle_timeout_ms, and a used one after 
 test('submissions that wait for a block reach the mempool once in each submit_interval_ms', async () => {
   const node = await start(healthyPeers(), { submit_interval_ms: 400 });
   const beganMs = performance.now();
-  await submit(node);
+  // The first four after a pause do not wait.
+  for (let sent = 0; sent < 4; sent++) await submit(node);
   assert.equal((await node.post(COMMIT, { raw_hex_bytes: 'ab', wait_ms: 0 })).status, 200);
   assert.ok(performance.now() - beganMs >= 390);
 });

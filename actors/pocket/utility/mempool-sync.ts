@@ -62,7 +62,8 @@ export class MempoolSync {
   /** The parameters in the state of `#height`. */
   #params: Params;
   #rules: LedgerRules;
-  #announcedEmpty = true;
+  /** The height at which the mempool was last announced with transactions. Null if it was announced as empty. */
+  #announcedHeight: bigint | null = null;
   /** The replay keys that the current pass of `repricePage` has yet to visit. */
   #unpriced: HashList = new Uint8Array();
   /** True if a price or a rule has changed since that pass began. */
@@ -259,8 +260,8 @@ export class MempoolSync {
   }
 
   /**
-   * Tells consensus when the mempool becomes empty or non-empty, or unconditionally with `always`. Unfunded
-   * transactions do not count. Deferred gossip does, because a proposal would take it.
+   * Tells consensus when the mempool becomes empty or non-empty, or stays non-empty after a block, or unconditionally
+   * with `always`. Unfunded transactions do not count. Deferred gossip does, because a proposal would take it.
    */
   announce(always = false): void {
     const { size, bytes } = this.mempool;
@@ -270,9 +271,11 @@ export class MempoolSync {
     const { deferred } = this.gossip;
     this.#metrics.gossipDeferred.set(deferred);
     const isEmpty = deferred === 0 && !this.mempool.hasUrgent;
-    if (!always && this.#announcedEmpty === isEmpty) return;
-    this.#announcedEmpty = isEmpty;
-    this.#context.emit('mempool', isEmpty ? { transactions: 0, bytes: 0 } : { transactions: size + deferred, bytes });
+    const height = isEmpty ? null : this.#height;
+    if (!always && this.#announcedHeight === height) return;
+    this.#announcedHeight = height;
+    const load = isEmpty ? { transactions: 0, bytes: 0 } : { transactions: size + deferred, bytes };
+    this.#context.emit('mempool', { ...load, height: this.#height });
   }
 
   #countBlock(load: BlockLoad): void {

@@ -151,8 +151,11 @@ export const utilityProtocol = defineProtocol('utility', {
     delivery: request<object, DeliveryStatus>('control', 1_000),
   },
   emit: {
-    /** Emitted when the mempool becomes empty or non-empty, and when consensus restarts. */
-    mempool: message<{ transactions: number; bytes: number }>('high'),
+    /**
+     * What is left after the block of `height`. Emitted when the mempool becomes empty or non-empty, when it stays
+     * non-empty after a block, and when consensus restarts.
+     */
+    mempool: message<{ transactions: number; bytes: number; height: bigint }>('high'),
   },
 });
 export type UtilityProtocol = typeof utilityProtocol;

@@ -7,6 +7,7 @@ import {
 import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { hasGroupPrefix } from '../../../actors/pocket/api/text/recipient.ts';
 import { sessionStartFrom } from '../../../actors/pocket/chain/activation/conditions.ts';
+import { EARLY_BLOCKS } from '../../../actors/pocket/chain/consensus/early-blocks.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
 import { isOwnerParam } from '../../../actors/pocket/chain/state/params.ts';
@@ -27,8 +28,8 @@ import { removeRateLimitCommand, setRateLimitCommand } from './rate-limit-comman
 import { type GovernanceFlags, signedCommand, submitGovernance } from './signed-command.ts';
 import { requireSafeActivation } from './unreleased.ts';
 
-/** With `next`, the transaction gets this many blocks to be committed before the session starts. */
-const MARGIN_BLOCKS = 5n;
+/** With `next`, the transaction gets this many blocks to be committed before the session starts. Early blocks take no time. */
+const MARGIN_BLOCKS = BigInt(5 + EARLY_BLOCKS);
 const HEIGHT_HELP = 'a future session start; `next` for the nearest one; 0 cancels';
 const UNRELEASED_HELP = 'schedule it within a day although this node lacks it. Nodes that still lack it then stop';
 

@@ -16,7 +16,7 @@ export interface Health {
   readonly height: bigint;
   /** How far ahead the last valid height of a transaction may be. Absent if that is 1,000 blocks, or before version 6. */
   readonly txWindowBlocks?: number | undefined;
-  /** The shortest time between blocks. Absent if that is 500 ms, or before version 6. */
+  /** The time between blocks under load. Absent if that is 500 ms, or before version 6. */
   readonly blockIntervalMs?: number | undefined;
   /** From protocol version 4 on. */
   readonly stateSize?: StateSize | undefined;

@@ -36,6 +36,8 @@ export const FAULTS = {
   life: 'recovery: a further, honest network has passing troubles over a long life',
   join: 'recovery: a further node joins from a snapshot, whose peers are now and then wrong, slow, silent or gone',
   wake: 'recovery: a further, idle network with unequal stakes gets a transfer, and its leader freezes or restarts',
+  bursts:
+    'recovery: a further network alternates between idleness and load, with restarts, wrong clocks and earlier releases',
   pause: 'topology: a validator or its sentries freeze',
   outage: 'topology: a validator or its sentries are down, for up to hours',
   signer: 'topology: a signer refuses every message, and is repaired',
@@ -73,7 +75,7 @@ export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {
   clocks: ['skew', 'drift'],
   chain: ['validators', 'idle', 'upgrade', 'mixed'],
   machines: ['crash', 'power', 'slow-disk', 'load', 'trouble'],
-  recovery: ['life', 'join', 'wake'],
+  recovery: ['life', 'join', 'wake', 'bursts'],
   byzantine: [...(Object.keys(BEHAVIOURS) as BehaviourName[]), 'siege', 'twins'],
 };
 

@@ -198,7 +198,7 @@ export class FaultInjector {
     for (let atMs = FIRST_MS; atMs < this.#endMs; atMs += random.between(300, 2_000)) {
       const transactions = random.between(0, 2);
       this.world.after(atMs, () => {
-        for (const node of this.world.nodes) node.input({ kind: 'mempool', transactions });
+        for (const node of this.world.nodes) node.setMempool(transactions);
       });
     }
   }

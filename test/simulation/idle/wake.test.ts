@@ -57,7 +57,7 @@ test('a small leader stays in its round while the replicas do', () => {
   const { world, nodes } = idleChain([1, 1, 1, 1]);
   const leader = nodes[0]!;
   leader.processor = new Processor({ blockMs: 10_000, transferMs: 0 }, 0);
-  leader.input({ kind: 'mempool', transactions: 1 });
+  leader.setMempool(1);
   reach(world, leader.height + 1, 30_000);
   assert.equal(failedInLastBlock(leader), 0);
 });
@@ -66,7 +66,7 @@ test('validators without transactions make a block when another one has left the
   const { world, nodes } = idleChain([40, 30, 30], 2);
   const small = nodes[1]!;
   // As in earlier releases, it leaves the round alone.
-  small.input({ kind: 'mempool', transactions: 1 });
+  small.setMempool(1);
   small.input({ kind: 'trigger' });
   reach(world, small.height + 1, 15_000, nodes);
 });

@@ -72,8 +72,15 @@ export class HostedValidator {
   /**
    * @param home the directory of its key and its record, which may exist from an earlier run
    * @param genesis further fields of its genesis file
+   * @param config further keys of the section `consensus`
    */
-  static async start(home: string, validators: ValidatorSet, seed: Uint8Array, genesis = {}): Promise<HostedValidator> {
+  static async start(
+    home: string,
+    validators: ValidatorSet,
+    seed: Uint8Array,
+    genesis = {},
+    config = {},
+  ): Promise<HostedValidator> {
     const { path } = await createKey(home, { unencrypted: true, name: 'validator', seed });
     const own: OwnConfigs = {
       signer: {
@@ -88,7 +95,7 @@ export class HostedValidator {
         validators: validators.list,
       },
       consensus: {
-        consensus: consensusConfigSchema.parse({ journal_file: join(home, 'consensus', 'journal') }),
+        consensus: consensusConfigSchema.parse({ journal_file: join(home, 'consensus', 'journal'), ...config }),
         genesis: parseGenesis(genesisOf(validators, genesis)),
         version: 'test',
       },
@@ -116,7 +123,7 @@ export class HostedValidator {
   }
 
   async reportMempool(transactions: number): Promise<void> {
-    this.#ledger!.emit('mempool', { transactions, bytes: transactions });
+    this.#ledger!.emit('mempool', { transactions, bytes: transactions, height: BigInt(this.disk.committed.length) });
     await this.host.advance(1);
   }
 

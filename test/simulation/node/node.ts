@@ -62,6 +62,8 @@ export interface NodeOptions {
   readonly isOlderRelease?: boolean;
   /** Neither sends nor gets previews, as releases up to 0.7. */
   readonly lacksPreviews?: boolean;
+  /** As a leader, always waits for the block interval, as releases up to 0.9 do. */
+  readonly lacksEarlyBlocks?: boolean;
   /** Opens its journal. Without one, each restart begins from the signer's record. */
   readonly journal?: () => NodeJournal;
 }
@@ -154,6 +156,8 @@ const SERVICE: Record<CoreRequest['kind'], Service> = {
 /** A healthy disk's sync time for a small write, and for a block. */
 const SYNC_MS = [1, 8] as const;
 const COMMIT_MS = [20, 40] as const;
+/** Utility reports its mempool this long after a commit, so consensus has entered the next height by then. */
+const REPORT_MS = 2;
 
 /** A request in progress. A durable one responds only after the disk has synced. */
 interface Work {
@@ -193,6 +197,7 @@ export class SimulatedNode {
   /** Counts process crashes, which cancel the pending work of all actors. */
   #process = 0;
   #journal: NodeJournal | null = null;
+  #mempool = 0;
   /** What has arrived during a pause. Null while the process runs. */
   #backlog: (() => void)[] | null = null;
 
@@ -221,8 +226,8 @@ export class SimulatedNode {
   start() {
     if (this.state) return;
     const { settings } = this.#world;
-    const { rules, manual, address } = this.options;
-    const own = { ...settings, networkId: NETWORK_ID, self: address };
+    const { rules, manual, address, lacksEarlyBlocks } = this.options;
+    const own = { ...settings, ...(lacksEarlyBlocks && { earlyBlocks: false }), networkId: NETWORK_ID, self: address };
     const start = { settings: own, rules, tip: this.disk.tip(), record: this.record, manual, mempool: 0 };
     this.#journal = this.options.journal?.() ?? null;
     const begun = this.#journal?.recover(start, this.#nowMs()) ?? begin(start, this.#nowMs());
@@ -239,6 +244,7 @@ export class SimulatedNode {
     this.#journal?.close();
     this.#journal = null;
     this.crashes++;
+    this.#mempool = 0;
     this.#backlog = null;
     this.#world.stopped(this);
     if (how === 'actor') return;
@@ -279,6 +285,12 @@ export class SimulatedNode {
     }
     this.#world.stepped(this, input.kind, null);
     this.#take(input);
+  }
+
+  /** As utility does, repeats the report after each block while transactions are left. */
+  setMempool(transactions: number) {
+    this.#mempool = transactions;
+    this.input({ kind: 'mempool', transactions, height: BigInt(this.height) });
   }
 
   /** @param from the peer that delivers it */
@@ -448,6 +460,7 @@ export class SimulatedNode {
         const change = () => {
           disk.commit(ask.blockHash, ask.commitQc);
           for (let height = length + 1; height <= disk.committed.length; height++) this.#world.committed(this, height);
+          this.#world.after(REPORT_MS, () => this.#mempool > 0 && this.setMempool(this.#mempool));
         };
         return this.#transaction(change, () => ({ kind: 'committed', id, ...disk.nextHeight() }));
       }

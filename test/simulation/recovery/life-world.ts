@@ -42,7 +42,7 @@ export class LifeWorld extends World {
   setLoad(isOn: boolean) {
     for (const node of this.nodes) {
       node.processor!.batchSize = isOn ? this.#batchSize : 0;
-      node.input({ kind: 'mempool', transactions: Number(isOn) });
+      node.setMempool(Number(isOn));
     }
   }
 

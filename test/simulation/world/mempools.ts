@@ -30,6 +30,6 @@ export class Mempools {
   }
 
   #announce(node: SimulatedNode) {
-    node.input({ kind: 'mempool', transactions: Number(node.height < this.#untilHeight) });
+    node.setMempool(Number(node.height < this.#untilHeight));
   }
 }

@@ -6,7 +6,7 @@ import type { Health } from '../routes/node.ts';
 export interface NetworkTiming {
   /** How far ahead the last valid height of a transaction may be. Absent if that is 1,000 blocks. */
   readonly txWindowBlocks?: number | undefined;
-  /** The shortest time between blocks. Absent if that is 500 ms. */
+  /** The time between blocks under load. Absent if that is 500 ms. */
   readonly blockIntervalMs?: number | undefined;
 }
 

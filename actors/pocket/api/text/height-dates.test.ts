@@ -25,5 +25,6 @@ test('a distant estimate is less precise, and the earliest time ignores the usua
     ['about 1970-01-01 00:14 UTC', 'about 1970-01-01 10:00 UTC', 'about 1970-01-06'],
   );
   const idle = { height: 10, timeMs: DAY_MS, intervalMs: 1_000 };
-  assert.deepEqual([earliestTimeMs(518_410, idle, 500), earliestTimeMs(10, idle, 500)], [4 * DAY_MS, null]);
+  assert.deepEqual([earliestTimeMs(518_410, idle, 500), earliestTimeMs(10, idle, 500)], [4 * DAY_MS - 1_500, null]);
+  assert.equal(earliestTimeMs(12, idle, 500), idle.timeMs, 'an idle chain makes three blocks at once');
 });

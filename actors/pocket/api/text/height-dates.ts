@@ -2,6 +2,7 @@
  * Estimates when a height will be reached. The pace is measured, because an idle chain makes blocks more slowly than
  * a busy one, and neither keeps exactly to the intervals of its genesis file.
  */
+import { EARLY_BLOCKS } from '../../chain/consensus/early-blocks.ts';
 
 export interface BlockTime {
   readonly height: number;
@@ -49,7 +50,8 @@ export function estimateTimeMs(height: bigint | number, pace: ChainPace, nowMs: 
 
 /** The time of a height if every block from now on comes as fast as it can. @param intervalMs `block_interval_ms` */
 export function earliestTimeMs(height: bigint | number, latest: BlockTime, intervalMs: number): number | null {
-  return estimateTimeMs(height, { ...latest, intervalMs }, latest.timeMs);
+  const steadyMs = estimateTimeMs(height, { ...latest, intervalMs }, latest.timeMs);
+  return steadyMs && Math.max(latest.timeMs, steadyMs - EARLY_BLOCKS * intervalMs);
 }
 
 /** An estimate's error grows with its distance. So it has minutes for two hours, hours for a day, and then no time. */

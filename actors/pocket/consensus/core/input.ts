@@ -19,7 +19,8 @@ export type Input =
   /** A validator's message with a verified format and signature. Its QC and block are not verified yet. */
   | { kind: 'message'; message: ReceivedMessage }
   | { kind: 'timer'; timer: TimerName; token: number }
-  | { kind: 'mempool'; transactions: number }
+  /** The transactions that are left after the block of this height. */
+  | { kind: 'mempool'; transactions: number; height: bigint }
   /** Another actor has restarted, so messages sent to it may be lost. */
   | { kind: 'rebound' }
   /** This actor has restarted and replayed its journal. Pending requests and timers were lost. */

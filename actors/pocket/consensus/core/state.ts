@@ -24,6 +24,8 @@ export interface Settings {
   readonly self: Uint8Array;
   readonly blockIntervalMs: number;
   readonly emptyBlockIntervalMs: number;
+  /** Rule V8. Whether this validator, as a leader, uses the intervals that an idle chain has saved. */
+  readonly earlyBlocks: boolean;
   readonly maxBlockBytes: number;
   readonly timeoutMs: number;
   readonly timeoutCapMs: number;
@@ -256,7 +258,11 @@ export interface State {
   sharedBudget: number | null;
   /** When a block was last large enough to change those limits. */
   largeBlockMs: number;
+  /** Rule V8. The earliest time of this height's block, by the limit on the block rate. */
+  earliestMs: number;
   mempool: number;
+  /** The last block whose transactions `mempool` no longer counts. Null until utility has reported. */
+  mempoolHeight: bigint | null;
   /** When the mempool was last empty. It has a meaning only while transactions wait. */
   mempoolEmptyMs: number;
   manual: boolean;

@@ -155,7 +155,9 @@ export function initialState(start: Start, nowMs: number): State {
     blockBudget: null,
     sharedBudget: null,
     largeBlockMs: nowMs,
+    earliestMs: Math.min(Number(tip.timestamp_ms), nowMs) + settings.blockIntervalMs,
     mempool,
+    mempoolHeight: null,
     mempoolEmptyMs: nowMs,
     manual,
     forwarding: newForwardingState(),
@@ -183,6 +185,7 @@ function handle(s: State, input: Input) {
     case 'mempool':
       if (s.mempool === 0) s.mempoolEmptyMs = s.nowMs;
       s.mempool = input.transactions;
+      s.mempoolHeight = input.height;
       return;
     case 'rebound':
       s.paused.clear();

@@ -36,7 +36,7 @@ const input: fc.Arbitrary<Input> = fc.oneof(
     timer: fc.constantFrom('view' as const, 'propose' as const, 'tick' as const),
     token: fc.nat(),
   }),
-  record({ kind: fc.constant('mempool' as const), transactions: fc.nat() }),
+  record({ kind: fc.constant('mempool' as const), transactions: fc.nat(), height: u64 }),
   record({ kind: fc.constantFrom('rebound' as const, 'recovered' as const, 'trigger' as const) }),
   record({ kind: fc.constant('setManual' as const), manual: fc.boolean() }),
   record({ kind: fc.constant('signed' as const), id, signature: bytes }),

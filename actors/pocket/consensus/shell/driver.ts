@@ -126,6 +126,7 @@ function toSettings(
     self,
     blockIntervalMs: blockInterval_ms,
     emptyBlockIntervalMs: emptyBlockInterval_ms,
+    earlyBlocks: consensus.early_blocks,
     maxBlockBytes,
     timeoutMs: timeout_ms,
     timeoutCapMs: timeout_cap_ms,

@@ -42,8 +42,8 @@ export class Shell {
   readonly #backfill: ChangeBackfill;
   readonly #outbox: Outbox;
   readonly #subscription: BlockSubscription;
-  /** The last reported mempool size, kept for a core that starts later. */
-  #mempoolSize: number | null = null;
+  /** The last report of the mempool, kept for a core that starts later. */
+  #mempool: Extract<Input, { kind: 'mempool' }> | null = null;
   /** The validators whose messages peers have asked this node to forward. */
   #wanted: readonly Uint8Array[] = [];
   #distant: readonly Uint8Array[] = [];
@@ -165,9 +165,9 @@ export class Shell {
     this.input({ kind: 'rebound' });
   }
 
-  onMempoolChanged(transactions: number): void {
-    this.#mempoolSize = transactions;
-    this.input({ kind: 'mempool', transactions });
+  onMempoolChanged(transactions: number, height: bigint): void {
+    this.#mempool = { kind: 'mempool', transactions, height };
+    this.input(this.#mempool);
   }
 
   onPeersChanged(validators: number, addresses: readonly Uint8Array[]): void {
@@ -232,7 +232,8 @@ export class Shell {
     const tip = await this.#retry(() => persistence.ask('tip', {}));
     if (this.#driver.isStopped || !tip || !history) return;
     this.#effects.cancelTimers();
-    const { state, effects } = this.#driver.start({ self, tip, history, record, mempool: this.#mempoolSize ?? 0 });
+    const mempool = this.#mempool?.transactions ?? 0;
+    const { state, effects } = this.#driver.start({ self, tip, history, record, mempool });
     const { manual } = config.consensus;
     const fields = { height: state.height, round: state.view.round, validator: state.selfHex, manual };
     if (state.isValidator) log.info(fields, 'consensus started');
@@ -243,7 +244,7 @@ export class Shell {
     this.input({ kind: 'peers', addresses: this.#reachability.connected });
     this.input({ kind: 'wanted', addresses: this.#wanted });
     this.input({ kind: 'distant', addresses: this.#distant });
-    if (this.#mempoolSize !== null) this.input({ kind: 'mempool', transactions: this.#mempoolSize });
+    if (this.#mempool) this.input(this.#mempool);
     this.#health.checkQuorum(this.#driver.state);
   }
 

@@ -6,6 +6,7 @@ export const NETWORK_ID = 'simulation';
 export const TEST_SETTINGS: Omit<Settings, 'networkId' | 'self'> = {
   blockIntervalMs: 500,
   emptyBlockIntervalMs: 1_000,
+  earlyBlocks: true,
   maxBlockBytes: 100_000,
   timeoutMs: 2_000,
   timeoutCapMs: 60_000,

@@ -179,9 +179,14 @@ describe('the batcher', () => {
     );
   });
 
-  it('has a batch due at once after a pause, and the next one after the batch delay', () => {
+  it('has four batches due at once after a pause, and the next one after the batch delay', () => {
     const batcher = new Batcher();
     assert.equal(batcher.dueMs, undefined);
+    for (let batch = 0; batch < 3; batch++) {
+      add(batcher, Uint8Array.of(1), 100);
+      assert.equal(batcher.dueMs, 100);
+      batcher.take();
+    }
     add(batcher, Uint8Array.of(1), 100);
     add(batcher, Uint8Array.of(2), 101);
     assert.equal(batcher.dueMs, 100);

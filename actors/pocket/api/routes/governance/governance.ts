@@ -93,7 +93,7 @@ const governance = z
       .int()
       .min(1)
       .optional()
-      .describe('The shortest time between blocks, from the genesis file. Absent before 0.8.0.'),
+      .describe('The time between blocks under load, from the genesis file. Absent before 0.8.0.'),
     parameters: z.array(parameter).describe('By name, including the owner parameters.'),
   })
   .describe('The protocol version, features and parameters at a height. Extension of V1.');

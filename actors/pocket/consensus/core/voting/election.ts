@@ -63,11 +63,15 @@ export function applyProof(s: State, { address, proof }: ConsensusMessage) {
 
 /** Rule L7. How many more milliseconds the leader waits for better candidates. */
 export function candidatesWaitMs(s: State, quorumMs: number): number {
-  const { view, settings, validators, nowMs } = s;
-  if (settings.election === 'round_robin') return 0;
-  const waitMs = quorumMs + CANDIDATES_WAIT_MS - nowMs;
-  const isAwaited = (hex: string): boolean => !view.drawn.has(hex) && stakeInDraw(s, hex) > 0n;
-  return waitMs > 0 && validators.list.some(({ address }) => isAwaited(toHex(address))) ? waitMs : 0;
+  const waitMs = quorumMs + CANDIDATES_WAIT_MS - s.nowMs;
+  return waitMs > 0 && isCandidateAwaited(s) ? waitMs : 0;
+}
+
+/** True under sortition, while the draw of a possible candidate is unknown. */
+export function isCandidateAwaited(s: State): boolean {
+  if (s.settings.election === 'round_robin') return false;
+  const isAwaited = (hex: string): boolean => !s.view.drawn.has(hex) && stakeInDraw(s, hex) > 0n;
+  return s.validators.list.some(({ address }) => isAwaited(toHex(address)));
 }
 
 /**

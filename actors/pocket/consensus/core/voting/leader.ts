@@ -22,7 +22,7 @@ import {
   wallClockMs,
 } from '../state.ts';
 import { isEarlierPrepareQc, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
-import { candidatesWaitMs } from './election.ts';
+import { candidatesWaitMs, isCandidateAwaited } from './election.ts';
 import { buildHeaderCertificates, lateVotesWaitMs } from './late-votes.ts';
 import { blockShare, currentBudget } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
@@ -86,11 +86,11 @@ function plan(s: State): PlannedLead | null {
   return { ...newBlock, prepareQc };
 }
 
-/** Rule V8. Requests a new block once the block interval has passed. */
+/** Rule V8. Requests a new block once it is due. */
 function proposeWhenDue(s: State, lead: PlannedLead) {
   const { settings, tip } = s;
   if (!canRequest(s, 'propose')) return;
-  const dueMs = proposalDueMs(s);
+  const dueMs = ownProposalMs(s);
   if (s.nowMs < dueMs) return waitUntil(s, lead, dueMs);
   const latestMs = Math.max(dueMs, s.view.enteredMs) + lateVotesWaitMs(s);
   if (s.nowMs < latestMs) return waitUntil(s, lead, latestMs);
@@ -111,6 +111,15 @@ function proposeWhenDue(s: State, lead: PlannedLead) {
     ...(maxBytes !== null && { maxBytes }),
     ...(hasBeacon ? { previousBeacon: tip.beacon ?? tip.blockHash } : {}),
   });
+}
+
+/** Rule V8. When this validator proposes a new block. */
+function ownProposalMs(s: State): number {
+  if (!s.settings.earlyBlocks) return proposalDueMs(s);
+  // Until utility has seen the parent, the mempool also counts its transactions, and an early block could be empty.
+  const isWaiting = s.mempool > 0 && s.mempoolHeight !== null && s.mempoolHeight >= s.tip.height;
+  // Under sortition, the interval is also the time in which a better candidate can become known.
+  return isWaiting && !isCandidateAwaited(s) ? s.earliestMs : Math.max(s.earliestMs, proposalDueMs(s));
 }
 
 /** Rule V2. The ledger has built the new block. */

@@ -80,7 +80,7 @@ function measureBlock(s: State): BlockDelivery | null {
   if (secondEndMs === null) return null;
   const latencyMs = secondEndMs - prepared.acceptedMs;
   // A replica does not know when the block left, and assumes the earliest time.
-  const dueMs = Math.max(enteredMs, proposalTimeMs(s, s.settings.blockIntervalMs));
+  const dueMs = Math.max(enteredMs, Math.min(s.earliestMs, proposalTimeMs(s, s.settings.blockIntervalMs)));
   const sentMs = lead.kind === 'ready' ? proposed.acceptedMs : Math.min(dueMs, proposed.acceptedMs);
   return { bytes, tookMs: prepared.acceptedMs - sentMs - latencyMs, latencyMs };
 }

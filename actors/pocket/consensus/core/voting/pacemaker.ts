@@ -33,6 +33,7 @@ import { pruneCommitVotes, redirectCommitVote } from './late-votes.ts';
 import { buildLeaderTables } from './leader-tables.ts';
 import { updateBudgets } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
+import { nextEarliestMs } from './pace.ts';
 import {
   expectedLeader,
   firstLeader,
@@ -105,6 +106,7 @@ export function enterHeight(s: State, tip: Tip) {
   s.lastDecide = lastDecideOf(s);
   const { ownMessages, round, proposals } = s.view;
   const isInStep = proposals.size > 0 && s.decided?.qc.round === round && tip.height === s.height && !s.catchup;
+  const seenMs = isInStep ? proposals.get(STEP_PREPARE)?.acceptedMs : undefined;
   const expected = expectedLeader(s, s.height + 1n, 0);
   s.previousCommitQc = s.tip.commitQc;
   s.tip = tip;
@@ -128,7 +130,15 @@ export function enterHeight(s: State, tip: Tip) {
   enterView(s, 0, 'height');
   if (s.manual || s.catchup) s.view.phase = 'idle';
   s.view.isInStep = isInStep;
+  s.earliestMs = earliestAfterTipMs(s, seenMs);
   redirectCommitVote(s, ownMessages, expected.address);
+}
+
+/** Rule V8. A validator that did not see the tip's proposal has only its timestamp, and assumes that nothing is saved. */
+function earliestAfterTipMs(s: State, seenMs: number | undefined): number {
+  const { blockIntervalMs } = s.settings;
+  if (seenMs === undefined) return proposalTimeMs(s, blockIntervalMs);
+  return nextEarliestMs({ earliestMs: s.earliestMs, stampedMs: proposalTimeMs(s, 0), seenMs }, blockIntervalMs);
 }
 
 function lastDecideOf(s: State): LastDecide {

@@ -88,7 +88,7 @@ export function isBlockWanted(s: State): boolean {
   return false;
 }
 
-/** When the next block is due. */
+/** When replicas expect the next block. It may come earlier. */
 export function proposalDueMs(s: State): number {
   const { blockIntervalMs, emptyBlockIntervalMs } = s.settings;
   return proposalTimeMs(s, isBlockWanted(s) ? blockIntervalMs : emptyBlockIntervalMs);

@@ -1,12 +1,14 @@
+import { Pacer } from '../../../../../runtime/util/pacer.ts';
 import { fitted } from '../../../../../wasm/key-table.ts';
 import { copyBytes } from '../../../../../wasm/slices.ts';
+import { EARLY_BLOCKS } from '../../../chain/consensus/early-blocks.ts';
 import type { ByteList } from '../../../chain/encoding/byte-list.ts';
 import { LENGTH_BYTES } from '../../../chain/encoding/byte-list.ts';
 import type { ListLimits } from '../list.ts';
 
 /** A gossip message costs about the same at any size: unbatched gossip takes four times the CPU time. */
 export const BATCH_BYTES = 64 * 1024;
-/** The time between partial batches, so that a trickle shares wake-ups. After a pause, one is due at once. */
+/** The mean time between partial batches, so that a trickle shares wake-ups. */
 export const BATCH_DELAY_MS = 120;
 
 export interface Batch {
@@ -28,6 +30,8 @@ export class Batcher {
   #transactions = 0;
   #bytes = 0;
   #isRepeat = false;
+  /** After a pause, each block that the chain may make at once gets its batch at once. */
+  readonly #pacer = new Pacer(BATCH_DELAY_MS, EARLY_BLOCKS + 1);
   #dueMs = Number.NEGATIVE_INFINITY;
 
   /**
@@ -35,8 +39,11 @@ export class Batcher {
    * transaction did not fit in it.
    */
   add(list: ByteList, start: number, end: number, nowMs: number): Batch | undefined {
-    // The previous batch may have been taken before it was due.
-    if (this.#transactions === 0) this.#dueMs = Math.max(nowMs, Math.min(nowMs, this.#dueMs) + BATCH_DELAY_MS);
+    if (this.#transactions === 0) {
+      // The previous batch may have been taken before it was due.
+      this.#pacer.record(Math.min(nowMs, this.#dueMs));
+      this.#dueMs = Math.max(nowMs, this.#pacer.dueMs);
+    }
     const full = this.#bytes + end - start > BATCH_BYTES ? this.take() : undefined;
     this.#transactions++;
     this.#buffer = fitted(this.#buffer, end - start);

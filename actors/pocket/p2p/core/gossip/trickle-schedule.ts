@@ -17,6 +17,8 @@ const PAUSE_BLOCKS = 32;
 export class TrickleSchedule {
   readonly #intervalMs: number;
   #proposalMs = Number.NEGATIVE_INFINITY;
+  /** When the last block was proposed, if it had transactions. */
+  #busyBlockMs = Number.NEGATIVE_INFINITY;
   /** The hash of a held transaction that the next block should have. */
   #probe: Uint8Array | null = null;
   #pausedBlocks = 0;
@@ -31,8 +33,12 @@ export class TrickleSchedule {
     const wasLate = this.#probe !== null && !Buffer.from(hashes).includes(Buffer.from(this.#probe));
     this.#pausedBlocks = wasLate ? PAUSE_BLOCKS : Math.max(0, this.#pausedBlocks - 1);
     this.#probe = null;
-    // After an empty block, there is no trickle to collect.
-    this.#proposalMs = hashes.length > 0 && ageMs >= 0 ? nowMs - ageMs + this.#intervalMs : Number.NEGATIVE_INFINITY;
+    const blockMs = hashes.length > 0 && ageMs >= 0 ? nowMs - ageMs : Number.NEGATIVE_INFINITY;
+    // A trickle fills blocks at the usual pace. After any others, a leader may propose at once (rule V8 of consensus).
+    const gapMs = blockMs - this.#busyBlockMs;
+    const isSteady = gapMs >= this.#intervalMs - SEND_LEAD_MS && gapMs < 2 * this.#intervalMs;
+    this.#proposalMs = isSteady ? blockMs + this.#intervalMs : Number.NEGATIVE_INFINITY;
+    this.#busyBlockMs = blockMs;
   }
 
   /** How long to hold an unfinished batch. Null if it must not wait for a proposal. */

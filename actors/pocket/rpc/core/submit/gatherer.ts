@@ -1,7 +1,9 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { hasCode, isTrap } from '../../../../../runtime/errors.ts';
 import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
+import { Pacer } from '../../../../../runtime/util/pacer.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { EARLY_BLOCKS } from '../../../chain/consensus/early-blocks.ts';
 import type { ByteList } from '../../../chain/encoding/byte-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { type SubmitReply, sliceReply } from '../../../utility/protocol.ts';
@@ -23,7 +25,7 @@ const MAX_SUSPECTS = 16_384;
 const SUSPECT_MS = 600_000;
 
 export interface GatherLimits {
-  /** The time between requests to utility for clients that wait for a block. */
+  /** The mean time between requests to utility for clients that wait for a block. */
   readonly intervalMs: number;
   /** The most requests to utility, including the one that is being gathered. */
   readonly maxRequests: number;
@@ -66,6 +68,8 @@ export class Gatherer {
   /** Submissions that utility has not answered. */
   #inFlight = 0;
   #sentMs = Number.NEGATIVE_INFINITY;
+  /** After a pause, each block that the chain may make at once gets its request at once. */
+  readonly #pacer: Pacer;
   /** Submissions that are still to skip gathering. */
   #skips = 0;
   #timer: { readonly dueMs: number; readonly cancel: () => void } | null = null;
@@ -75,6 +79,7 @@ export class Gatherer {
     this.#limits = limits;
     this.#requests = new Limiter(limits.maxRequests, 'rpc.max_concurrent_submits');
     this.#send = send;
+    this.#pacer = new Pacer(limits.intervalMs, EARLY_BLOCKS + 1);
   }
 
   /** Submissions reach utility in the order of these calls. @throws RPC_BUSY */
@@ -122,7 +127,7 @@ export class Gatherer {
 
   #schedule(): void {
     if (this.#group === null) return;
-    const dueMs = this.#sentMs + this.#gapMs(this.#group);
+    const dueMs = this.#dueMs(this.#group);
     if (dueMs === this.#timer?.dueMs) return;
     const delayMs = dueMs - this.#clock.monotonicMs();
     this.#timer?.cancel();
@@ -130,14 +135,15 @@ export class Gatherer {
     else this.#timer = { dueMs, cancel: this.#clock.after(delayMs, () => this.flush()) };
   }
 
-  /** The time from the last request to that of this group. */
-  #gapMs({ transactions, bytes, isPatient }: Group): number {
-    if (transactions >= MAX_GROUP_COUNT || bytes >= MAX_GROUP_BYTES) return 0;
-    return Math.max(isPatient ? this.#limits.intervalMs : 0, this.#inFlight >= CROWD ? CROWDED_MS : 0);
+  #dueMs({ transactions, bytes, isPatient }: Group): number {
+    if (transactions >= MAX_GROUP_COUNT || bytes >= MAX_GROUP_BYTES) return this.#sentMs;
+    const crowdMs = this.#sentMs + (this.#inFlight >= CROWD ? CROWDED_MS : 0);
+    return isPatient ? Math.max(crowdMs, this.#pacer.dueMs) : crowdMs;
   }
 
   async #request({ members: group, release }: Group): Promise<void> {
     this.#sentMs = this.#clock.monotonicMs();
+    this.#pacer.record(this.#sentMs);
     this.#inFlight += group.length;
     try {
       const isAlone = group.length === 1;

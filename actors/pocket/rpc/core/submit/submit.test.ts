@@ -5,6 +5,7 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import { toArrays } from '../../../../../wasm/slices.ts';
 import { splitByteList } from '../../../chain/encoding/byte-list.ts';
+import { EARLY_BLOCKS } from '../../../chain/consensus/early-blocks.ts';
 import { joinHashes } from '../../../chain/encoding/hash-list.ts';
 import { type SubmitReply, submitResults } from '../../../utility/protocol.ts';
 import { packHex, resultsJson } from './encoding.ts';
@@ -12,8 +13,11 @@ import { Gatherer } from './gatherer.ts';
 
 const REPLY_MS = 5;
 
-/** A gatherer before a utility that refuses odd bytes, fails on 0xff, and uses a transaction's byte as its hash. */
-function setUp({ isPatient = false, intervalMs = 200 } = {}) {
+/**
+ * A gatherer before a utility that refuses odd bytes, fails on 0xff, and uses a transaction's byte as its hash.
+ * @param options.isAfterPause false if patient submissions have used the pause, so that only one more need not wait
+ */
+function setUp({ isPatient = false, intervalMs = 200, isAfterPause = false } = {}) {
   const clock = new VirtualClock(0);
   const requests: string[] = [];
   const gatherer = new Gatherer(clock, { intervalMs, maxRequests: 16 }, async (list) => {
@@ -37,6 +41,8 @@ function setUp({ isPatient = false, intervalMs = 200 } = {}) {
     while (clock.step());
     return work;
   };
+  if (isPatient && !isAfterPause) for (let n = 0; n < EARLY_BLOCKS; n++) void submit('00');
+  requests.length = 0;
   return { clock, requests, submit, at, run };
 }
 
@@ -106,6 +112,12 @@ test('clients that wait for a block share requests even if utility keeps up', as
   const { submit, requests, at, run } = setUp({ isPatient: true, intervalMs: 100 });
   await run(Promise.all(Array.from({ length: 25 }, (_, n) => at(12 * n, () => submit('00')))));
   assert.deepEqual(requests, ['0: 1', '100: 8', '200: 8', '300: 8']);
+});
+
+test('after a pause, four payments in a row do not wait for others', async () => {
+  const { submit, requests, at, run } = setUp({ isPatient: true, intervalMs: 120, isAfterPause: true });
+  await run(Promise.all([0, 10, 20, 30, 40, 1_000, 1_010].map((timeMs) => at(timeMs, () => submit('00')))));
+  assert.deepEqual(requests, ['0: 1', '10: 1', '20: 1', '30: 1', '120: 1', '1000: 1', '1010: 1']);
 });
 
 test('in a crowd, the retry of a submission that has crashed utility goes alone', async () => {
