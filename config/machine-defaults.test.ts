@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Machine } from '../runtime/io/process/machine.ts';
 import { LARGE_MACHINE, SMALL_MACHINE } from '../runtime/testing/machines.ts';
-import { memoryLimits, verifyThreads } from './machine-defaults.ts';
+import { heapGrowthPercent, memoryLimits, verifyThreads } from './machine-defaults.ts';
 
 test('signatures get the cores beyond four, as far as memory and address space allow', () => {
   const threads = (changes: Partial<Machine>) => verifyThreads({ ...LARGE_MACHINE, ...changes });
@@ -15,6 +15,11 @@ test('signatures get the cores beyond four, as far as memory and address space a
     [4, 0, 3],
   );
   assert.equal(verifyThreads(SMALL_MACHINE), 0);
+});
+
+test('heaps grow further only where memory is ample', () => {
+  const growth = [512, 4_095, 4_096, 65_536].map((memory_mb) => heapGrowthPercent({ ...LARGE_MACHINE, memory_mb }));
+  assert.deepEqual(growth, [150, 150, 400, 400]);
 });
 
 test('one actor may take three quarters of a small machine', () => {

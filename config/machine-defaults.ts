@@ -1,5 +1,6 @@
-/** The defaults of configuration keys that depend on the machine. docs/reference/config.md lists them. */
+/** The defaults that depend on the machine. docs/reference/config.md lists those of configuration keys. */
 import type { Machine } from '../runtime/io/process/machine.ts';
+import { HEAP_GROWTH_PERCENT } from '../runtime/v8-flags.ts';
 import { NODE_ADDRESS_SPACE_GB } from '../wasm/address-space.ts';
 
 /** Cores reserved for p2p, utility, persistence and the database. */
@@ -20,6 +21,16 @@ export function verifyThreads({ cores, memory_mb, address_space_gb }: Machine): 
     spareGb / ADDRESS_SPACE_GB_PER_THREAD,
   );
   return Math.max(0, Math.min(MAX_VERIFY_THREADS, Math.floor(fitting)));
+}
+
+/** From here on, a node has memory to spare at full load. */
+const AMPLE_MEMORY_MB = 4_096;
+/** At full load, this saves CPU time and takes a fifth more memory (bench/results/block-path.md). */
+const AMPLE_HEAP_GROWTH_PERCENT = 400;
+
+/** How far the heaps of a Pocket node grow between collections. */
+export function heapGrowthPercent({ memory_mb }: Machine): number {
+  return memory_mb >= AMPLE_MEMORY_MB ? AMPLE_HEAP_GROWTH_PERCENT : HEAP_GROWTH_PERCENT;
 }
 
 const MIN_LIMIT_MB = 64;

@@ -75,18 +75,22 @@ async function observeThread() {
 
 if (isMainThread) {
   const before = await observeThread();
-  adoptNodeFlags();
+  adoptNodeFlags(Number(process.argv[2]) || undefined);
   console.log(JSON.stringify([before, await observeThread()]));
-} else parentPort.postMessage({ doubles: measureGrowth() > 2, gc: runInNewContext('typeof gc') });`;
+} else parentPort.postMessage({ doublings: Math.floor(Math.log2(measureGrowth())), gc: runInNewContext('typeof gc') });`;
 
-test("a node's threads let their heaps double between collections, and can force one", async () => {
-  const file = join(temporaryDirectory(), 'main.mjs');
-  writeFileSync(file, NODE);
-  // A collection in the background would end later on a busy machine.
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, ['--no-incremental-marking', file]);
-  assert.equal(stderr, '', 'V8 knows every flag');
-  assert.deepEqual(JSON.parse(stdout), [
-    { doubles: false, gc: 'undefined' },
-    { doubles: true, gc: 'function' },
-  ]);
-});
+for (const [percent, doublings] of [
+  ['', 1],
+  ['400', 2],
+] as const)
+  test(`a node's threads let their heaps grow ${2 ** doublings}-fold between collections, and can force one`, async () => {
+    const file = join(temporaryDirectory(), 'main.mjs');
+    writeFileSync(file, NODE);
+    // A collection in the background would end later on a busy machine.
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, ['--no-incremental-marking', file, percent]);
+    assert.equal(stderr, '', 'V8 knows every flag');
+    assert.deepEqual(JSON.parse(stdout), [
+      { doublings: 0, gc: 'undefined' },
+      { doublings, gc: 'function' },
+    ]);
+  });

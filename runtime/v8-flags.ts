@@ -6,11 +6,11 @@ import { setFlagsFromString } from 'node:v8';
 import { isMainThread } from 'node:worker_threads';
 
 /**
- * An old generation grows by 150% before it is collected: actor heaps are small, and V8 also counts the frames and
+ * An old generation grows by this much before it is collected: actor heaps are small, and V8 also counts the frames and
  * buffers that they hold, so by default it would collect every other second. This relies on the launcher's single malloc
- * arena, which reuses the memory of collected buffers. `gc` is for actor/vitals/collector.ts.
+ * arena, which reuses the memory of collected buffers.
  */
-const NODE_FLAGS = '--heap-growing-percent=150 --expose-gc';
+export const HEAP_GROWTH_PERCENT = 150;
 /** A heap size for the process would replace the limit of every new thread. */
 const NO_HEAP_SIZE = '--max-old-space-size=0 --max-heap-size=0';
 
@@ -27,9 +27,10 @@ function setFlags(flags: string): void {
  * The flags never change again, because Node.js calls a change unpredictable while threads run. The price is that
  * Node.js cannot use the code cache of its own modules, which costs each thread a few milliseconds.
  */
-export function adoptNodeFlags(): void {
+export function adoptNodeFlags(heapGrowthPercent = HEAP_GROWTH_PERCENT): void {
   isNode = true;
-  setFlags(`${NO_HEAP_SIZE} ${NODE_FLAGS}`);
+  // `gc` is for actor/vitals/collector.ts.
+  setFlags(`${NO_HEAP_SIZE} --heap-growing-percent=${heapGrowthPercent} --expose-gc`);
 }
 
 /**

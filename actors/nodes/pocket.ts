@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { PinnedGenesis } from '../../config/genesis-file.ts';
 import { checkLaunch } from '../../config/launch-check.ts';
-import { verifyThreads } from '../../config/machine-defaults.ts';
+import { heapGrowthPercent, verifyThreads } from '../../config/machine-defaults.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
@@ -94,7 +94,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const supervisor: Supervisor = createSupervisor(
     supervisionGroups(options, { genesisFile, databaseUrl, sharedTip, extensions }),
     config,
-    options,
+    { ...options, heapGrowthPercent: heapGrowthPercent(thisMachine()) },
     withReadinessOf(rpcProtocol, peers.attachTo(watcher)),
   );
   try {

@@ -33,11 +33,11 @@ function tracingOptions({ trace_sample }: NodeConfig['telemetry']): TracingOptio
 export function createSupervisor(
   groups: readonly GroupSpec[],
   { log: { level, file }, telemetry }: Pick<NodeConfig, 'log' | 'telemetry'>,
-  { home, version, log, forwarder }: ProcessContext,
+  { home, version, log, forwarder, heapGrowthPercent }: ProcessContext & { readonly heapGrowthPercent?: number },
   main?: MainPart,
 ): Supervisor {
   const { crashes, deadLetters } = homeLayout(home);
-  adoptNodeFlags();
+  adoptNodeFlags(heapGrowthPercent);
   return new Supervisor({
     groups,
     clock: systemClock,

@@ -2,6 +2,7 @@ import { closeSync, fstatSync, mkdirSync, openSync, readSync, statSync } from 'n
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cachedDataVersionTag } from 'node:v8';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 import { writeFileAtomically } from '../util/atomic-write.ts';
@@ -27,7 +28,8 @@ export function runCompiled(url: URL, use?: string): void {
     return;
   }
   const name = use === undefined ? basename(file) : `${basename(file)}.${use}`;
-  const kept = join(dirname(file), 'compiled', `${name}.${process.version}-${process.arch}`);
+  // Processes with different flags share an installation, and would otherwise overwrite each other's cache.
+  const kept = join(dirname(file), 'compiled', `${name}.${cachedDataVersionTag()}.${process.version}-${process.arch}`);
   const { script, wasCached } = compile(file, kept);
   script.runInThisContext()(require, importModule, url.href, () => {
     // When several nodes start together, only the first one writes the cache.
