@@ -53,7 +53,7 @@ export function runBursts(world: World, random: RandomSource) {
   const rate = new RateCheck(world);
   const hasRestarts = random.happens(0.5);
   for (let burst = 0; burst < BURSTS; burst++) {
-    world.run(random.between(0, 10 * blockIntervalMs));
+    world.run(random.between(0, 20 * blockIntervalMs));
     const height = world.checker.height + random.between(1, 12);
     world.mempools.fill(height);
     if (hasRestarts) world.after(random.between(0, 2 * blockIntervalMs), () => restart(world, random, rate));
