@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { STEP_NEWROUND } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
+import { LATEST_VERSION, RULES_SINCE } from '../../../actors/pocket/chain/governance/versions.ts';
 import { modelKeys } from '../node/keys.ts';
 import type { NodeOptions } from '../node/node.ts';
 import { advance, reach } from '../testing.ts';
@@ -41,6 +41,14 @@ test('an idle chain saves three intervals, and saves them again', () => {
 test('leaders without early blocks always wait for the interval', () => {
   const world = idleChain(() => ({ lacksEarlyBlocks: true }));
   assert.deepEqual(payInTurn(world, 3), [false, false, false]);
+});
+
+test('no block is early on a protocol version that can slash a validator for a few missed blocks', () => {
+  for (const version of [RULES_SINCE.downtimeFloor - 1, RULES_SINCE.downtimeFloor]) {
+    const world = new World(modelKeys(4), 1, {}, { version }).addValidators().start();
+    reach(world, 6);
+    assert.deepEqual(payInTurn(world, 1), [version === RULES_SINCE.downtimeFloor]);
+  }
 });
 
 test('under sortition, a leader is early only if it knows all candidates', () => {

@@ -4,6 +4,7 @@ import {
   decodeConsensusMessage,
   encodeConsensusMessage,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { firstEpoch } from '../../../actors/pocket/chain/consensus/epochs.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
@@ -171,8 +172,10 @@ export class HostedValidator {
 
   #persistence() {
     const { disk } = this;
+    // One endless epoch gives it the leader's policy of the latest protocol version.
+    const epoch = { ...firstEpoch(1n, disk.state.validators.list), lastHeight: 1n << 60n };
     const actor = stubActor(persistenceProtocol, {
-      tip: () => disk.tip(),
+      tip: () => ({ ...disk.tip(), epoch }),
       save: ({ blockHash }) => {
         disk.stage(disk.require(blockHash));
         return {};
@@ -180,7 +183,7 @@ export class HostedValidator {
       commit: ({ blockHash, commitQc }) => {
         disk.commit(blockHash.slice(), commitQc.slice());
         const { height, validators } = disk.tip();
-        return { height, validators };
+        return { height, validators, epoch };
       },
       block: ({ blockHash }) => ({ block: disk.find(blockHash) }),
       historyPolicy: () => ({ retention: 'archive', startFrom: 'genesis', stateFrom: 0n, joiningUntil: 0n }) as const,

@@ -118,8 +118,10 @@ function ownProposalMs(s: State): number {
   if (!s.settings.earlyBlocks) return proposalDueMs(s);
   // Until utility has seen the parent, the mempool also counts its transactions, and an early block could be empty.
   const isWaiting = s.mempool > 0 && s.mempoolHeight !== null && s.mempoolHeight >= s.tip.height;
+  // Epochs came with the floor under the downtime limit. Before, a few quick blocks could get a validator slashed.
+  const isHarmless = s.tip.epoch !== undefined;
   // Under sortition, the interval is also the time in which a better candidate can become known.
-  return isWaiting && !isCandidateAwaited(s) ? s.earliestMs : Math.max(s.earliestMs, proposalDueMs(s));
+  return isWaiting && isHarmless && !isCandidateAwaited(s) ? s.earliestMs : Math.max(s.earliestMs, proposalDueMs(s));
 }
 
 /** Rule V2. The ledger has built the new block. */
