@@ -1,7 +1,7 @@
 import { writeResult } from '../support/measure.ts';
 import { choices, parseOptions, wholeNumber } from '../support/options.ts';
+import { measureIdle, measureLight, measureWarmIdle, QUICK_BLOCKS } from './comparison/idle.ts';
 import { poolTurns } from './comparison/pool.ts';
-import { measureIdle, measureLight, measureWarmIdle, QUICK_BLOCKS } from './comparison/quiet.ts';
 import { measureReads } from './comparison/reads.ts';
 import { formatReport, HEADLINES } from './comparison/report.ts';
 import { measureBusy, measureSaturated, measureSustained, measureWallets } from './comparison/saturation.ts';

@@ -23,12 +23,12 @@ const COOL_DOWN_SECONDS = 30;
 export const QUICK_BLOCKS = { block_interval_ms: 20 };
 
 export function measureIdle(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
-  return measureQuiet(contenders, 'idle', settings, (_, use) => use(null));
+  return measureWindows(contenders, 'idle', settings, (_, use) => use(null));
 }
 
 export function measureLight(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
   const supplies = new Map(contenders.map(({ network }) => [network, { source: settings.workload.supply() }]));
-  return measureQuiet(contenders, 'light', settings, (network, use) =>
+  return measureWindows(contenders, 'light', settings, (network, use) =>
     withLightLoad(network, supplies.get(network)!, use),
   );
 }
@@ -43,11 +43,11 @@ export async function measureWarmIdle(contenders: readonly Contender[], settings
       }
     });
   await Promise.all(contenders.map(warm));
-  return measureQuiet(contenders, 'warm idle', { ...settings, warmUp: COOL_DOWN_SECONDS }, (_, use) => use(null));
+  return measureWindows(contenders, 'warm idle', { ...settings, warmUp: COOL_DOWN_SECONDS }, (_, use) => use(null));
 }
 
 /** The machine has room for all systems to warm up at once. */
-async function measureQuiet(
+async function measureWindows(
   contenders: readonly Contender[],
   measurement: string,
   { warmUp, seconds }: Settings,
