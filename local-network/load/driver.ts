@@ -10,7 +10,7 @@ import { type SignedTransaction, TransactionSource } from './transactions.ts';
 
 /** Transactions per request. A batch is about 150 KB and is admitted in a few ms. */
 const MAX_BATCH = 250;
-/** Requests in flight per node under maximum load. */
+/** Requests in flight per node under maximum load, unless `isUnthrottled`. */
 const CONCURRENCY = 2;
 /** The same at a fixed rate. Latency counts from sending, so a transaction must not wait for a free connection. */
 const CONCURRENCY_FIXED_RATE = 16;
@@ -27,8 +27,10 @@ const TICK_MS = 20;
 const AHEAD_SECONDS = 2;
 /** The most transactions to sign before the first is sent. */
 const MAX_SIGNED_AT_START = 500;
-/** Transactions to sign before yielding to the event loop. This takes about 5 ms. */
-const SIGN_SLICE = 50;
+/** The time to sign before yielding to the event loop. A fixed number of transactions would limit a fast machine. */
+const SIGN_SLICE_MS = 5;
+/** Signing hurries while more than this many transactions are missing from the stock. */
+const SIGN_SLACK = 50;
 /** The backoff after a node reports that it is full. It doubles up to the maximum. */
 const BACKOFF_MS = 50;
 const BACKOFF_CAP_MS = 2_000;
@@ -54,6 +56,8 @@ export interface LoadSupply {
   readonly source?: { next(height: bigint): SignedTransaction };
   /** The number of uncommitted transactions that `max` maintains. */
   readonly open?: number;
+  /** With `max`, all of `open` may be in flight at once, so that the number of requests never limits the rate. */
+  readonly isUnthrottled?: boolean;
 }
 
 export interface LoadStats extends TransactionStats {
@@ -84,6 +88,7 @@ export class LoadDriver {
   readonly #fresh: SignedTransaction[] = [];
   /** Unanswered, or refused by a full node. These are resent byte for byte. */
   #again: SignedTransaction[] = [];
+  readonly #retried: Record<string, number> = {};
   #height = 0n;
   #included = 0;
   #skipped = 0;
@@ -100,7 +105,8 @@ export class LoadDriver {
     this.#tracker = new TransactionTracker({ remember: options.remember });
     this.#source = supply.source ?? new TransactionSource(options);
     this.#open = supply.open ?? MAX_OPEN_CLOSED_LOOP;
-    this.#concurrency = options.rate === 'max' ? CONCURRENCY : CONCURRENCY_FIXED_RATE;
+    const closedLoop = supply.isUnthrottled ? Math.ceil(this.#open / MAX_BATCH / options.urls.length) : CONCURRENCY;
+    this.#concurrency = options.rate === 'max' ? closedLoop : CONCURRENCY_FIXED_RATE;
     this.#ahead = Math.min(this.#open, options.rate === 'max' ? Infinity : Math.ceil(options.rate * AHEAD_SECONDS));
     this.#targets = options.urls.map((url, index) => {
       // The driver paces its own retries.
@@ -144,6 +150,11 @@ export class LoadDriver {
     return this.#included;
   }
 
+  /** How often a transaction had to be sent again, by reason. `figures` counts only final refusals. */
+  get retried(): LoadStats['refused'] {
+    return { ...this.#retried };
+  }
+
   figures(): LoadStats {
     return { ...this.#tracker.figures(), skipped: this.#skipped };
   }
@@ -179,9 +190,10 @@ export class LoadDriver {
     if (this.#closed) return;
     this.#accrue();
     this.#sendAll();
-    for (let n = 0; n < SIGN_SLICE && !this.#halted && this.#fresh.length < this.#ahead; n++) this.#sign();
+    const endMs = systemClock.monotonicMs() + SIGN_SLICE_MS;
+    while (!this.#halted && this.#fresh.length < this.#ahead && systemClock.monotonicMs() < endMs) this.#sign();
     // The next tick can wait if no transactions need signing.
-    const busy = !this.#halted && this.#fresh.length < this.#ahead - SIGN_SLICE;
+    const busy = !this.#halted && this.#fresh.length < this.#ahead - SIGN_SLACK;
     this.#timer = setTimeout(() => this.#tick(), busy ? 0 : TICK_MS);
   }
 
@@ -254,11 +266,11 @@ export class LoadDriver {
     let full = false;
     for (const [index, transaction] of batch.entries()) {
       const result = results[index];
-      if (result === undefined) this.#again.push(transaction);
+      if (result === undefined) this.#retry([transaction], 'NO_RESULT');
       else if (isAccepted(result.code)) this.#tracker.accepted(transaction.hash, target.index);
       else if (LATER.has(result.code)) {
         full = true;
-        this.#refusedForNow(transaction, result.message);
+        this.#refusedForNow(transaction, result);
       } else this.#tracker.refused(transaction.hash, reasonOf(result));
     }
     this.#pace(target, full);
@@ -268,9 +280,14 @@ export class LoadDriver {
    * The node is full. The transaction is retried, unless the load has stopped, in which case it counts as never
    * submitted.
    */
-  #refusedForNow(transaction: SignedTransaction, message: string): void {
+  #refusedForNow(transaction: SignedTransaction, { code, message }: { code: number; message: string }): void {
     if (this.#halted) this.#tracker.refused(transaction.hash, reasonOf({ code: 0, message }));
-    else this.#again.push(transaction);
+    else this.#retry([transaction], reasonOf({ code, message }));
+  }
+
+  #retry(transactions: readonly SignedTransaction[], reason: string): void {
+    this.#again.push(...transactions);
+    this.#retried[reason] = (this.#retried[reason] ?? 0) + transactions.length;
   }
 
   /** The outcome of these transactions is unknown, so only identical bytes may be resent. */
@@ -279,7 +296,7 @@ export class LoadDriver {
     // Most 4xx statuses mean that the request is invalid, so a retry would not help.
     if (status >= 400 && !isOutage(error)) {
       for (const { hash } of batch) this.#tracker.refused(hash, toErrorRecord(error).code);
-    } else this.#again.push(...batch);
+    } else this.#retry(batch, toErrorRecord(error).code);
     this.#pace(target, true);
   }
 

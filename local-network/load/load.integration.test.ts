@@ -146,8 +146,24 @@ describe('a load driver', () => {
         Object.keys(refused).filter((reason) => reason !== 'MEMPOOL_FULL'),
         [],
       );
+      assert.ok(driver.retried.RPC_BUSY! > 0);
       const inBlocks = chain.blocks.flat();
       for (const hash of driver.acceptedHashes()) assert.equal(inBlocks.filter((one) => one === hash).length, 1);
     });
   }
+
+  it('sends all its pending transactions without waiting for a response, if it is unthrottled', async (t) => {
+    let requests = 0;
+    const server = createServer(({ url = '' }, response) => {
+      if (url.startsWith('/v1/client/')) requests++;
+      else response.end(url === '/v1/query/height' ? '{"height":0}' : '[]');
+    });
+    t.after(() => server.close().closeAllConnections());
+    const options = { ...NETWORK, urls: [await listenLocally(server)], rate: 'max', remember: false } as const;
+    const driver = new LoadDriver(options, { open: 1_000, isUnthrottled: true });
+    t.after(() => driver.close());
+    await driver.start();
+    await until('four requests', () => requests === 4);
+    assert.equal(driver.uncommitted, 1_000);
+  });
 });
