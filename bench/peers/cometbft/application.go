@@ -23,6 +23,8 @@ type application struct {
 	mempool *mempool
 	waiters *waiters
 	pacer   *pacer
+	// Blocks and gossip wait for a transfer, and not for the pacer or a timer.
+	isOnDemand bool
 	// The transactions of the latest blocks, by height.
 	recent sync.Map
 	// The block that was validated last.
@@ -49,7 +51,10 @@ func (a *application) InsertTx(_ context.Context, request *abci.RequestInsertTx)
 }
 
 // ReapTxs returns the next batch of gossip.
-func (a *application) ReapTxs(context.Context, *abci.RequestReapTxs) (*abci.ResponseReapTxs, error) {
+func (a *application) ReapTxs(ctx context.Context, _ *abci.RequestReapTxs) (*abci.ResponseReapTxs, error) {
+	if a.isOnDemand {
+		a.mempool.awaitOutbox(ctx)
+	}
 	return &abci.ResponseReapTxs{Txs: a.mempool.takeOutbox()}, nil
 }
 
@@ -57,6 +62,9 @@ func (a *application) ReapTxs(context.Context, *abci.RequestReapTxs) (*abci.Resp
 func (a *application) PrepareProposal(
 	_ context.Context, request *abci.RequestPrepareProposal,
 ) (*abci.ResponsePrepareProposal, error) {
+	if a.isOnDemand {
+		a.mempool.awaitTransfer()
+	}
 	candidates, room := a.mempool.oldest(maxBlockTransfers), request.MaxTxBytes
 	verifySignatures(candidates)
 	var chosen [][]byte
@@ -108,7 +116,9 @@ func (a *application) validate(blockHash []byte, transactions [][]byte) (err err
 func (a *application) FinalizeBlock(
 	_ context.Context, request *abci.RequestFinalizeBlock,
 ) (*abci.ResponseFinalizeBlock, error) {
-	a.pacer.scheduleNextHeight(len(request.Txs) > 0 || len(a.mempool.oldest(1)) > 0)
+	if !a.isOnDemand {
+		a.pacer.scheduleNextHeight(len(request.Txs) > 0 || len(a.mempool.oldest(1)) > 0)
+	}
 	// A node that syncs, or that was late for the vote, has not seen the proposal.
 	if err := a.validate(request.Hash, request.Txs); err != nil {
 		return nil, err

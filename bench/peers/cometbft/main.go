@@ -34,6 +34,7 @@ func run() error {
 	peers := flag.String("p2p", "", "comma-separated addresses of all validators")
 	address := flag.String("http", "", "address of the HTTP API")
 	hurry := flag.Bool("hurry", false, "send without delay, to build a chain quickly; not for measurements")
+	onDemand := flag.Bool("on-demand", false, "make a block as soon as there is a transfer, for the lowest latency")
 	flag.Parse()
 	genesis, err := readGenesis(*file)
 	if err != nil {
@@ -49,6 +50,11 @@ func run() error {
 	app, err := newApplication(c, genesis)
 	if err != nil {
 		return err
+	}
+	app.mempool.hasPeers = len(addresses) > 1
+	if *onDemand {
+		tuneForLatency(c)
+		app.isOnDemand, app.waiters.gatherTime = true, 0
 	}
 	validator := privval.NewFilePV(keyOf("validator", *number), c.PrivValidatorKeyFile(), c.PrivValidatorStateFile())
 	n, err := node.NewNode(c, validator, &p2p.NodeKey{PrivKey: keyOf("node", *number)}, proxy.NewLocalClientCreator(app),
@@ -86,7 +92,7 @@ func newApplication(c *config.Config, g *genesis) (*application, error) {
 	mempool := newMempool(ledger)
 	return &application{
 		ledger: ledger, mempool: mempool, changes: g.balances(),
-		waiters: &waiters{mempool: mempool, byID: map[hash]chan outcome{}},
+		waiters: &waiters{mempool: mempool, gatherTime: gatherTime, byID: map[hash]chan outcome{}},
 		pacer:   &pacer{consensus: c.Consensus, interval: g.IntervalMs * time.Millisecond, emptyInterval: g.EmptyIntervalMs * time.Millisecond},
 	}, nil
 }

@@ -25,10 +25,14 @@ type mempool struct {
 	reserved map[address]uint64
 	// The transfers of this node's clients that are not gossiped yet. All validators are peers, so none forwards gossip.
 	outbox [][]byte
+	// Without peers, the outbox stays empty.
+	hasPeers bool
+	// Raised for each new transfer in the queue, and in the outbox.
+	admitted, queued signal
 }
 
 func newMempool(ledger *ledger) *mempool {
-	return &mempool{ledger: ledger, byID: map[hash]*transfer{}, reserved: map[address]uint64{}}
+	return &mempool{ledger: ledger, byID: map[hash]*transfer{}, reserved: map[address]uint64{}, admitted: newSignal(), queued: newSignal()}
 }
 
 // submit verifies the transactions of clients in one batch, and admits the valid ones.
@@ -67,8 +71,10 @@ func (m *mempool) admit(t *transfer, isFromClient bool) error {
 		return errFunds
 	}
 	m.byID[t.id], m.reserved[t.from], m.queue = t, spent, append(m.queue, t)
-	if isFromClient {
+	m.admitted.raise()
+	if isFromClient && m.hasPeers {
 		m.outbox = append(m.outbox, t.bytes)
+		m.queued.raise()
 	}
 	return nil
 }

@@ -48,6 +48,17 @@ func tune(c *config.Config) {
 	c.EventBusBufferCapacity = maxBlockTransfers
 }
 
+// tuneForLatency removes every wait that a setting controls. It would cost CPU time under load.
+func tuneForLatency(c *config.Config) {
+	c.Consensus.TimeoutCommit, c.Consensus.SkipTimeoutCommit = 0, true
+	// Neither a held proposal nor a freeze of the benchmark may cost a round.
+	c.Consensus.TimeoutPropose = 10 * time.Minute
+	// Votes and proposals are polled. With a shorter sleep, the polls take the CPU from consensus.
+	c.Consensus.PeerGossipSleepDuration = time.Millisecond
+	c.P2P.FlushThrottleTimeout = 0
+	c.Mempool.ReapInterval = time.Microsecond
+}
+
 // openDatabase opens Pebble. With its defaults, which CometBFT's configuration cannot change, it compacts after every full block.
 func openDatabase(context *config.DBContext) (db.DB, error) {
 	options := &pebble.Options{MemTableSize: 16 << 20, L0CompactionThreshold: 8, L0StopWritesThreshold: 64, LBaseMaxBytes: 512 << 20}

@@ -19,8 +19,9 @@ const (
 // matches every transaction against every query, which takes quadratic time.
 type waiters struct {
 	sync.Mutex
-	mempool  *mempool
-	gathered [][]byte
+	mempool    *mempool
+	gatherTime time.Duration
+	gathered   [][]byte
 	// Of several requests for one transaction, the latest is notified.
 	byID map[hash]chan outcome
 }
@@ -36,7 +37,7 @@ func (w *waiters) submitAndWait(id hash, transaction []byte) outcome {
 	w.Lock()
 	w.byID[id] = done
 	if w.gathered = append(w.gathered, transaction); len(w.gathered) == 1 {
-		time.AfterFunc(gatherTime, w.submitGathered)
+		time.AfterFunc(w.gatherTime, w.submitGathered)
 	}
 	w.Unlock()
 	select {
