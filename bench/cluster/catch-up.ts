@@ -69,7 +69,7 @@ export async function compareCatchUp(systems: ReadonlyMap<string, System>, plan:
   for (const [name, system] of systems) {
     // The CometBFT application has no snapshots.
     if (name === BASELINE && snapshots > 0) continue;
-    const syncs = await withNetwork({ system, workload, entries: QUICK, config, isHurried: true }, async (network) => {
+    const syncs = await withNetwork({ system, workload, entries: QUICK, config, tuning: 'hurry' }, async (network) => {
       const startMs = performance.now();
       const built = await buildChain(network, plan);
       process.stderr.write(

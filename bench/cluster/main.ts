@@ -1,21 +1,32 @@
+import { openFileLimit } from '../../runtime/io/process/machine.ts';
 import { writeResult } from '../support/measure.ts';
 import { choices, parseOptions, wholeNumber } from '../support/options.ts';
 import { measureIdle, measureLight, measureWarmIdle, QUICK_BLOCKS } from './comparison/idle.ts';
+import { AMPLE_PENDING, findLimit } from './comparison/limit.ts';
 import { poolTurns } from './comparison/pool.ts';
+import { measureQuiet } from './comparison/quiet.ts';
 import { measureReads } from './comparison/reads.ts';
 import { formatReport, HEADLINES } from './comparison/report.ts';
-import { measureBusy, measureSaturated, measureSustained, measureWallets } from './comparison/saturation.ts';
-import { MERGE_CYCLE_SECONDS } from './comparison/schedule.ts';
+import {
+  measureAlone,
+  measureBusy,
+  measureSaturated,
+  measureSustained,
+  measureWallets,
+  SHORT_INTERVAL,
+} from './comparison/saturation.ts';
+import { MERGE_CYCLE_SECONDS, parseSeconds } from './comparison/schedule.ts';
 import { measureSerialTime, type SerialTime } from './comparison/serial.ts';
 import { type Contender, type Settings, type Turn, withContenders } from './comparison/turns.ts';
 import { groupRows, medianRows } from './median.ts';
+import type { NetworkPlan } from './network.ts';
 import { computeRatios } from './ratios.ts';
 import { BASELINE, chooseSystems, planRuns, protocolVersions, SYSTEM_OPTIONS } from './systems.ts';
-import { formatProfile, formatReads, formatTable, type Row } from './table.ts';
+import { formatPayments, formatProfile, formatReads, formatTable, type Row } from './table.ts';
 import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from './workload.ts';
 
 /** Workloads that follow each other on one new chain for each system. */
-interface Chain {
+interface Chain extends Pick<NetworkPlan, 'entries' | 'validators' | 'tuning'> {
   readonly workloads: readonly {
     readonly name: string;
     readonly measure: (contenders: readonly Contender[], settings: Settings) => Promise<Turn[]>;
@@ -24,8 +35,8 @@ interface Chain {
     /** Its part of `--warm-up` if all workloads of the chain run. */
     readonly warmUpShare?: number;
   }[];
-  /** Of its genesis file. */
-  readonly entries?: object;
+  /** True if `--interval` applies. */
+  readonly isLoaded?: boolean;
 }
 
 /** `light` does not follow a heavy load, which would have optimized its code. `saturated` needs a cold start too. */
@@ -41,26 +52,39 @@ const LOADED: Chain = {
     { name: 'wallets', measure: measureWallets, warmUpShare: 1 / 5 },
     { name: 'reads', measure: measureReads, seconds: 72, warmUpShare: 2 / 5 },
   ],
+  isLoaded: true,
+};
+const QUIET: Chain = {
+  workloads: [{ name: 'quiet', measure: measureQuiet, warmUpShare: 2 / 5 }],
+  tuning: 'on-demand',
+};
+const ALONE: Chain = {
+  workloads: [{ name: 'alone', measure: measureAlone, seconds: 48, warmUpShare: 2 / 5 }],
+  validators: 1,
+  entries: SHORT_INTERVAL,
+  isLoaded: true,
 };
 const WARM: Chain = {
   workloads: [{ name: 'warm-idle', measure: measureWarmIdle, seconds: 24 }],
   entries: QUICK_BLOCKS,
 };
-const USUAL = [COLD, LOADED, WARM];
+const USUAL = [COLD, QUIET, LOADED, ALONE, WARM];
 /** These run once, whatever `--runs` is. */
 const SINGLE: readonly Chain[] = [
-  { workloads: [{ name: 'busy', measure: measureBusy }] },
-  { workloads: [{ name: 'sustained', measure: measureSustained }] },
+  { workloads: [{ name: 'busy', measure: measureBusy }], isLoaded: true },
+  { workloads: [{ name: 'sustained', measure: measureSustained }], isLoaded: true },
 ];
-/** The second is enough to fill every block. */
-const PENDING = [SATURATION_OPTIONS.pending, 24_000];
-/** Room for the wallets, whose connections must outlast a freeze. The CometBFT application has no such limits. */
+const PENDING = [SATURATION_OPTIONS.pending, AMPLE_PENDING];
+/** Room for the load, whose connections must outlast a freeze. The CometBFT application has no such limits. */
 const RPC_LIMITS = {
-  max_connections: 10_000,
+  // Wallets count as commit waiters, which get half of the open files that this leaves. So it must stay small.
+  max_connections: 1_000,
   max_concurrent_requests: 10_000,
   max_concurrent_submits: 10_000,
   keep_alive_timeout_ms: 60_000,
 };
+/** The open files that this process needs besides the wallets' connections. */
+const SPARE_FILES = 500;
 
 const namesOf = (chains: readonly Chain[]): string[] =>
   chains.flatMap(({ workloads }) => workloads.map(({ name }) => name));
@@ -68,12 +92,16 @@ const flags = parseOptions({
   /** Comma-separated workloads. */
   only: namesOf(USUAL).join(),
   ...SYSTEM_OPTIONS,
+  /** A built checkout, which runs as a system of its own. */
+  baseline: undefined,
   ...WORKLOAD_OPTIONS,
+  /** The `block_interval_ms` of the chains at full load. */
+  interval: undefined,
   pending: undefined,
   /** A transfer takes up to two block intervals, so fewer wallets would leave the nodes idle. */
   wallets: 6_000,
   runs: '1',
-  /** The total of a system's measured turns in each workload. */
+  /** The total of a system's measured turns in each workload, or in those that it names. */
   seconds: undefined,
   /** Time for caches to fill and for V8 to optimize hot code. */
   'warm-up': 60,
@@ -82,42 +110,63 @@ const flags = parseOptions({
 });
 const wanted = choices('only', flags.only, [...namesOf([...USUAL, ...SINGLE]), 'serial']);
 const pending = flags.pending === undefined ? PENDING : [wholeNumber('pending', flags.pending)];
-const givenSeconds = flags.seconds === undefined ? undefined : wholeNumber('seconds', flags.seconds);
+const givenSeconds = parseSeconds(flags.seconds, namesOf([...USUAL, ...SINGLE]));
+const givenInterval =
+  flags.interval === undefined ? {} : { block_interval_ms: wholeNumber('interval', flags.interval) };
 const isWanted = (name: string): boolean => wanted.includes(name);
 const isSustained = wanted.join() === 'sustained';
 const systems = chooseSystems(flags);
 const { isComplete, runCount } = planRuns(flags, systems, isSustained || namesOf([COLD, LOADED]).every(isWanted));
+// This process keeps the connections to all systems open.
+if (isWanted('wallets') && systems.size * flags.wallets + SPARE_FILES > openFileLimit()) {
+  throw new Error(
+    `Too few open files for ${systems.size} × ${flags.wallets} wallets. Raise \`ulimit -n\`, or lower --wallets.`,
+  );
+}
 const workload = new Workload(flags.accounts, Math.min(...protocolVersions(flags)));
 const runs: Row[] = [];
 const turns: Row[] = [];
 const serial: SerialTime[] = [];
 
-async function measureChain({ workloads, entries = {} }: Chain): Promise<void> {
+async function measureChain({ workloads, isLoaded, ...plan }: Chain): Promise<void> {
   const chosen = workloads.filter(({ name }) => isWanted(name));
   if (chosen.length === 0) return;
-  await withContenders([...systems], { workload, entries, config: { rpc: RPC_LIMITS } }, async (contenders) => {
-    for (const { name, measure, seconds = MERGE_CYCLE_SECONDS, warmUpShare = 1 } of chosen) {
-      process.stderr.write(`${name}, after ${process.uptime().toFixed(0)} s\n`);
-      const warmUp = flags['warm-up'] * (chosen.length < workloads.length ? 1 : warmUpShare);
-      const settings = { workload, pending, wallets: flags.wallets, warmUp, seconds: givenSeconds ?? seconds };
-      const measured = await measure(contenders, settings);
-      const rows = groupRows(measured).map(poolTurns);
-      runs.push(...rows);
-      turns.push(...measured.map(({ threads: _threads, validators: _validators, ...totals }) => totals));
-      const profiles = flags.profile ? rows.map(formatProfile).join('\n') : '';
-      process.stderr.write(`${formatTable(measured)}${formatReads(measured)}${profiles}\n`);
-    }
-  });
+  const entries = { ...plan.entries, ...(isLoaded && givenInterval) };
+  await withContenders(
+    [...systems],
+    { ...plan, workload, entries, config: { rpc: RPC_LIMITS } },
+    async (contenders) => {
+      for (const { name, measure, seconds = MERGE_CYCLE_SECONDS, warmUpShare = 1 } of chosen) {
+        process.stderr.write(`${name}, after ${process.uptime().toFixed(0)} s\n`);
+        const warmUp = flags['warm-up'] * (chosen.length < workloads.length ? 1 : warmUpShare);
+        const settings = {
+          workload,
+          pending,
+          wallets: flags.wallets,
+          warmUp,
+          seconds: givenSeconds.get(name) ?? seconds,
+        };
+        const measured = await measure(contenders, settings);
+        const rows = groupRows(measured).map(poolTurns);
+        runs.push(...rows);
+        turns.push(...measured.map(({ threads: _threads, validators: _validators, ...totals }) => totals));
+        const profiles = flags.profile ? rows.map(formatProfile).join('\n') : '';
+        process.stderr.write(
+          `${formatTable(measured)}${formatReads(measured)}${formatPayments(measured)}${profiles}\n`,
+        );
+      }
+    },
+  );
 }
 
 function report(): void {
-  const options = (['seconds', 'warm-up', 'pending', 'wallets'] as const)
+  const options = (['seconds', 'warm-up', 'pending', 'wallets', 'interval'] as const)
     .filter((name) => flags[name] !== undefined)
     .map((name) => `--${name} ${flags[name]}`);
   const method = isSustained
     ? 'Each system is saturated for twenty minutes. Transfers leave the replay window from height 950 on, and Potoroo writes a snapshot every 1,000 blocks.'
     : `The options are \`${options.join(' ')}\`. CPU time is the total of all validators.`;
-  const rows = medianRows(runs);
+  const rows = medianRows(runs).map((row): Row => ({ ...row, limit: findLimit(row) }));
   const result = { rows, ratios: computeRatios(rows, HEADLINES, turns), runs, turns, serial };
   const text = formatReport(result, { ...flags, method });
   if (isComplete) writeResult(flags.out, isSustained ? 'cluster-sustained' : 'cluster', result, text);

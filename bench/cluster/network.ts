@@ -14,7 +14,7 @@ import { NodeClient } from '../../sdk/node/node-client.ts';
 import { until } from '../../test/support/command.ts';
 import type { RunningProcess } from '../../test/support/running-command.ts';
 import { stopTethered } from './process.ts';
-import type { Host, Site, System, Validator } from './validator.ts';
+import type { Host, Site, System, Tuning, Validator } from './validator.ts';
 import { NETWORK_ID, type Workload } from './workload.ts';
 
 export const VALIDATORS = 4;
@@ -36,8 +36,7 @@ export interface NetworkPlan {
   readonly entries?: object;
   /** Additional configuration of Potoroo's nodes. */
   readonly config?: Pick<NodeConfigInput, 'database' | 'consensus' | 'rpc' | 'utility'>;
-  /** See `Validator.start`. */
-  readonly isHurried?: boolean;
+  readonly tuning?: Tuning;
   readonly hosts?: readonly Host[];
   /** Receives the logs, instead of the temporary directory. */
   readonly logs?: string | undefined;
@@ -51,6 +50,7 @@ export interface Network {
   readonly processes: RunningProcess[];
   /** What the load generator needs to sign transfers itself. */
   readonly signer: Pick<LoadOptions, 'seed' | 'networkId' | 'txWindowBlocks'>;
+  readonly blockIntervalMs: number;
 }
 
 /** Starts a new chain, calls `use` once every validator has a block, and removes it afterwards or on a signal. */
@@ -65,11 +65,11 @@ export async function withNetwork<T>(plan: NetworkPlan, use: (network: Network) 
   };
   if (removals.add(remove).size === 1) process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   try {
-    const { sites, signer } = await createHomes(localnetLayout(directory), plan);
+    const { sites, ...chain } = await createHomes(localnetLayout(directory), plan);
     const validators = sites.map((site) => plan.system(site, sites));
-    for (const validator of validators) processes.push(validator.start(plan.isHurried));
+    for (const validator of validators) processes.push(validator.start(plan.tuning));
     await Promise.all(validators.map(({ url }) => reachHeight(url, 1, processes, START_MS)));
-    const result = await use({ validators, sites, processes, signer });
+    const result = await use({ validators, sites, processes, ...chain });
     for (const one of processes) one.assertRunning();
     return result;
   } finally {
@@ -103,7 +103,10 @@ export function reachHeight(
   return until(`height ${least} at ${url}`, poll, limitMs).finally(() => client.close());
 }
 
-async function createHomes(layout: LocalnetLayout, plan: NetworkPlan): Promise<Pick<Network, 'sites' | 'signer'>> {
+async function createHomes(
+  layout: LocalnetLayout,
+  plan: NetworkPlan,
+): Promise<Omit<Network, 'validators' | 'processes'>> {
   // CometBFT has no equivalent of relays.
   const { nodes } = await prepareNetwork(layout, {
     validators: plan.validators ?? VALIDATORS,
@@ -140,5 +143,6 @@ async function createHomes(layout: LocalnetLayout, plan: NetworkPlan): Promise<P
     return { number, home, log, enter, p2p, rpc: `${host}:${ports.rpc}`, metrics: `${host}:${ports.metrics}` };
   });
   const seed = Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex');
-  return { sites, signer: { seed, networkId: NETWORK_ID, txWindowBlocks: genesis.txWindowBlocks } };
+  const signer = { seed, networkId: NETWORK_ID, txWindowBlocks: genesis.txWindowBlocks };
+  return { sites, signer, blockIntervalMs: genesis.blockInterval_ms };
 }

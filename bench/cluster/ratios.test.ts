@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mean } from '../support/sums.ts';
+import type { Limit } from './comparison/limit.ts';
 import { formatRatios } from './ratios.ts';
 
 /** @param cores of each turn, by system */
@@ -29,4 +30,26 @@ test('a turn without a result counts in the ratio, but not in the spread', () =>
 
 test('one system has no ratios', () => {
   assert.equal(format({ new: [1, 2] }), '');
+});
+
+test('a row that met a ceiling has no ratio, and the others keep their columns', () => {
+  const row = (measurement: string, system: string, value: number, limit: Limit) => ({
+    measurement,
+    system,
+    value,
+    limit,
+  });
+  const rows = [
+    ...['new', 'old', 'CometBFT'].map((system) => row('wallets', system, 1, 'machine')),
+    row('alone', 'new', 4, 'block size'),
+    row('alone', 'old', 3, 'machine'),
+    row('alone', 'CometBFT', 2, 'node'),
+    ...['new', 'old', 'CometBFT'].map((system) => row('saturated', system, 1, 'load generator')),
+  ];
+  const text = formatRatios(
+    rows,
+    ['wallets', 'alone', 'saturated'].map((name) => [name, name, ({ value }) => value]),
+  );
+  assert.match(text, /\| alone \| – \| 1\.50 \| – \|/);
+  assert.doesNotMatch(text, /saturated/);
 });

@@ -1,9 +1,10 @@
 import { mean, sum } from '../support/sums.ts';
 import { table } from '../support/table.ts';
+import { isCeiling } from './comparison/limit.ts';
 import { BASELINE } from './systems.ts';
 import type { Row } from './table.ts';
 
-type Named = Pick<Row, 'measurement' | 'system'>;
+type Named = Pick<Row, 'measurement' | 'system' | 'limit'>;
 
 /** A figure to compare between systems, from the rows of one measurement. */
 export type Headline<R> = readonly [title: string, measurement: string, value: (row: R) => number | undefined];
@@ -24,7 +25,8 @@ interface Spread {
 }
 
 /**
- * Each runtime's figures divided by CometBFT's, and the first runtime's divided by those of the others.
+ * Each runtime's figures divided by CometBFT's, and the first runtime's divided by those of the others. A row that met a
+ * ceiling has no ratio, because it measured the ceiling.
  * @param turns what the rows are made of. The nth turns of the systems in a measurement form a round
  */
 export function computeRatios<R extends Named>(
@@ -40,6 +42,8 @@ export function computeRatios<R extends Named>(
   ];
   return headlines.flatMap(([figure, measurement, value]) =>
     pairs.flatMap(([one, other, systems]) => {
+      const isCompared = (row: R): boolean => row.measurement === measurement && [one, other].includes(row.system);
+      if (rows.some((row) => isCompared(row) && isCeiling(row.limit))) return [];
       const divide = (all: readonly R[]): number[] => {
         const valuesOf = (system: string): number[] =>
           all
@@ -71,11 +75,17 @@ export function formatRatios<R extends Named>(
 ): string {
   const ratios = computeRatios(rows, headlines, turns);
   const figures = [...new Set(ratios.map(({ figure }) => figure))];
-  const body = figures.map((title) => [title, ...ratios.filter(({ figure }) => figure === title).map(formatRatio)]);
-  return body.length === 0 ? '' : `\n${table(['', ...new Set(ratios.map(({ systems }) => systems))], body)}`;
+  const pairs = [...new Set(ratios.map(({ systems }) => systems))];
+  const body = figures.map((title) => [
+    title,
+    ...pairs.map((pair) => formatRatio(ratios.find(({ figure, systems }) => figure === title && systems === pair))),
+  ]);
+  return body.length === 0 ? '' : `\n${table(['', ...pairs], body)}`;
 }
 
-function formatRatio({ ratio, spread }: Ratio): string {
+function formatRatio(found: Ratio | undefined): string {
+  if (found === undefined) return '–';
+  const { ratio, spread } = found;
   if (spread === null) return ratio.toFixed(2);
   const { standard_error, lowest, highest } = spread;
   return `${ratio.toFixed(2)} ± ${standard_error.toFixed(2)} (${lowest.toFixed(2)} to ${highest.toFixed(2)})`;

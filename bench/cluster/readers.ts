@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from './connection.ts';
 import { Tally } from './tally.ts';
-import { reportRefusals } from './window.ts';
+import type { Refusals } from './window.ts';
 
 const READERS_PER_NODE = 8;
 
@@ -28,13 +28,12 @@ export class Readers {
     }
   }
 
-  async measure(seconds: number): Promise<ReadFigures> {
+  async measure(seconds: number): Promise<ReadFigures & { refused: Refusals }> {
     const startMs = performance.now();
     this.#tally.reset();
     await sleep(1_000 * seconds);
     const { count, latency_ms, refused } = this.#tally.figures();
-    reportRefusals('reads', refused);
-    return { reads_per_s: (1_000 * count) / (performance.now() - startMs), read_latency_ms: latency_ms };
+    return { reads_per_s: (1_000 * count) / (performance.now() - startMs), read_latency_ms: latency_ms, refused };
   }
 
   close(): void {
@@ -49,7 +48,7 @@ export class Readers {
       const sentMs = performance.now();
       const { status } = await connection.post(query.path, query.nextBody(node));
       if (status === 200) this.#tally.succeed(sentMs);
-      else this.#tally.refuse(`HTTP ${status}`);
+      else this.#tally.refuse(`read: HTTP ${status}`);
     }
   }
 }

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { goProgram } from '../support/go-program.ts';
@@ -18,11 +18,12 @@ export const SYSTEM_OPTIONS = {
   'protocol-version': String(LATEST_VERSION),
 };
 
-/** Potoroo on each runtime and protocol version, and then CometBFT if it is available, by name. */
+/** Potoroo on each runtime and protocol version, the build of `--baseline`, and CometBFT if it is available, by name. */
 export function chooseSystems(flags: {
   systems: string;
   node: string;
   builds: string | undefined;
+  baseline?: string | undefined;
   'protocol-version': string;
 }): Map<string, System> {
   const wanted = choices('systems', flags.systems, ['potoroo', 'cometbft']);
@@ -37,6 +38,12 @@ export function chooseSystems(flags: {
       systems.set(`Potoroo on Node.js ${[...versions].join(' and ')}${suffix}`, system);
     }
   }
+  if (flags.baseline !== undefined) {
+    const build = findBuild(flags.baseline, flags.node.split(',')[0]!);
+    const { version } = JSON.parse(readFileSync(join(build.checkout, 'package.json'), 'utf8')) as { version: string };
+    const system = Object.assign(potoroo([build]), { protocolVersion: Math.min(...protocols) });
+    systems.set(`Baseline ${version} on Node.js ${build.version}`, system);
+  }
   const program = wanted.includes('cometbft') ? goProgram('cometbft', BASELINE, 'pebbledb') : null;
   if (program !== null) systems.set(BASELINE, cometBft(program));
   return systems;
@@ -48,12 +55,13 @@ export function protocolVersions(flags: { 'protocol-version': string }): number[
 
 /** Only a complete run writes a result, and it measures three times by default. Partial runs are for development. */
 export function planRuns(
-  flags: { runs: string | undefined; builds: string | undefined; 'protocol-version': string },
+  flags: { systems: string; runs: string | undefined; builds: string | undefined; 'protocol-version': string },
   systems: ReadonlyMap<string, System>,
   hasAllWorkloads: boolean,
 ): { isComplete: boolean; runCount: number } {
   const isCurrent = flags.builds === undefined && flags['protocol-version'] === String(LATEST_VERSION);
-  const isComplete = hasAllWorkloads && systems.has(BASELINE) && systems.size > 1 && isCurrent;
+  const hasBoth = systems.has(BASELINE) && flags.systems.split(',').includes('potoroo');
+  const isComplete = hasAllWorkloads && hasBoth && isCurrent;
   return { isComplete, runCount: wholeNumber('runs', flags.runs ?? (isComplete ? '3' : '1')) };
 }
 

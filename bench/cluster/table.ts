@@ -1,23 +1,31 @@
 import { table } from '../support/table.ts';
+import type { Limit } from './comparison/limit.ts';
+import type { PaymentFigures } from './comparison/payments.ts';
 import type { ReadFigures } from './readers.ts';
 import type { LoadMetrics, ValidatorUsage } from './window.ts';
 
 /** The result of one workload on one system. Figures that the workload does not measure are absent. */
-export interface Row extends Partial<LoadMetrics & ReadFigures> {
+export interface Row extends Partial<LoadMetrics & ReadFigures & PaymentFigures> {
   readonly measurement: string;
   readonly system: string;
   /** The uncommitted transfers that the load maintained. */
   readonly pending?: number | undefined;
   /** Those that the first validator finished. */
   readonly index_merges?: number | undefined;
+  /** Of the genesis file. Only rows at full load have it. */
+  readonly block_interval_ms?: number;
+  /** Only the rows of the report have it, and only those that measure the highest rate. */
+  readonly limit?: Limit | undefined;
 }
 
 const COLUMNS: Readonly<Record<string, (row: Row) => string | undefined>> = {
   'transfers/s': (row) => row.payments_per_s?.toFixed(0),
+  'limited by': (row) => row.limit,
   'blocks/s': (row) => row.blocks_per_s?.toFixed(2),
   'last height': (row) => row.height?.toFixed(0),
   'cores busy': (row) => row.cores?.toFixed(2),
   'load generator, cores': (row) => row.generator_cores?.toFixed(2),
+  'machine busy, %': ({ machine_busy }) => (machine_busy === undefined ? undefined : (100 * machine_busy).toFixed(0)),
   'CPU per block, ms': (row) => row.cpu_ms_per_block?.toFixed(0),
   'CPU per transfer, µs': (row) => row.cpu_us_per_payment?.toFixed(0),
   pending: (row) => row.pending?.toFixed(0),
@@ -34,6 +42,29 @@ const READ_COLUMNS: typeof COLUMNS = {
   'read p50, ms': (row) => row.read_latency_ms?.p50.toFixed(1),
   'read p99, ms': (row) => row.read_latency_ms?.p99.toFixed(1),
 };
+
+const PAYMENT_COLUMNS: typeof COLUMNS = {
+  payments: (row) => row.samples_ms?.single.length.toFixed(0),
+  'mean, ms': (row) => row.payment_ms?.mean.toFixed(0),
+  'median, ms': (row) => row.payment_ms?.p50.toFixed(0),
+  'p90, ms': (row) => row.payment_ms?.p90.toFixed(0),
+  'series of three': (row) => row.samples_ms?.three.length.toFixed(0),
+  'three in a row, mean, ms': (row) => row.three_in_a_row_ms?.toFixed(0),
+};
+
+/** Empty if no row has single payments. */
+export function formatPayments(rows: readonly Row[]): string {
+  const withPayments = rows.filter(({ payment_ms }) => payment_ms !== undefined);
+  return withPayments.length === 0 ? '' : formatTable(withPayments, PAYMENT_COLUMNS);
+}
+
+/** Empty if nothing was refused. */
+export function formatRefusals(rows: readonly Row[]): string {
+  const body = rows.flatMap(({ measurement, system, refused = {} }) =>
+    Object.entries(refused).map(([reason, count]) => [`${measurement}, ${system}`, reason, `${count}`]),
+  );
+  return body.length === 0 ? '' : table(['', 'reason', 'refusals'], body);
+}
 
 /** Empty if no row has reads. */
 export function formatReads(rows: readonly Row[]): string {

@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { ProcessTable, readProc, unlessGone } from '../support/processes.ts';
+import { sum } from '../support/sums.ts';
 
 interface Thread {
   readonly id: number;
@@ -22,6 +23,13 @@ export function readCpuTimes(nodes: readonly number[]): CpuTimes[] {
   }));
 }
 
+/** The CPU time of all cores of the machine so far, in ticks. Waiting for the disk is idle time. */
+export function readMachineTicks(): { idle: number; total: number } {
+  // The line has user, nice, system, idle, iowait, irq, softirq and steal time. Further fields repeat parts of these.
+  const ticks = readProc('stat').split(/\s+/, 9).slice(1).map(Number);
+  return { idle: ticks[3]! + ticks[4]!, total: sum(ticks) };
+}
+
 /** Cores by thread name. */
 export function coresBetween(before: CpuTimes, after: CpuTimes, seconds: number): Record<string, number> {
   const earlier = new Map(before.threads.map(({ id, cpuSeconds }) => [id, cpuSeconds]));
@@ -34,7 +42,7 @@ export function coresBetween(before: CpuTimes, after: CpuTimes, seconds: number)
 export function sumByName(entries: readonly (readonly [string, number])[]): Record<string, number> {
   const sums = new Map<string, number>();
   for (const [name, value] of entries) sums.set(name, (sums.get(name) ?? 0) + value);
-  return Object.fromEntries([...sums].filter(([, sum]) => sum > 0).sort(([, a], [, b]) => b - a));
+  return Object.fromEntries([...sums].filter(([, total]) => total > 0).sort(([, a], [, b]) => b - a));
 }
 
 /** Actors name their threads. In Node.js 20, V8 and libuv helpers have the process name, so are numbered by age. */

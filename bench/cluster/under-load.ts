@@ -88,6 +88,6 @@ async function measureWindow(
     Math.max(...(await Promise.all(network.validators.map(async (one) => (await one.readIndex()).unindexed))));
   const before = await unindexed();
   await nextBlock();
-  const [metrics] = await measureDuring(network, driver, () => sleep(1_000 * seconds).then(nextBlock), sentBytes);
+  const [metrics] = await measureDuring(network, driver, () => sleep(1_000 * seconds).then(nextBlock), { sentBytes });
   return deductUnindexed(metrics, before, await unindexed());
 }

@@ -26,16 +26,19 @@ export interface Site extends Pick<NodeStatus, 'number' | 'home' | 'log'>, Pick<
   readonly metrics: string;
 }
 
+/**
+ * Replaces CometBFT's settings for throughput. `hurry` builds a chain quickly, which is measured later. `on-demand` has
+ * the lowest latency on a quiet chain. Potoroo keeps its defaults.
+ */
+export type Tuning = 'hurry' | 'on-demand';
+
 /** A local validator of either system. Both accept the requests of Potoroo's load generator at their URL. */
 export interface Validator {
   /** Validators with the same name run the same code. */
   readonly name: string;
   readonly url: string;
-  /**
-   * Starts the process, without waiting for the node.
-   * @param isHurried trades its normal settings for quick blocks, to build a chain that is measured later
-   */
-  start(isHurried?: boolean): RunningProcess;
+  /** Starts the process, without waiting for the node. */
+  start(tuning?: Tuning): RunningProcess;
   /** Deletes the data of a stopped validator, so that it next starts from genesis. */
   wipe(): void;
   /** The size of its chain data on disk, without the write-ahead log, which does not grow with the chain. */
@@ -96,7 +99,7 @@ export function cometBft(program: string): System {
     return {
       name: 'CometBFT',
       url: `http://${rpc}`,
-      start: (isHurried) => startTethered(isHurried ? [...command, '-hurry'] : command, log),
+      start: (tuning) => startTethered(tuning === undefined ? command : [...command, `-${tuning}`], log),
       wipe: () => rmSync(own, { recursive: true }),
       diskBytes: () => diskBytes(join(own, 'data'), /^cs\.wal$|\.log$/),
       // Its indexer is at most two full blocks behind, because it then blocks the event bus.

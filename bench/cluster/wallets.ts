@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { broadcastTxCommit } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { BlockFollower } from '../../local-network/load/block-follower.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
-import { Connection } from './connection.ts';
+import { Connection, type Response } from './connection.ts';
 import { Tally } from './tally.ts';
 import type { Driver } from './window.ts';
 import type { Workload } from './workload.ts';
@@ -104,16 +104,25 @@ export class Wallets implements Driver {
 
   /** Returns false if the same bytes must be sent again. */
   async #commit(wallet: number, json: string, sentMs: number): Promise<boolean> {
-    const { status, body } = await this.#connections[wallet]!.post(broadcastTxCommit.path, json);
-    // Parsing the JSON would cost more for the system with the longer response.
-    if (!/"result_code":0\b/.test(body)) {
-      this.#tally.refuse(`HTTP ${status}, code ${/"code":"?(\w+)/.exec(body)?.[1] ?? 'none'}`);
+    const response = await this.#connections[wallet]!.post(broadcastTxCommit.path, json);
+    const refusal = findRefusal(response);
+    if (refusal !== null) {
+      this.#tally.refuse(refusal);
       return false;
     }
     this.#confirmed++;
     this.#tally.succeed(sentMs);
     const recent = this.#recent[wallet % this.#recent.length]!;
-    recent.hashes[recent.count++ % RECENT_HASHES] = /"hash":"(\w+)"/.exec(body)![1]!;
+    recent.hashes[recent.count++ % RECENT_HASHES] = /"hash":"(\w+)"/.exec(response.body)![1]!;
     return true;
   }
+}
+
+/** Why a response of `broadcast_tx_commit` has no successful commit. Null if it has one. */
+export function findRefusal({ status, body }: Response): string | null {
+  // Parsing the JSON would cost more for the system with the longer response.
+  if (/"result_code":0\b/.test(body)) return null;
+  if (status === 0) return 'connection lost';
+  const code = /"code":"?(\w+)/.exec(body)?.[1] ?? 'none';
+  return `HTTP ${status}, code ${code}${status === 200 ? ', no commit' : ''}`;
 }

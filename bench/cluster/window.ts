@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import type { LoadDriver, LoadStats } from '../../local-network/load/driver.ts';
 import { latestHeight } from '../../sdk/node/block-hashes.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
@@ -5,7 +6,7 @@ import { ProcessTable } from '../support/processes.ts';
 import { pssMb } from '../support/resource-usage.ts';
 import { mean, sum } from '../support/sums.ts';
 import type { Network } from './network.ts';
-import { coresBetween, readCpuTimes, sumByName } from './threads.ts';
+import { coresBetween, readCpuTimes, readMachineTicks, sumByName } from './threads.ts';
 
 /** The resolution at which pauses between blocks are measured. */
 const TICK_MS = 50;
@@ -17,6 +18,18 @@ const INDEX_BATCH = 50_000;
 /** A load whose windows can be measured. */
 export interface Driver extends Pick<LoadDriver, 'height' | 'included' | 'uncommitted' | 'close' | 'forgetLatencies'> {
   figures(): Pick<LoadStats, 'latency_ms' | 'refused'>;
+  /** Refusals that `figures` leaves out. */
+  readonly retried?: Refusals;
+}
+
+/** The transfers or reads that were answered without a result, or not at all, by reason. A retry counts again. */
+export type Refusals = LoadStats['refused'];
+
+interface WindowOptions {
+  /** What the validators have sent to each other so far. */
+  readonly sentBytes?: (() => number) | undefined;
+  /** Samples memory only after the window, so that the sampling delays no request. */
+  readonly isUndisturbed?: boolean;
 }
 
 /** The metrics of one window. CPU and memory include the databases but not the load generator. */
@@ -30,6 +43,8 @@ export interface LoadMetrics extends Partial<LoadFigures> {
   readonly cpu_ms_per_block: number;
   /** Of the load generator. */
   readonly generator_cores: number;
+  /** The part of the available CPU time that any process used, from 0 to 1. */
+  readonly machine_busy: number;
   readonly largest_node_mb: number;
   /** Cores by node thread and by database process. */
   readonly threads: Readonly<Record<string, number>>;
@@ -53,6 +68,7 @@ interface LoadFigures {
   readonly latency_ms: { readonly p50: number; readonly p99: number };
   /** The longest time without a new block. */
   readonly pause_s: number;
+  readonly refused: Refusals;
   /** The growth of one validator's chain data since an unthrottled load started. */
   readonly disk_bytes_per_payment: number;
 }
@@ -60,13 +76,12 @@ interface LoadFigures {
 /**
  * Measures a network for as long as `work` takes. Also returns the result of `work`.
  * @param driver null if there is no load
- * @param sentBytes what the validators have sent to each other so far
  */
 export async function measureDuring<T>(
   { validators, processes }: Network,
   driver: Driver | null,
   work: () => Promise<T>,
-  sentBytes?: () => number,
+  { sentBytes, isUndisturbed = false }: WindowOptions = {},
 ): Promise<[LoadMetrics, T]> {
   const pids = processes.map(({ pid }) => pid);
   const client = new NodeClient(validators[0]!.url);
@@ -76,15 +91,18 @@ export async function measureDuring<T>(
     atMs: performance.now(),
     cpu: readCpuTimes(pids),
     generator: process.cpuUsage(),
+    machine: readMachineTicks(),
     sent: sentBytes?.() ?? 0,
   });
   const before = await read();
   driver?.forgetLatencies();
-  const { result, pauseMs, samplesMb } = await watch(driver, pids, work);
+  const earlier = listRefusals(driver).map(([reason, count]) => [reason, -count] as const);
+  const { result, pauseMs, samplesMb } = await watch(driver, isUndisturbed ? null : pids, work);
   const after = await read();
   client.close();
   if (samplesMb.length === 0) samplesMb.push(sampleMemory(pids));
-  reportRefusals('transfers', driver?.figures().refused ?? {});
+  const refused = sumByName([...listRefusals(driver), ...earlier]);
+  reportRefusals(validators[0]!.name, refused);
   const windowSeconds = (after.atMs - before.atMs) / 1_000;
   const usage = validators.map(({ name }, index): ValidatorUsage => {
     const [first, last] = [before.cpu[index]!, after.cpu[index]!];
@@ -99,6 +117,9 @@ export async function measureDuring<T>(
   });
   const cores = sum(usage.map((one) => one.cores));
   const generatorUs = after.generator.user + after.generator.system - before.generator.user - before.generator.system;
+  const generator_cores = generatorUs / 1e6 / windowSeconds;
+  const idleShare =
+    (after.machine.idle - before.machine.idle) / Math.max(1, after.machine.total - before.machine.total);
   const payments = after.payments - before.payments;
   const metrics: LoadMetrics = {
     seconds: windowSeconds,
@@ -106,7 +127,9 @@ export async function measureDuring<T>(
     height: after.height,
     cores,
     cpu_ms_per_block: (cores * windowSeconds * 1_000) / (after.height - before.height),
-    generator_cores: generatorUs / 1e6 / windowSeconds,
+    generator_cores,
+    // The benchmark may be confined to some of the machine's cores.
+    machine_busy: Math.min(1, Math.max(1 - idleShare, (cores + generator_cores) / availableParallelism())),
     largest_node_mb: Math.max(...usage.map(({ peak_mb }) => peak_mb)),
     threads: sumByName(usage.flatMap(({ threads }) => Object.entries(threads))),
     validators: usage,
@@ -116,13 +139,19 @@ export async function measureDuring<T>(
       cpu_us_per_payment: (cores * windowSeconds * 1e6) / payments,
       latency_ms: driver.figures().latency_ms,
       pause_s: pauseMs / 1_000,
+      refused,
     }),
   };
   return [metrics, result];
 }
 
-export function reportRefusals(what: string, refused: LoadStats['refused']): void {
-  if (Object.keys(refused).length > 0) process.stderr.write(`refused ${what}: ${JSON.stringify(refused)}\n`);
+function listRefusals(driver: Driver | null): [reason: string, count: number][] {
+  return [driver?.figures().refused, driver?.retried].flatMap((counts = {}) => Object.entries(counts));
+}
+
+function reportRefusals(system: string, refused: Refusals): void {
+  if (Object.keys(refused).length > 0)
+    process.stderr.write(`${system} refused transfers: ${JSON.stringify(refused)}\n`);
 }
 
 /**
@@ -135,8 +164,8 @@ export function deductUnindexed(metrics: LoadMetrics, before: number, after: num
   return { ...metrics, payments_per_s: rate, cpu_us_per_payment: (1e6 * metrics.cores) / rate };
 }
 
-/** Tracks the longest pause between blocks that the load generator sees, and samples the memory of each node. */
-async function watch<T>(driver: Driver | null, pids: readonly number[], work: () => Promise<T>) {
+/** Tracks the longest pause between blocks that the load generator sees, and samples the memory of `pids`. */
+async function watch<T>(driver: Driver | null, pids: readonly number[] | null, work: () => Promise<T>) {
   const samplesMb: number[][] = [];
   let [pauseMs, height, changedMs] = [0, driver?.height, performance.now()];
   const ticks = setInterval(() => {
@@ -144,7 +173,7 @@ async function watch<T>(driver: Driver | null, pids: readonly number[], work: ()
     pauseMs = Math.max(pauseMs, nowMs - changedMs);
     if (driver?.height !== height) [height, changedMs] = [driver?.height, nowMs];
   }, TICK_MS);
-  const samples = setInterval(() => samplesMb.push(sampleMemory(pids)), MEMORY_EVERY_MS);
+  const samples = pids === null ? undefined : setInterval(() => samplesMb.push(sampleMemory(pids)), MEMORY_EVERY_MS);
   try {
     const result = await work();
     return { result, pauseMs, samplesMb };

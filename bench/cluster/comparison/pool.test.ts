@@ -13,6 +13,7 @@ const QUICK: Turn = {
   cores: 2,
   cpu_ms_per_block: 1_000,
   generator_cores: 0,
+  machine_busy: 1,
   largest_node_mb: 600,
   latency_ms: { p50: 100, p99: 200 },
   pause_s: 1,
@@ -38,4 +39,18 @@ test('a slow turn with a merge counts with its whole duration', () => {
 
 test('turns with different pending transfers report none', () => {
   assert.equal(poolTurns([QUICK, { ...QUICK, pending: 24_000 }]).pending, undefined);
+});
+
+test('refusals add up by reason', () => {
+  const refusals: Record<string, number>[] = [{ busy: 2 }, { busy: 3, full: 1 }, {}];
+  const turns = refusals.map((refused) => ({ ...QUICK, refused }));
+  assert.deepEqual(poolTurns(turns).refused, { busy: 5, full: 1 });
+});
+
+test('the percentiles of single payments come from the samples of all turns', () => {
+  const { payment_ms, three_in_a_row_ms } = poolTurns([
+    { ...QUICK, samples_ms: { single: [10, 20, 30, 40, 550], three: [100] } },
+    { ...QUICK, samples_ms: { single: [50, 60, 70, 80, 90], three: [200] } },
+  ]);
+  assert.deepEqual([payment_ms, three_in_a_row_ms], [{ mean: 100, p50: 50, p90: 90 }, 150]);
 });

@@ -1,10 +1,11 @@
 import { sum } from '../../support/sums.ts';
 import { sumByName } from '../threads.ts';
+import { summarizePayments } from './payments.ts';
 import type { Turn } from './turns.ts';
 
 type Percentiles = NonNullable<Turn['latency_ms']>;
 
-/** Combines the turns of one measurement and system, as if they were one window. Percentiles are averaged. */
+/** Combines the turns of one measurement and system, as if they were one window. Percentiles are averaged, unless the turns have their samples. */
 export function poolTurns(turns: readonly Turn[]): Turn {
   const last = turns.at(-1)!;
   const seconds = sum(turns.map((turn) => turn.seconds));
@@ -30,6 +31,7 @@ export function poolTurns(turns: readonly Turn[]): Turn {
     blocks_per_s,
     cpu_ms_per_block: (1_000 * usage.cores) / blocks_per_s,
     generator_cores: mean((turn) => turn.generator_cores),
+    machine_busy: mean((turn) => turn.machine_busy),
     largest_node_mb: max((turn) => turn.largest_node_mb),
     pending: turns.every(({ pending }) => pending === last.pending) ? last.pending : undefined,
     index_merges: merges.length > 0 ? sum(merges) : undefined,
@@ -45,6 +47,8 @@ export function poolTurns(turns: readonly Turn[]): Turn {
       latency_ms: meanPercentiles((turn) => turn.latency_ms!),
       pause_s: max((turn) => turn.pause_s!),
     }),
+    ...(last.refused !== undefined && { refused: sumByName(turns.flatMap((turn) => Object.entries(turn.refused!))) }),
+    ...(last.samples_ms !== undefined && summarizePayments(turns.map((turn) => turn.samples_ms!))),
     ...(last.reads_per_s !== undefined && {
       reads_per_s: mean((turn) => turn.reads_per_s!),
       read_latency_ms: meanPercentiles((turn) => turn.read_latency_ms!),

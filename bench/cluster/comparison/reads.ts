@@ -46,7 +46,7 @@ async function takeTurn(contender: Contender, wallets: Wallets, workload: Worklo
     const readers = new Readers(urls, query);
     try {
       const [metrics, reads] = await measureDuring(network, wallets, () => readers.measure(SHARES.query * seconds));
-      windows.push({ measurement, system, ...metrics, ...reads });
+      windows.push({ measurement, system, ...metrics, ...reads, refused: { ...metrics.refused, ...reads.refused } });
     } finally {
       readers.close();
     }

@@ -1,7 +1,16 @@
 import { describeMachine, today } from '../../support/measure.ts';
 import { formatRatios, type Headline } from '../ratios.ts';
 import { BASELINE } from '../systems.ts';
-import { computeCpuShares, formatReads, formatTable, formatValidators, type Row } from '../table.ts';
+import {
+  computeCpuShares,
+  formatPayments,
+  formatReads,
+  formatRefusals,
+  formatTable,
+  formatValidators,
+  type Row,
+} from '../table.ts';
+import { describeCeilings } from './limit.ts';
 import { READ_LOAD } from './reads.ts';
 import { FIRST_MINUTE } from './saturation.ts';
 import { formatSerialTimes, type SerialTime } from './serial.ts';
@@ -10,6 +19,9 @@ export const HEADLINES: readonly Headline<Row>[] = [
   ['saturated, transfers/s', 'saturated', (row) => row.payments_per_s],
   ['saturated, CPU time per transfer', 'saturated', (row) => row.cpu_us_per_payment],
   ['saturated, memory', 'saturated', (row) => row.largest_node_mb],
+  ['alone, transfers/s', 'alone', (row) => row.payments_per_s],
+  ['alone, CPU time per transfer', 'alone', (row) => row.cpu_us_per_payment],
+  ['alone, memory', 'alone', (row) => row.largest_node_mb],
   ['first minute, transfers/s', 'first minute', (row) => row.payments_per_s],
   ['wallets, transfers/s', 'wallets', (row) => row.payments_per_s],
   ['wallets, CPU time per transfer', 'wallets', (row) => row.cpu_us_per_payment],
@@ -18,6 +30,10 @@ export const HEADLINES: readonly Headline<Row>[] = [
   ['busy, transfers/s', 'busy', (row) => row.payments_per_s],
   ['minutes 15 to 20, transfers/s', 'minutes 15 to 20', (row) => row.payments_per_s],
   ['minutes 15 to 20, memory', 'minutes 15 to 20', (row) => row.largest_node_mb],
+  ['quiet, mean latency', 'quiet', (row) => row.payment_ms?.mean],
+  ['quiet, median latency', 'quiet', (row) => row.payment_ms?.p50],
+  ['quiet, p90 latency', 'quiet', (row) => row.payment_ms?.p90],
+  ['quiet, three in a row', 'quiet', (row) => row.three_in_a_row_ms],
   ['light, blocks/s', 'light', (row) => row.blocks_per_s],
   ['light, CPU time', 'light', (row) => row.cores],
   ['light, CPU time per block', 'light', (row) => row.cpu_ms_per_block],
@@ -50,12 +66,23 @@ export function formatReport({ rows, runs, turns, serial }: Result, { accounts, 
   const sections = [
     `# Cluster
 
-Four validators and ${accounts.toLocaleString('en')} accounts on one machine: ${describeMachine()}; ${today()}. ${method}
+Four validators (one in \`alone\`) and ${accounts.toLocaleString('en')} accounts on one machine: ${describeMachine()}; ${today()}. ${method}
 The systems take turns. A ratio is followed by its standard error, and by the range of the single rounds.
 
 ${formatTable(rows)}${formatRatios(rows, HEADLINES, turns)}`,
   ];
   const add = (introduction: string, table: string) => sections.push(`${introduction}\n\n${table}`);
+  if (describeCeilings(rows) !== '') {
+    add('**These rows met a ceiling, so they have no ratio:**', describeCeilings(rows));
+  }
+  if (formatRefusals(runs) === '') sections.push('No system refused a request in a measured turn.\n');
+  else add('These requests were refused. A transfer counts each time that it is sent.', formatRefusals(runs));
+  if (formatPayments(rows) !== '') {
+    add(
+      'The time from a request to its commit on a quiet chain. CometBFT makes blocks on demand, with no limit on their rate.',
+      formatPayments(rows),
+    );
+  }
   if (formatReads(rows) !== '') {
     add(
       `Reads during ${READ_LOAD.rate} transfers per second. The first table shows their effect on blocks.`,
@@ -81,7 +108,10 @@ ${formatTable(rows)}${formatRatios(rows, HEADLINES, turns)}`,
     );
   }
   if (runs.length > rows.length) {
-    add('Each figure above is the median of these runs:', `${formatTable(runs)}\n${formatReads(runs)}`);
+    add(
+      'Each figure above is the median of these runs:',
+      `${formatTable(runs)}\n${formatReads(runs)}\n${formatPayments(runs)}`,
+    );
   }
   return sections.join('\n');
 }

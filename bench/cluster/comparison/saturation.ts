@@ -34,6 +34,18 @@ export function measureSaturated(contenders: readonly Contender[], settings: Set
   return saturate(contenders, phases, (contender) => bulkLoop(contender, settings));
 }
 
+/** The genesis entries for `measureAlone`. They lift the ceiling to 200,000 transfers per second. */
+export const SHORT_INTERVAL = { block_interval_ms: 50 };
+
+export function measureAlone(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
+  const phases: Phase[] = [
+    [WARM_UP, settings.warmUp],
+    ['alone', settings.seconds],
+  ];
+  const pending = settings.pending.slice(-1);
+  return saturate(contenders, phases, (contender) => bulkLoop(contender, { ...settings, pending }));
+}
+
 export function measureSustained(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
   const phases = [0, 5, 10, 15].map((minute): Phase => [`minutes ${minute} to ${minute + 5}`, 5 * MINUTE]);
   return saturate(contenders, phases, (contender) => bulkLoop(contender, settings));
@@ -63,7 +75,11 @@ export function measureWallets(contenders: readonly Contender[], settings: Setti
 }
 
 function bulkLoop({ network }: Contender, { workload, pending }: Settings): ClosedLoop {
-  const driver = createDriver(network, 'max', { source: workload.supply(), open: Math.max(...pending) });
+  const driver = createDriver(network, 'max', {
+    source: workload.supply(),
+    open: Math.max(...pending),
+    isUnthrottled: true,
+  });
   const validator = network.validators[0]!;
   const diskBefore = validator.diskBytes();
   return {
@@ -133,5 +149,6 @@ async function takeTurn(
     return Promise.all([followIndex(contender), waitForEdge(`the last commit of ${system}`, isDrained)]);
   });
   const indexed = deductUnindexed(metrics, index.unindexed, contender.index.unindexed);
-  return { measurement, system, pending, index_merges, ...indexed, ...loop.measureDisk?.() };
+  const block_interval_ms = network.blockIntervalMs;
+  return { measurement, system, pending, block_interval_ms, index_merges, ...indexed, ...loop.measureDisk?.() };
 }

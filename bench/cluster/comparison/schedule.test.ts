@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { choosePending, sendingSeconds, splitIntoTurns, turnsWithMerge } from './schedule.ts';
+import { seededRandom } from '../../../runtime/random.ts';
+import {
+  choosePending,
+  parseSeconds,
+  sendingSeconds,
+  splitIntoTurns,
+  spreadEvenly,
+  turnsWithMerge,
+} from './schedule.ts';
 
 /** The pending transfers of eight turns. */
 function play(candidates: readonly number[], rateOf: (pending: number, turn: number) => number): number[] {
@@ -54,4 +62,19 @@ test('a row of a merge cycle goes on until a merge has ended in it, within a lim
     return rounds;
   };
   assert.deepEqual([countRounds(96, 3), countRounds(96, 10), countRounds(96, 99), countRounds(24, 10)], [8, 10, 20, 2]);
+});
+
+test('random times cover every part of the interval once, in an order that the seed fixes', () => {
+  const fractions = spreadEvenly(10, seededRandom(1n));
+  const parts = fractions.map((fraction) => Math.floor(10 * fraction));
+  assert.deepEqual(parts.toSorted(), [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  assert.notDeepEqual(parts, parts.toSorted());
+  assert.deepEqual(spreadEvenly(10, seededRandom(1n)), fractions);
+});
+
+test('--seconds applies to all workloads, or to those that it names', () => {
+  const parse = (text?: string) => Object.fromEntries(parseSeconds(text, ['idle', 'light']));
+  assert.deepEqual([parse(), parse('5'), parse('light=7')], [{}, { idle: 5, light: 5 }, { light: 7 }]);
+  for (const text of ['0', 'heavy=5', 'light=', 'light=5,7', 'light=5=6'])
+    assert.throws(() => parse(text), /--seconds takes/);
 });

@@ -1,3 +1,5 @@
+import type { Random } from '../../../runtime/random.ts';
+import { choices, wholeNumber } from '../../support/options.ts';
 import { mean } from '../../support/sums.ts';
 import type { Row } from '../table.ts';
 
@@ -53,4 +55,30 @@ export function choosePending(
   const rateOf = (candidate: number): number =>
     mean(trials.filter(({ pending }) => pending === candidate).map(({ payments_per_s = 0 }) => payments_per_s));
   return candidates.reduce((best, one) => (rateOf(one) > rateOf(best) ? one : best));
+}
+
+/**
+ * Fractions in random order, one from each of `count` equal parts of [0, 1). They cover the block interval evenly, so
+ * a percentile needs far fewer samples than with independent times.
+ */
+export function spreadEvenly(count: number, random: Random): number[] {
+  return Array.from({ length: count }, (_, part) => ({
+    value: (part + random.fraction()) / count,
+    key: random.fraction(),
+  }))
+    .sort((a, b) => a.key - b.key)
+    .map(({ value }) => value);
+}
+
+/** Parses `--seconds`: one number for all workloads, or a list such as `light=48,wallets=36`. */
+export function parseSeconds(text: string | undefined, workloads: readonly string[]): Map<string, number> {
+  if (text === undefined) return new Map();
+  if (!text.includes('=')) return new Map(workloads.map((name) => [name, wholeNumber('seconds', text)]));
+  return new Map(
+    text.split(',').map((entry) => {
+      const [name = '', ...seconds] = entry.split('=');
+      choices('seconds', name, workloads);
+      return [name, wholeNumber('seconds', seconds.join('='))];
+    }),
+  );
 }
