@@ -1,9 +1,11 @@
+import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from './connection.ts';
 import { Tally } from './tally.ts';
 import type { Refusals } from './window.ts';
 
-const READERS_PER_NODE = 8;
+/** Enough to keep the machine busy, and well within a node's limit on connections. */
+const READERS_PER_NODE = Math.min(256, 4 * Math.max(2, availableParallelism()));
 
 export interface Query {
   readonly path: string;

@@ -25,7 +25,7 @@ export function findLimit(row: Row): Limit | undefined {
   const isMachineBusy = machine_busy >= EXHAUSTED;
   // It has one thread.
   const isGeneratorBusy = generator_cores >= EXHAUSTED;
-  // A fixed number of readers leaves cores idle only if there are too few of them.
+  // Readers never pause, so idle cores mean that the generator does not keep up.
   if (row.reads_per_s !== undefined) return isMachineBusy && !isGeneratorBusy ? 'machine' : 'load generator';
   if (block_interval_ms === undefined) return undefined;
   const mostBlocks = 1_000 / block_interval_ms;
