@@ -1,19 +1,14 @@
 import { table } from '../support/table.ts';
-import type { Limit } from './comparison/limit.ts';
+import type { Limit, LimitEvidence } from './comparison/limit.ts';
 import type { PaymentFigures } from './comparison/payments.ts';
-import type { ReadFigures } from './readers.ts';
-import type { LoadMetrics, ValidatorUsage } from './window.ts';
+import type { ValidatorUsage } from './window.ts';
 
 /** The result of one workload on one system. Figures that the workload does not measure are absent. */
-export interface Row extends Partial<LoadMetrics & ReadFigures & PaymentFigures> {
+export interface Row extends LimitEvidence, Partial<PaymentFigures> {
   readonly measurement: string;
   readonly system: string;
-  /** The uncommitted transfers that the load maintained. */
-  readonly pending?: number | undefined;
   /** Those that the first validator finished. */
   readonly index_merges?: number | undefined;
-  /** Of the genesis file. Only rows at full load have it. */
-  readonly block_interval_ms?: number;
   /** Only the rows of the report have it, and only those that measure the highest rate. */
   readonly limit?: Limit | undefined;
 }

@@ -1,6 +1,7 @@
 /** What limited a row that measures the highest rate of transfers or reads. */
 import { MAX_BLOCK_TRANSACTIONS } from '../../../actors/pocket/utility/core/rules.ts';
-import type { Row } from '../table.ts';
+import type { ReadFigures } from '../readers.ts';
+import type { LoadMetrics } from '../window.ts';
 
 /** One block in consensus, a full one waiting, and the transfers on their way. More would only wait. */
 export const AMPLE_PENDING = 2.4 * MAX_BLOCK_TRANSACTIONS;
@@ -19,8 +20,16 @@ type Ceiling = keyof typeof CEILINGS;
 /** With `node`, cores are idle although transfers wait: a stage of the node cannot use more of them. */
 export type Limit = 'machine' | 'node' | Ceiling;
 
+/** The figures of a row that show its limit. */
+export interface LimitEvidence extends Partial<LoadMetrics & ReadFigures> {
+  /** The uncommitted transfers that the load maintained. */
+  readonly pending?: number | undefined;
+  /** Of the genesis file. Only rows at full load have it. */
+  readonly block_interval_ms?: number;
+}
+
 /** Undefined for a row whose rate is given. */
-export function findLimit(row: Row): Limit | undefined {
+export function findLimit(row: LimitEvidence): Limit | undefined {
   const { block_interval_ms, payments_per_s = 0, blocks_per_s = 0, generator_cores = 0, machine_busy = 0 } = row;
   const isMachineBusy = machine_busy >= EXHAUSTED;
   // It has one thread.
@@ -42,7 +51,9 @@ export function isCeiling(limit: Limit | undefined): limit is Ceiling {
 }
 
 /** A Markdown list of the rows that met a ceiling. Empty if there are none. */
-export function describeCeilings(rows: readonly Row[]): string {
+export function describeCeilings(
+  rows: readonly { measurement: string; system: string; limit?: Limit | undefined }[],
+): string {
   return rows
     .map(({ measurement, system, limit }) =>
       isCeiling(limit) ? `- ${measurement}, ${system}: ${limit}. ${CEILINGS[limit]}\n` : '',
