@@ -266,7 +266,7 @@ export class LoadDriver {
     let full = false;
     for (const [index, transaction] of batch.entries()) {
       const result = results[index];
-      if (result === undefined) this.#retry([transaction], 'NO_RESULT');
+      if (result === undefined) this.#retry([transaction], 'no result');
       else if (isAccepted(result.code)) this.#tracker.accepted(transaction.hash, target.index);
       else if (LATER.has(result.code)) {
         full = true;
