@@ -1,83 +1,84 @@
-/** The workloads that leave most of the machine idle. */
+/** The workload of single payments on a chain that is otherwise idle. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LoadSupply } from '../../../local-network/load/driver.ts';
-import type { Network } from '../network.ts';
-import { thaw } from '../process.ts';
-import { BASELINE } from '../systems.ts';
-import { createDriver, waitForEdge } from '../under-load.ts';
-import { type Driver, measureDuring } from '../window.ts';
-import { splitIntoTurns } from './schedule.ts';
+import { type Random, seededRandom } from '../../../runtime/random.ts';
+import { sum } from '../../support/sums.ts';
+import { urlsOf } from '../network.ts';
+import { measureDuring } from '../window.ts';
+import { Payer, type PaymentFigures, summarizePayments } from './payments.ts';
+import { splitIntoTurns, spreadEvenly } from './schedule.ts';
 import { type Contender, runRound, type Settings, type Turn } from './turns.ts';
 
-/** Transfers per second. */
-const LIGHT_RATE = 50;
-const WINDOW_SECONDS = 6;
-/** Overdue timers fire after a thaw, and a round may time out. That would be much of the cost of a quiet window. */
-const RECOVERY_MS = 1_750;
-/** For each second of `--warm-up`. Go is compiled in advance, so a longer chain would not make CometBFT faster. */
-const WARM_BLOCKS = { potoroo: 25, cometBft: 2 };
-/** For the background work that the load leaves behind. `idle` waits as long after the start. */
-const COOL_DOWN_SECONDS = 30;
+/** With a series of three, they fill a turn of 12 s. */
+const SINGLES_PER_TURN = 5;
+/** The least pause before a payment. An idle chain saves one block interval a second, and a series needs three. */
+const PAUSE_MS = { single: 1_000, series: 3_000 };
+/** A random part of this is added. It is the interval of empty blocks, so payments meet every moment between two. */
+const JITTER_MS = 1_000;
+/** Overdue timers fire after a thaw, and a round may time out. The first pause follows this time. */
+const RECOVERY_MS = 1_000;
+const WARM_UP_PAUSE_MS = 250;
+const SEED = 1n;
 
-/** The genesis entries for `measureWarmIdle`. Empty blocks keep their usual interval. */
-export const QUICK_BLOCKS = { block_interval_ms: 20 };
-
-export function measureIdle(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
-  return measureQuiet(contenders, 'idle', settings, (_, use) => use(null));
+/** The same for all systems. */
+interface Round {
+  /** Fractions of `JITTER_MS`, as is `series`. */
+  readonly singles: readonly number[];
+  readonly series: number;
+  /** Selects the nodes. */
+  readonly seed: bigint;
 }
 
-export function measureLight(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
-  const supplies = new Map(contenders.map(({ network }) => [network, { source: settings.workload.supply() }]));
-  return measureQuiet(contenders, 'light', settings, (network, use) =>
-    withLightLoad(network, supplies.get(network)!, use),
-  );
-}
-
-/** V8 optimizes the code that runs once in a block only after many blocks. */
-export async function measureWarmIdle(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
-  const warm = ({ system, network }: Contender): Promise<void> =>
-    withLightLoad(network, { source: settings.workload.supply() }, async (driver) => {
-      const blocks = settings.warmUp * (system === BASELINE ? WARM_BLOCKS.cometBft : WARM_BLOCKS.potoroo);
-      for (let height = 1; height <= blocks; height++) {
-        await waitForEdge(`height ${height} of ${system}`, () => driver.height >= height);
-      }
-    });
-  await Promise.all(contenders.map(warm));
-  return measureQuiet(contenders, 'warm idle', { ...settings, warmUp: COOL_DOWN_SECONDS }, (_, use) => use(null));
-}
-
-/** The machine has room for all systems to warm up at once. */
-async function measureQuiet(
+export async function measureQuiet(
   contenders: readonly Contender[],
-  measurement: string,
-  { warmUp, seconds }: Settings,
-  withLoad: <T>(network: Network, use: (driver: Driver | null) => Promise<T>) => Promise<T>,
+  { workload, warmUp, seconds }: Settings,
 ): Promise<Turn[]> {
-  for (const { network } of contenders) thaw(network.processes);
-  await Promise.all(contenders.map(({ network }) => withLoad(network, () => sleep(1_000 * warmUp))));
-  const turns: Turn[] = [];
-  for (const length of splitIntoTurns(seconds, WINDOW_SECONDS)) {
-    await runRound(contenders, ({ system, network }) =>
-      withLoad(network, async (driver) => {
-        await sleep(RECOVERY_MS);
-        const [metrics] = await measureDuring(network, driver, () => sleep(1_000 * length));
-        turns.push({ measurement, system, ...metrics });
-      }),
-    );
+  const payers = contenders.map(({ network }) => new Payer(urlsOf(network), workload));
+  try {
+    // The machine has room for all systems to warm up at once.
+    await Promise.all(payers.map((payer) => warm(payer, warmUp)));
+    const turns: Turn[] = [];
+    for (const round of planRounds(splitIntoTurns(seconds).length, seededRandom(SEED))) {
+      turns.push(...(await runRound(contenders, (contender, at) => takeTurn(contender, payers[at]!, round))));
+    }
+    return turns;
+  } finally {
+    for (const payer of payers) payer.close();
   }
-  return turns;
 }
 
-/** Returns once all its transfers are committed. */
-async function withLightLoad<T>(network: Network, supply: LoadSupply, use: (driver: Driver) => Promise<T>): Promise<T> {
-  const driver = createDriver(network, LIGHT_RATE, supply);
-  try {
-    await driver.start();
-    const result = await use(driver);
-    driver.halt();
-    await waitForEdge('the last commit', () => driver.uncommitted === 0);
-    return result;
-  } finally {
-    driver.close();
+function planRounds(count: number, random: Random): Round[] {
+  const singles = spreadEvenly(count * SINGLES_PER_TURN, random);
+  return spreadEvenly(count, random).map((series, at) => ({
+    singles: singles.slice(at * SINGLES_PER_TURN, (at + 1) * SINGLES_PER_TURN),
+    series,
+    seed: BigInt(at),
+  }));
+}
+
+async function warm(payer: Payer, seconds: number): Promise<void> {
+  const random = seededRandom(SEED);
+  for (const endMs = performance.now() + 1_000 * seconds; performance.now() < endMs; await sleep(WARM_UP_PAUSE_MS)) {
+    await payer.pay(random.fraction());
   }
+  payer.takeRefusals();
+}
+
+async function takeTurn({ system, network }: Contender, payer: Payer, round: Round): Promise<Turn> {
+  await sleep(RECOVERY_MS);
+  const [metrics, samples] = await measureDuring(network, null, () => payAll(payer, round), { isUndisturbed: true });
+  return { measurement: 'quiet', system, ...metrics, ...summarizePayments([samples]), refused: payer.takeRefusals() };
+}
+
+/** The first payment of the series follows a pause, so it is a single one too. */
+async function payAll(payer: Payer, { singles, series, seed }: Round): Promise<PaymentFigures['samples_ms']> {
+  const nodes = seededRandom(seed);
+  const single: number[] = [];
+  for (const jitter of singles) {
+    await sleep(PAUSE_MS.single + jitter * JITTER_MS);
+    single.push(await payer.pay(nodes.fraction()));
+  }
+  await sleep(PAUSE_MS.series + series * JITTER_MS);
+  const node = nodes.fraction();
+  const three = [await payer.pay(node), await payer.pay(node), await payer.pay(node)] as const;
+  return { single: [...single, three[0]], three: [sum(three)] };
 }
