@@ -111,7 +111,7 @@ export class FastPath {
     const json = attempt(() => fromMemory(request)) ?? null;
     if (json === null) return false;
     reply.send(json);
-    gate.countEnded(reply.path, 200, startMs);
+    gate.countAnswered(reply.path, startMs);
     return true;
   }
 

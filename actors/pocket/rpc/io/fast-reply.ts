@@ -10,6 +10,9 @@ export interface ReplyOptions extends ApiOptions {
   readonly gate: RequestGate;
 }
 
+/** The position's headers, also as names and values in turn. They change only with the height. */
+let latest: { named: PositionHeaders; list: string[] } = { named: {}, list: [] };
+
 /** Writes the response that Fastify would. Create it before anything is read, because it notes the node's height. */
 export class FastReply implements JsonReply {
   readonly raw: ServerResponse;
@@ -36,8 +39,8 @@ export class FastReply implements JsonReply {
   #write(status: number, named: Readonly<Record<string, string>>, json: string): void {
     const { config, gate } = this.#options;
     const bytes = Buffer.byteLength(json);
-    const headers = ['content-type', JSON_TYPE, 'content-length', `${bytes}`];
-    for (const name in named) headers.push(name, named[name]!);
+    if (named !== latest.named) latest = { named, list: Object.entries(named).flat() };
+    const headers = ['content-type', JSON_TYPE, 'content-length', `${bytes}`, ...latest.list];
     addCorsHeaders(headers, config.cors_origins, this.raw.req);
     if (gate.isStopping) headers.push('connection', 'close');
     // ASCII needs no encoding.
