@@ -119,9 +119,13 @@ export function formatAmount(upokt: string | bigint): string {
 export function Amount({ value, denom = 'upokt' }: { value: string; denom?: string | undefined }) {
   const isNative = denom === 'upokt';
   const text = isNative ? formatPokt(value) : formatNumber(BigInt(value));
+  // The decimals of a large amount matter least.
+  const whole = isNative && /\d{10}/.test(value) ? formatPokt(`${value.slice(0, -6)}000000`) : text;
   return (
     <span class="amount number" style={{ '--characters': text.length }}>
-      {text} {isNative ? <small>{token.value}</small> : <small title={denom}>{shortenHex(denom)}</small>}
+      {whole}
+      {whole !== text && <span class="decimals">{text.slice(whole.length)}</span>}{' '}
+      {isNative ? <small>{token.value}</small> : <small title={denom}>{shortenHex(denom)}</small>}
       <Copy
         value={isNative ? `${value}u${token.value.toLowerCase()}` : value}
         what={isNative ? `amount in u${token.value}` : 'amount'}
