@@ -43,6 +43,8 @@ const COLUMNS: readonly Column<Delegation>[] = [
   },
 ];
 
+export const DELEGATOR_COLUMNS: readonly Column<Delegation>[] = [DELEGATOR, ...COLUMNS];
+
 /** The delegations in which an address has this side. It shows nothing if there are none. */
 export function Delegations({ address, side }: { address: string; side: 'delegator' | 'validator' }) {
   const [cursor, setCursor] = useState<string>();
@@ -63,7 +65,7 @@ export function Delegations({ address, side }: { address: string; side: 'delegat
       <Table
         rows={rows}
         keyOf={(row) => row.delegator + row.validator}
-        columns={[side === 'delegator' ? VALIDATOR : DELEGATOR, ...COLUMNS]}
+        columns={side === 'delegator' ? [VALIDATOR, ...COLUMNS] : DELEGATOR_COLUMNS}
       />
       {side === 'delegator' && <Commands actions={rows.map(toWithdrawal)} />}
     </section>
