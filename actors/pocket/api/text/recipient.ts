@@ -118,7 +118,7 @@ function refuseForeignForm(text: string, prefix: string): void {
   });
 }
 
-function describeForeignForm(text: string, prefix: string): string | null {
+export function describeForeignForm(text: string, prefix: string): string | null {
   if (/^(?:0x)?[0-9a-f]{64}$/i.test(text))
     return 'an address is 40 hex digits, not 64: this is a key, a hash or an address of another chain';
   // Hex with a mistyped digit has few other letters, and Bech32 has one letter case.
