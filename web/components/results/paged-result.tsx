@@ -1,5 +1,5 @@
 import { useRef } from 'preact/hooks';
-import { type Route, toHref } from '../../data/route.ts';
+import { type Params, type Route, toHref } from '../../data/route.ts';
 import { formatNumber } from '../../text/format.ts';
 import { QueryResult, type QueryResultProps } from './query-result.tsx';
 
@@ -77,13 +77,13 @@ function PrunedNote({ below }: { below: number | undefined }) {
   );
 }
 
-export function Pager({ view, id = '', page, pages }: PagerProps & { pages: number }) {
+export function Pager({ view, id = '', page, pages, params }: PagerProps & { pages: number; params?: Params }) {
   if (page === undefined || pages <= 1) return null;
   const link = (name: string, to: number) =>
-    to >= 1 && to <= pages && to !== page && <a href={toHref(view, id, to)}>{name}</a>;
+    to >= 1 && to <= pages && to !== page && <a href={toHref(view, id, to, params)}>{name}</a>;
   const onSubmit = (event: Event): void => {
     event.preventDefault();
-    location.assign(toHref(view, id, Number(new FormData(event.currentTarget as HTMLFormElement).get('page'))));
+    location.assign(toHref(view, id, Number(new FormData(event.currentTarget as HTMLFormElement).get('page')), params));
   };
   return (
     <nav class="pager" aria-label="Pages">
