@@ -369,6 +369,10 @@ test('supply and parameters', async () => {
   const { pools, total, accounts } = await node.query('supply');
   const amounts = pools.map(({ name, amount }: { name: string; amount: string }) => `${name} ${amount}`);
   assert.deepEqual([amounts, total.amount, accounts.amount], [['DAO 30', 'FeeCollector 0'], '30', '75']);
+  for (const [name, text] of Object.entries({ total: '0.000105', circulating: '0.000075' })) {
+    const plain = await node.get(`/v1/query/${name}_supply`);
+    assert.deepEqual([plain.text, plain.headers.get('content-type')], [text, 'text/plain; charset=utf-8']);
+  }
   const early = await node.query('supply', { height: 1 });
   assert.deepEqual([early.total.amount, early.accounts.amount], ['10', String(RICH)]);
   const params = await node.get('/v1/query/all_chain_params');

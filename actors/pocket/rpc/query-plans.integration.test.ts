@@ -151,6 +151,8 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['validator_performance', null, 2 * LOOKUP + counting(5 * 29) + counting(7 * 29)],
   ['referenda', {}, LOOKUP],
   ['supply', {}, 2 * counting(1_000)],
+  ['total_supply', null, 2 * counting(1_000)],
+  ['circulating_supply', null, 2 * counting(1_000)],
   ['validator', { address: addressOf(1) }, 2 * LOOKUP],
   ['app', { address: addressOf(500) }, LOOKUP],
   ['servicer', { address: addressOf(5_000), height: 200 }, LOOKUP],

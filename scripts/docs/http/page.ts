@@ -9,7 +9,7 @@ import { formatJson } from './format-json.ts';
 /** A route belongs to the first topic that matches its path. */
 const TOPICS: Readonly<Record<string, RegExp>> = {
   Submitting: /client\/(broadcast|dry_run)/,
-  Accounts: /query\/(account|address|balance|holding|supply|token_|top_)/,
+  Accounts: /query\/(account|address|balance|circulating_|holding|supply|token_|top_|total_)/,
   'Blocks and transactions': /query\/(activity|block|height|tx|unconfirmed)|subscribe/,
   Staking: /query\/(delegations|epoch|validator|voting)/,
   'Governance and groups': /query\/(all_chain|governance|group|param|proposal|referend)/,

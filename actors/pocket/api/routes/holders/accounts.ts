@@ -104,6 +104,32 @@ export const getSupply = defineRoute({
     .describe('Token supply.'),
 });
 
+export const getTotalSupply = defineRoute({
+  operationId: 'getTotalSupply',
+  method: 'GET',
+  path: '/v1/query/total_supply',
+  summary: 'Get the total supply as a plain number of whole tokens. Extension of V1.',
+  response: z
+    .string()
+    .describe('All accounts and pools at the latest height, with up to six decimals. Burned tokens do not count.'),
+  contentType: 'text/plain',
+  errors: [400, 503, 504],
+});
+
+export const getCirculatingSupply = defineRoute({
+  operationId: 'getCirculatingSupply',
+  method: 'GET',
+  path: '/v1/query/circulating_supply',
+  summary: 'Get the circulating supply as a plain number of whole tokens. Extension of V1.',
+  response: z
+    .string()
+    .describe(
+      "The total supply without the treasury and the rewards and fees that are not paid out yet, with up to six decimals. Staked tokens count, and so do the founders' accounts.",
+    ),
+  contentType: 'text/plain',
+  errors: [400, 503, 504],
+});
+
 export const getAddress = defineRoute({
   operationId: 'getAddress',
   method: 'POST',
