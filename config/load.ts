@@ -79,6 +79,7 @@ export function checkConfig<T>(
 
 function absolutePaths(config: NodeConfig, home: string): NodeConfig {
   const at = (path: string): string => (path === '' ? '' : resolve(home, path));
+  const { chain } = config.rpc;
   return {
     ...config,
     genesis_file: at(config.genesis_file),
@@ -98,7 +99,11 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
       rules_file: at(config.p2p.rules_file),
     },
     consensus: { ...config.consensus, journal_file: at(config.consensus.journal_file) },
-    rpc: { ...config.rpc, address_file: at(config.rpc.address_file) },
+    rpc: {
+      ...config.rpc,
+      address_file: at(config.rpc.address_file),
+      ...(chain?.logo_file && { chain: { ...chain, logo_file: at(chain.logo_file) } }),
+    },
     telemetry: { ...config.telemetry, address_file: at(config.telemetry.address_file) },
     servicer: {
       ...config.servicer,

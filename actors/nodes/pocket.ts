@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { PinnedGenesis } from '../../config/genesis-file.ts';
 import { checkLaunch } from '../../config/launch-check.ts';
+import { readLogo } from '../../config/logo.ts';
 import { verifyThreads } from '../../config/machine-defaults.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
@@ -22,7 +23,7 @@ import { readKeyInfo } from '../pocket/keys/keystore.ts';
 import type { P2pStart } from '../pocket/p2p/config.ts';
 import type { PersistenceStart } from '../pocket/persistence/config.ts';
 import { SharedTip } from '../pocket/persistence/shared-tip.ts';
-import type { RpcStart } from '../pocket/rpc/config.ts';
+import type { Logo, RpcStart } from '../pocket/rpc/config.ts';
 import { rpcProtocol } from '../pocket/rpc/protocol.ts';
 import type { SignerStart } from '../pocket/signer/config.ts';
 import type { UtilityStart } from '../pocket/utility/config.ts';
@@ -75,6 +76,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (warning !== null) log.warn(warning);
   // Checked before the database is started.
   requireMemory(['persistence', 'utility', 'rpc', ...enabledRoles(config)], config, thisMachine());
+  const logo = readLogo(config);
   const schedule = scheduleOf(genesisFile.genesis, config);
   if (config.signer.remote === '') await checkKey(config.signer);
   const { url, programs, sql_rows } = config.database;
@@ -92,7 +94,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const extensions = new Extensions(options);
   const sharedTip = SharedTip.createMemory();
   const supervisor: Supervisor = createSupervisor(
-    supervisionGroups(options, { genesisFile, databaseUrl, sharedTip, extensions }),
+    supervisionGroups(options, { genesisFile, databaseUrl, sharedTip, extensions, logo }),
     config,
     options,
     withReadinessOf(rpcProtocol, peers.attachTo(watcher)),
@@ -168,6 +170,7 @@ interface DerivedConfig {
   readonly sharedTip: SharedArrayBuffer;
   readonly extensions: Extensions;
   readonly databaseUrl: string;
+  readonly logo: Logo | undefined;
 }
 
 /**
@@ -176,7 +179,7 @@ interface DerivedConfig {
  */
 function supervisionGroups(
   { config, home, version }: NodeOptions,
-  { genesisFile: { source, genesis }, databaseUrl, sharedTip, extensions }: DerivedConfig,
+  { genesisFile: { source, genesis }, databaseUrl, sharedTip, extensions, logo }: DerivedConfig,
 ): GroupSpec[] {
   const { signer, p2p, consensus, rpc, telemetry, supervision } = config;
   const utility = { ...config.utility, verify_threads: config.utility.verify_threads ?? verifyThreads(thisMachine()) };
@@ -220,6 +223,7 @@ function supervisionGroups(
       networkId,
       addressPrefix,
       token,
+      logo,
       blockIntervalMs: genesis.blockInterval_ms,
       txWindowBlocks,
       skipUpgrades: schedule.skipUpgrades,

@@ -1,6 +1,6 @@
 /**
- * Bundles the web page into dist/page/: index.html, and assets with content hashes in their names. Each file also gets
- * a gzipped copy, so that the node does not have to compress it.
+ * Bundles the web page into dist/page/: index.html, and assets with content hashes in their names. Each asset also gets
+ * a gzipped copy, so that the node does not have to compress it. The node fills the chain's name into index.html.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -66,17 +66,18 @@ export async function bundlePage(dist) {
     ...WITHOUT_NODE,
   });
   const [wallet] = await bundle(['web/wallet/main.tsx'], { entryNames: 'wallet-[hash]', ...WITHOUT_NODE });
+  const [plot] = await bundle(['web/components/charts/plot.ts']);
   const [SCRIPT, STYLE] = await bundle(['web/main.tsx', 'web/style/page.css'], {
-    define: { LIGHT_CLIENT: JSON.stringify(lightClient), WALLET: JSON.stringify(wallet) },
+    define: { LIGHT_CLIENT: JSON.stringify(lightClient), WALLET: JSON.stringify(wallet), PLOT: JSON.stringify(plot) },
     plugins: [leanPackages],
   });
-  const names = { SCRIPT, STYLE, ICON: copy(join(sources, 'icon.svg')) };
+  const names = { SCRIPT, STYLE };
   const html = readFileSync(join(sources, 'index.html'), 'utf8');
   writeFileSync(
     join(directory, 'index.html'),
-    html.replaceAll(/\b(?:SCRIPT|STYLE|ICON)\b/g, (name) => `assets/${names[name]}`),
+    html.replaceAll(/\b(?:SCRIPT|STYLE)\b/g, (name) => `assets/${names[name]}`),
   );
-  for (const file of readdirSync(directory).filter((name) => !name.endsWith('.map'))) {
+  for (const file of readdirSync(directory).filter((name) => !/\.(?:map|html)$/.test(name))) {
     writeFileSync(join(directory, `${file}.gz`), gzipSync(readFileSync(join(directory, file)), { level: 9 }));
   }
   return metafiles;

@@ -47,3 +47,8 @@ export async function findCutContent(page: Page): Promise<string[]> {
 
 export const region = (page: Page, name: string) => page.getByRole('region', { name });
 export const linkTo = (address: string): string => `a[title="${addressToBech32(address)}"]`;
+
+export async function chooseFromMenu(page: Page, name: string): Promise<void> {
+  await page.locator('.menu summary').click();
+  await page.locator('.menu').getByRole('link', { name, exact: true }).click();
+}

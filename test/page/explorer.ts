@@ -7,7 +7,7 @@ import { homeLayout } from '../../actors/home-layout.ts';
 import { CSV_HEADER } from '../../actors/pocket/api/client/balance-changes-csv.ts';
 import { listValidatorChanges } from '../../actors/pocket/api/routes/proofs.ts';
 import { addressToBech32, Client, messages } from '../../sdk/client.ts';
-import { linkTo, region } from './browser.ts';
+import { chooseFromMenu, linkTo, region } from './browser.ts';
 import { commit, type Examples, GROUP_PAYEE, MARKUP, PAYEE, WEBSITE } from './examples.ts';
 import { PHONE, type Site } from './site.ts';
 
@@ -32,8 +32,8 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
     await delegation.locator(linkTo(network.accounts[3]!)).waitFor();
     await page.goto(`${url}#/account/${messages.REFERENDUM_ADDRESS}`);
     await page.getByRole('link', { name: 'Only a referendum' }).click();
-    await page.getByRole('link', { name: 'Referendum 1' }).click();
-    await page.locator('tr', { hasText: /^No57[67]/ }).waitFor();
+    await page.getByRole('link', { name: /^#1 / }).click();
+    await page.locator('.stakes li', { hasText: /No .* % 57[67]/ }).waitFor();
     await page.locator('.messages').getByText('message_send_fee').waitFor();
     await region(page, 'Votes of validators')
       .locator('tr', { hasText: MARKUP })
@@ -54,16 +54,24 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
     const change = region(page, 'Balance history').locator('tr', { hasText: /ago.*Transfer.*\+3 POKT3 POKT/ });
     await change.locator('a[href^="#/transaction/"]').click();
     await page.getByText(`Total fee${fee} POKT`).waitFor();
+    await page.getByRole('link', { name: 'Governance' }).click();
     for (const [name, hasText] of Object.entries({
       Groups: /^grouppoto1.*1 of 2012 POKT/,
-      Proposals: /1: Transfer1 of 2with more approvals/,
+      'Group proposals': /1: Transfer1 of 2with more approvals/,
       'Top holders': /^1(?:owner)?poto1.*\d POKT/,
-      Parameters: /^acl_owner.*ownerpoto1/,
-      Validators: /poto1.*\d %[\d.]+ %/,
+      Validators: /poto1.*\d %[\d,.]+ POKT[\d.]+ %/,
     })) {
       await page.getByRole('link', { name, exact: true }).click();
       await page.locator('tr', { hasText }).first().waitFor();
     }
+    await chooseFromMenu(page, 'Parameters');
+    await region(page, 'Owners')
+      .locator('tr', { hasText: /^acl_owner.*ownerpoto1/ })
+      .waitFor();
+    await region(page, 'Fees')
+      .locator('tr', { hasText: /^message_send_fee.*Owner referenda/ })
+      .waitFor();
+    await page.locator('tr', { hasText: /^validator_allow_list.*none/ }).waitFor();
     await network.advanceTo(26);
     await page.goto(`${url}#/blocks`);
     await page.getByRole('spinbutton', { name: 'Page' }).fill('2');

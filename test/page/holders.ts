@@ -32,13 +32,12 @@ export async function testHolders(suite: TestContext, { network, url, open }: Si
   await suite.test('the first view has the supply, the staked share, open votes and transactions', async (t) => {
     const page = await open(t, '', LOCALE);
     await region(page, 'Totals')
-      .getByText(/^[\d,.]+ POKT$/)
-      .waitFor();
-    await region(page, 'Totals')
-      .getByText(/^[\d.]+ %$/)
+      .filter({
+        hasText: /Supply[\d,.]+ POKT.*Treasury[\d,.]+ POKT.*Staked[\d.]+ %.*yield[\d,.]+ %.*Unbonding period\d/,
+      })
       .waitFor();
     await region(page, 'Open referenda')
-      .getByRole('row', { name: /Referendum 1.*\(about \d+ \w+ \d{4}/ })
+      .getByRole('row', { name: /#1 .*\(about \d+ \w+ \d{4}/ })
       .waitFor();
     await region(page, 'Latest transactions').locator('.fee').first().waitFor();
     await page.setViewportSize(PHONE);
@@ -110,6 +109,9 @@ export async function testHolders(suite: TestContext, { network, url, open }: Si
     await commit(network, 3, () => messages.submitReferendum(terms), 'For 👩\u200d💻');
     const page = await open(t, '#/referendum/2', LOCALE);
     await page.getByText('For 👩\u200d💻').waitFor();
+    await page.getByRole('heading', { level: 1, name: terms.title }).waitFor();
+    await page.getByText('The fee for a transfer: 0.01 POKT → 0.007 POKT').waitFor();
+    await page.getByRole('heading', { name: /^Vote before \d+ \w+ \d{4}/ }).waitFor();
     await property(page, 'Current value').getByText('0.01 POKT').waitFor();
     await runShown(page, 'Vote for your validator', {
       KEY: homeLayout(home).validatorKey,
@@ -127,5 +129,8 @@ export async function testHolders(suite: TestContext, { network, url, open }: Si
     await ofValidator.getByRole('cell', { name: 'no', exact: true }).waitFor();
     await region(page, 'All votes').getByRole('row', { name: 'delegator yes' }).locator(linkTo(holder)).waitFor();
     assert.equal(await page.locator('.command').count(), 0);
+    await ofValidator.getByRole('link').click();
+    for (const name of [/^#2 .* executed no$/, /^#1 .* voting yes$/])
+      await region(page, 'Votes').getByRole('row', { name }).waitFor();
   });
 }

@@ -1,10 +1,11 @@
 /** The page while an actor or the node restarts. Afterwards the node is public. */
 
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { potoroo } from '../support/command.ts';
 import { setConfig } from '../support/edit-config.ts';
-import { findCutContent } from './browser.ts';
+import { chooseFromMenu, findCutContent } from './browser.ts';
 import { PHONE, type Site, waitForHeight } from './site.ts';
 
 export async function testRestarts(suite: TestContext, { network, open }: Site) {
@@ -38,11 +39,15 @@ export async function testRestarts(suite: TestContext, { network, open }: Site) 
   });
 
   await suite.test(
-    "a node that becomes public serves the explorer and its charts, but not the operator's views",
+    "a node that becomes public serves the explorer with its name, logo and charts, but not the operator's views",
     async (t) => {
       const earlier = await open(t, '#/node', { tolerated: /ERR_|Failed to load/ });
       await earlier.locator('.actors').waitFor();
-      setConfig(network.home(1), { rpc: { diagnostics: false } });
+      const clip = { x: 0, y: 0, width: 8, height: 8 };
+      await earlier.screenshot({ path: join(network.home(1), 'logo.png'), clip });
+      const links = [{ name: 'Forum', url: 'https://forum.example/' }];
+      const chain = { name: '<b>Lumen</b>', logo_file: 'logo.png', links };
+      setConfig(network.home(1), { rpc: { diagnostics: false, chain } });
       await network.control('kill', 1);
       await network.control('start', 1);
       await earlier.getByRole('heading', { name: 'Not available' }).waitFor();
@@ -51,8 +56,13 @@ export async function testRestarts(suite: TestContext, { network, open }: Site) 
       // A request for diagnostics would be refused, and fail the test.
       const page = await open(t, '#/relays', { viewport: PHONE });
       await page.locator('.state.up').waitFor();
-      assert.deepEqual(await page.locator('.bar nav a').allTextContents(), ['Explore', 'Network', 'Relays']);
-      await page.getByRole('link', { name: 'Network' }).click();
+      assert.equal(await page.locator('.tabs :is([href="#/node"], [href="#/broadcasts"])').count(), 0);
+      await page.waitForFunction(() => document.title.includes('<b>Lumen</b>'));
+      const logo = page.getByRole('link', { name: chain.name }).locator('img');
+      assert.equal(await logo.evaluate((image: HTMLImageElement) => image.decode().then(() => image.naturalWidth)), 8);
+      assert.equal(await page.locator('link[rel="icon"]').getAttribute('href'), await logo.getAttribute('src'));
+      assert.equal(await page.getByRole('link', { name: 'Forum' }).getAttribute('href'), chain.links[0]!.url);
+      await chooseFromMenu(page, 'Network');
       await page.getByRole('link', { name: '7 d' }).click();
       await page.getByRole('img', { name: /^Transactions over the last 7 d: .* highest [1-9]/ }).waitFor();
       assert.deepEqual(await findCutContent(page), []);

@@ -5,9 +5,10 @@ import type { TestContext } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { homeLayout } from '../../actors/home-layout.ts';
 import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
+import { listVotingPowers } from '../../actors/pocket/api/routes/holders/explorer.ts';
 import type { JoinedBroadcast } from '../../cli/commands/debug/join.ts';
 import { messages } from '../../sdk/client.ts';
-import { findCutContent, linkTo } from './browser.ts';
+import { findCutContent, linkTo, region } from './browser.ts';
 import { commit } from './examples.ts';
 import { PHONE, type Site, waitForHeight } from './site.ts';
 
@@ -77,11 +78,18 @@ export async function testValidators(suite: TestContext, { network, url, open }:
 
   await suite.test('a chain without relays, IBC, groups and referenda has no tabs for them', async () => {
     await show('explore');
-    await page.locator('.sections[aria-busy="false"]').waitFor();
+    await page.locator('.tabs[aria-busy="false"]').waitFor();
+    await page.locator('.menu summary').click();
+    await page.getByRole('link', { name: 'Broadcasts' }).waitFor();
     assert.equal(
-      (await page.locator('.bar nav a, .sections a').allTextContents()).join(),
-      'Explore,Network,Node,Broadcasts,Overview,Blocks,Transactions,Balance changes,Top holders,Validators,Supply,Parameters',
+      (await page.locator('.tabs').getByRole('link').allTextContents()).join(),
+      'Overview,Validators,Transactions,Blocks,Top holders,Network,Supply,Balance changes,Parameters,Node,Broadcasts',
     );
+    await page.getByRole('link', { name: 'Parameters' }).click();
+    await page.getByText('message_send_fee').waitFor();
+    assert.equal(await page.getByText(/^(?:message_claim_fee|session_grace)$/).count(), 0);
+    await page.getByRole('button', { name: /^Show \d+ more/ }).click();
+    await page.getByText('message_claim_fee').waitFor();
   });
 
   await suite.test('a search lists every validator that has taken a name', async () => {
@@ -95,6 +103,39 @@ export async function testValidators(suite: TestContext, { network, url, open }:
     await show('search?name=acme');
     for (const { address } of twins) await page.locator(linkTo(address)).waitFor();
     await page.getByText('2 validators with').waitFor();
+  });
+
+  await suite.test('validators are ranked by power and sorted by a column, and delegators by value', async () => {
+    const [first, second] = [network.node(3).address, network.node(2).address];
+    const delegate = (account: number, validator: string, amount: bigint) =>
+      commit(network, account, ({ address: signer }) => messages.delegateStake({ signer, validator, amount }));
+    // The node lists delegators by address, so the larger address delegates more.
+    const [small, large] = network.accounts.slice(0, 2).sort() as [string, string];
+    await delegate(network.accounts.indexOf(small), first, 1_000_000_000n);
+    await delegate(network.accounts.indexOf(large), first, 90_000_000_000n);
+    await delegate(2, second, 5_000_000_000n);
+    await network.advanceUntil('the delegations to count', async () => {
+      const { validators } = await network.client(1).call(listVotingPowers);
+      return new Set(validators.map(({ voting_power }) => voting_power)).size === 3;
+    });
+    await show('staked/validators');
+    const row = (number: number, address: string) =>
+      page.locator(`tbody tr:nth-child(${number}):has(${linkTo(address)})`);
+    await row(1, first).getByText('top third').waitFor();
+    await row(2, second).waitFor();
+    assert.equal(await page.locator('td').getByText('top third').count(), 1);
+    await page.getByRole('link', { name: 'Stake', exact: true }).click();
+    await page.locator('[aria-sort="descending"]').getByText('Stake').click();
+    await row(4, first).getByRole('button', { name: 'Delegate' }).click();
+    await page.getByRole('dialog').waitFor();
+    await page.keyboard.press('Escape');
+    await row(4, first).getByRole('link').click();
+    await region(page, 'Last blocks')
+      .getByText(/^Signed \d+ %/)
+      .waitFor();
+    await region(page, 'Delegators')
+      .locator(`tbody tr:first-child ${linkTo(large)}`)
+      .waitFor();
   });
 
   await suite.test('no view clips its content at 390 px', async () => {

@@ -17,9 +17,6 @@ const PLACEHOLDERS = {
   ADDRESS: "your validator's address",
 };
 
-/** A phone has no terminal, so its commands are folded away. */
-const PHONE = matchMedia('(max-width: 47.9rem)');
-
 /** Commands to copy, and a button for each that a wallet can sign. An action that is `false` is left out. */
 export function Commands({ actions }: { actions: readonly (Action | false)[] }) {
   const shown = actions.filter((action) => action !== false);
@@ -46,7 +43,7 @@ export function Commands({ actions }: { actions: readonly (Action | false)[] }) 
           </button>
         ))}
       </div>
-      <details open={!PHONE.matches}>
+      <details>
         <summary>Without a wallet</summary>
         {commands}
       </details>

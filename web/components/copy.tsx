@@ -1,10 +1,11 @@
 import { signal } from '@preact/signals';
 
-/** The screen reader announcement after a value is copied. */
-export const copied = signal('');
+/** The value that has just been copied, or null. */
+export const copied = signal<string | null>(null);
 
 /** @param what the value's name for screen readers */
 export function Copy({ value, what }: { value: string; what: string }) {
+  if (value === '') return null;
   const isDone = copied.value === value;
   return (
     <button
@@ -30,7 +31,7 @@ async function copy(value: string): Promise<void> {
   else copyBySelection(value);
   copied.value = value;
   setTimeout(() => {
-    if (copied.value === value) copied.value = '';
+    if (copied.value === value) copied.value = null;
   }, SHOWN_MS);
 }
 

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import type { SortValue } from '../data/ranking.ts';
 import { Empty } from './results/query-result.tsx';
 
 export interface Column<Row> {
@@ -9,7 +10,16 @@ export interface Column<Row> {
   readonly cellClass?: string;
   /** False if a cell is clear without the column's name. */
   readonly hasLabel?: boolean;
+  /** Lets a table with `sorting` be sorted by this column, at first in this direction. */
+  readonly sort?: { readonly key: string; readonly isDescending: boolean; read(row: Row): SortValue };
   cell(row: Row): ComponentChildren;
+}
+
+/** The order that the rows are in, and the links to other orders. */
+export interface Sorting {
+  readonly key: string;
+  readonly isDescending: boolean;
+  hrefOf(key: string, isDescending: boolean): string;
 }
 
 export interface TableProps<Row> {
@@ -19,21 +29,21 @@ export interface TableProps<Row> {
   readonly empty?: string;
   /** Keeps the columns on narrow screens. */
   readonly isPlain?: boolean;
+  readonly class?: string;
+  readonly sorting?: Sorting;
   keyOf(row: Row, index: number): string | number;
 }
 
 /** A table whose rows wrap on narrow screens, where each cell is labelled with its column. */
-export function Table<Row>({ rows, columns, empty, isPlain, keyOf }: TableProps<Row>) {
+export function Table<Row>({ rows, columns, empty, isPlain, sorting, keyOf, ...table }: TableProps<Row>) {
   if (rows.length === 0 && empty !== undefined) return <Empty>{empty}</Empty>;
   return (
     <div class="scroll">
-      <table class={isPlain ? undefined : 'cards'}>
+      <table class={[!isPlain && 'cards', sorting && 'sortable', table.class].filter(Boolean).join(' ')}>
         <thead>
           <tr>
             {columns.map((column) => (
-              <th key={column.name} class={column.class}>
-                {column.name}
-              </th>
+              <Heading key={column.name} column={column} sorting={sorting} />
             ))}
           </tr>
         </thead>
@@ -50,5 +60,22 @@ export function Table<Row>({ rows, columns, empty, isPlain, keyOf }: TableProps<
         </tbody>
       </table>
     </div>
+  );
+}
+
+function Heading<Row>({ column, sorting }: { column: Column<Row>; sorting: Sorting | undefined }) {
+  const { name, sort } = column;
+  if (sort === undefined || sorting === undefined)
+    return (
+      <th class={column.class}>
+        <span>{name}</span>
+      </th>
+    );
+  const isSorted = sort.key === sorting.key;
+  const direction = sorting.isDescending ? 'descending' : 'ascending';
+  return (
+    <th class={column.class} aria-sort={isSorted ? direction : undefined}>
+      <a href={sorting.hrefOf(sort.key, isSorted ? !sorting.isDescending : sort.isDescending)}>{name}</a>
+    </th>
   );
 }

@@ -1,25 +1,43 @@
 import { listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { MAX_PER_PAGE } from '../../actors/pocket/api/routes/fields.ts';
+import { type Delegation, listDelegations } from '../../actors/pocket/api/routes/holders/delegations.ts';
 import { api, useLoaded } from './api.ts';
 import type { QueryState } from './query.ts';
+import { type RankedValidator, rankValidators, sortRows } from './ranking.ts';
 
 /** Ten times the largest validator set. */
 const MAX_PAGES = 10;
 
-/** The validators of any status. */
-export async function readValidators(height = 0): Promise<{ validators: StakedActor[]; isComplete: boolean }> {
+const MAX_DELEGATOR_PAGES = 5;
+export const MAX_RANKED_DELEGATORS = MAX_DELEGATOR_PAGES * MAX_PER_PAGE;
+
+/** The validators of any status, by rank. */
+export async function readValidators(height = 0): Promise<{ validators: RankedValidator[]; isComplete: boolean }> {
   const validators: StakedActor[] = [];
   for (let page = 1; page <= MAX_PAGES; page++) {
     const found = await api.call(listValidators, { height, page, per_page: MAX_PER_PAGE, sort: 'asc' });
     validators.push(...found.validators);
-    if (page >= found.total_pages) return { validators, isComplete: true };
+    if (page >= found.total_pages) return { validators: rankValidators(validators), isComplete: true };
   }
-  return { validators, isComplete: false };
+  return { validators: rankValidators(validators), isComplete: false };
 }
 
-export function useValidators(): QueryState<readonly StakedActor[]> {
+export function useValidators(): QueryState<readonly RankedValidator[]> {
   const { value, error } = useLoaded('validators', readValidators);
   return { value: value?.validators, error };
+}
+
+/** All delegations to a validator at one height, largest first. Null if they take more pages than a visit may read. */
+export async function readDelegators(validator: string): Promise<Delegation[] | null> {
+  const all: Delegation[] = [];
+  let position = {};
+  for (let page = 1; page <= MAX_DELEGATOR_PAGES; page++) {
+    const found = await api.call(listDelegations, { validator, per_page: MAX_PER_PAGE, ...position });
+    all.push(...found.delegations);
+    if (found.next_cursor === undefined) return sortRows(all, ({ value }) => BigInt(value), true);
+    position = { height: found.height, cursor: found.next_cursor };
+  }
+  return null;
 }
 
 export function acceptsDelegations({ commission, unstaking_height, slashed_until }: StakedActor): boolean {

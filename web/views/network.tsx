@@ -1,15 +1,16 @@
 import { getEpoch, listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { Figures } from '../components/charts/figures.tsx';
 import { LatestBlock } from '../components/charts/latest-block.tsx';
-import { Legend } from '../components/charts/legend.tsx';
+import { ParticipationLegend, ParticipationStrip } from '../components/charts/participation.tsx';
 import { Deadline } from '../components/deadline.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Address, Amount } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';
+import { getSignedShare } from '../data/blocks.ts';
 import { powerShareOf } from '../data/labels.ts';
 import { blocks, refreshCount } from '../data/live.ts';
+import { rankValidators } from '../data/ranking.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { formatCount, formatNumber, formatPercent, formatShare, orUnknown, UNKNOWN } from '../text/format.ts';
 
@@ -27,21 +28,14 @@ export function Network({ params }: Route) {
   );
 }
 
-const LEGEND = [
-  ['cell proposed', 'proposed'],
-  ['cell signed', 'signed'],
-  ['cell missed', 'missed'],
-  ['cell none', 'pending or not in the set'],
-] as const;
-
 function Validators() {
   const query = useQuery(listValidators, { per_page: SHOWN, sort: 'asc' }, refreshCount.value);
-  const recent = [...blocks.value].reverse();
+  const recent = blocks.value;
   return (
     <section>
       <header class="title">
         <h2>Validators</h2>
-        <Legend entries={LEGEND} />
+        <ParticipationLegend />
       </header>
       <QueryResult query={query} what="validators">
         {({ validators, total_validators }) => (
@@ -59,7 +53,7 @@ function Validators() {
                   </tr>
                 </thead>
                 <tbody>
-                  {validators.map((one) => (
+                  {rankValidators(validators).map((one) => (
                     <ValidatorRow key={one.address} validator={one} recent={recent} />
                   ))}
                 </tbody>
@@ -93,12 +87,9 @@ function Epoch() {
 }
 
 function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: typeof blocks.value }) {
-  const participation = recent.map((block) => getParticipation(validator.address, block));
   const proposed = recent.filter(({ proposer }) => proposer === validator.address).length;
   const signed = getSignedShare(validator.address, recent);
   const state = validator.unstaking_height >= 0 ? 'unstaking' : validator.paused_height >= 0 ? 'paused' : '';
-  const path = (wanted: Participation): string =>
-    participation.map((part, i) => (part === wanted ? `M${i * 10} 0h8v20h-8z` : '')).join('');
   return (
     <tr>
       <td>
@@ -113,16 +104,7 @@ function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: t
       </td>
       <td class="wide end">{orUnknown(powerShareOf(validator.address), formatShare)}</td>
       <td class="participation">
-        <svg
-          viewBox={`0 0 ${Math.max(participation.length, 1) * 10 - 2} 20`}
-          preserveAspectRatio="none"
-          aria-hidden="true"
-        >
-          <path class="none" d={path('none')} />
-          <path class="missed" d={path('missed')} />
-          <path class="signed" d={path('signed')} />
-          <path class="proposed" d={path('proposed')} />
-        </svg>
+        <ParticipationStrip address={validator.address} />
       </td>
       <td class="end number signed-share">{signed === null ? UNKNOWN : formatPercent(signed)}</td>
       <td class="wide end number">{recent.length === 0 ? UNKNOWN : formatPercent(proposed / recent.length)}</td>

@@ -1,22 +1,28 @@
 import type { ComponentChildren } from 'preact';
+import { getParam } from '../../actors/pocket/api/routes/governance/governance.ts';
 import { listReferenda } from '../../actors/pocket/api/routes/governance/referenda.ts';
 import { getSupply } from '../../actors/pocket/api/routes/holders/accounts.ts';
 import { getValidatorStake } from '../../actors/pocket/api/routes/holders/explorer.ts';
 import { listTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
+import { formatPeriod } from '../../actors/pocket/api/text/params.ts';
+import { countSupply } from '../../actors/pocket/api/text/supply.ts';
 import { BlockTable } from '../components/block-table.tsx';
 import { LatestBlock } from '../components/charts/latest-block.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { ReferendumTable } from '../components/governance/referendum-table.tsx';
+import { useIsYieldRising, usePerformance } from '../components/holders/performance.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Tile } from '../components/tile.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Amount, formatAmount } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import { validatorCount } from '../data/labels.ts';
+import { powerShareOf, validatorCount } from '../data/labels.ts';
 import { blocks, refreshCount, summaryCount } from '../data/live.ts';
+import { useBlockIntervalMs } from '../data/pace.ts';
 import { toHref } from '../data/route.ts';
 import { isUsed } from '../data/usage.ts';
-import { formatNumber, formatShare, orUnknown, UNKNOWN } from '../text/format.ts';
+import { medianOf } from '../data/yield.ts';
+import { formatCount, formatDuration, formatNumber, formatShare, orUnknown, UNKNOWN } from '../text/format.ts';
 
 const PREVIEW_ROWS = 8;
 
@@ -25,10 +31,10 @@ export function Overview() {
   const latest = useQuery(listTxs, { per_page: PREVIEW_ROWS }, refreshCount.value);
   return (
     <>
-      <Title isHidden>Explore</Title>
-      <LatestBlock />
+      <Title isHidden>Overview</Title>
       <Totals />
       {isUsed('referenda') && <OpenReferenda />}
+      <LatestBlock />
       <Preview title="Latest transactions" view="transactions">
         <QueryResult query={latest} what="transactions">
           {({ txs }) => <Transactions transactions={txs} />}
@@ -46,27 +52,63 @@ function Totals() {
   const stake = useQuery(getValidatorStake, undefined, summaryCount.value).value?.total;
   return (
     <QueryResult query={query} what="supply">
-      {({ total: pools, accounts }) => {
-        const supply = BigInt(pools.amount) + BigInt(accounts.amount);
+      {({ pools, accounts }) => {
+        const { total } = countSupply(BigInt(accounts.amount), pools);
+        const treasury = pools.find(({ name }) => name === 'DAO')?.amount ?? '0';
+        const shareOf = (amount: string): string => formatShare(Number(amount) / Number(total || 1n));
         return (
-          <section class="figures overview" aria-label="Totals">
+          <section class="figures overview six" aria-label="Totals">
             <Tile name="Supply" href={toHref('supply')} note="In all accounts and pools">
-              <Amount value={String(supply)} />
+              <Amount value={String(total)} />
             </Tile>
-            <Tile
-              name="Staked"
-              href={toHref('staked', 'validators')}
-              note={stake && `${formatAmount(stake)} of validators and delegators`}
-            >
-              {stake === undefined || supply === 0n ? UNKNOWN : formatShare(Number(stake) / Number(supply))}
+            <Tile name="Treasury" href={toHref('supply')} note={`${shareOf(treasury)} of the supply`}>
+              <Amount value={treasury} />
+            </Tile>
+            <Tile name="Staked" href={toHref('staked', 'validators')} note={stake && formatAmount(stake)}>
+              {stake === undefined ? UNKNOWN : shareOf(stake)}
             </Tile>
             <Tile name="Active validators" href={toHref('network')} note="They sign the next block">
               {orUnknown(validatorCount.value || null, formatNumber)}
             </Tile>
+            <MedianYield />
+            <UnbondingPeriod />
           </section>
         );
       }}
     </QueryResult>
+  );
+}
+
+function MedianYield() {
+  const performance = usePerformance();
+  const isRising = useIsYieldRising(performance);
+  const { validators = [], duration_ms = 0 } = performance.value ?? {};
+  const active = validators.filter(({ address }) => powerShareOf(address) !== null);
+  const median = medianOf(active.flatMap(({ annual_yield }) => annual_yield ?? []));
+  const note = `Median after commission, over ${formatDuration(duration_ms)}`;
+  return (
+    <Tile
+      name="Annual yield"
+      href={toHref('staked', 'validators', 1, { sort: 'yield' })}
+      note={median === null ? performance.value && 'Not measured yet' : note}
+    >
+      {orUnknown(median, formatShare)} {isRising && median !== null && <span class="tag up">still rising</span>}
+    </Tile>
+  );
+}
+
+function UnbondingPeriod() {
+  const name = 'validator_unstaking_blocks';
+  const length = useQuery(getParam, { param_name: name }, summaryCount.value).value?.parameter_value;
+  const intervalMs = useBlockIntervalMs();
+  return (
+    <Tile
+      name="Unbonding period"
+      href={toHref('parameters', name)}
+      note={length && `${formatCount(Number(length), 'block')} at today's pace`}
+    >
+      {length === undefined || intervalMs === null ? UNKNOWN : formatPeriod(Number(length) * intervalMs)}
+    </Tile>
   );
 }
 

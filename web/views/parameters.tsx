@@ -1,5 +1,7 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Governance, getGovernance } from '../../actors/pocket/api/routes/governance/governance.ts';
+import type { ParamTopic } from '../../actors/pocket/chain/governance/param-spec.ts';
+import { PARAM_SPECS } from '../../actors/pocket/chain/governance/parameters.ts';
 import { Copy } from '../components/copy.tsx';
 import { Deadline } from '../components/deadline.tsx';
 import { Title } from '../components/frame/title.tsx';
@@ -9,7 +11,9 @@ import { QueryResult } from '../components/results/query-result.tsx';
 import { Address, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount, token } from '../data/live.ts';
+import { sortRows } from '../data/ranking.ts';
 import type { Route } from '../data/route.ts';
+import { type Feature, isUsed, usedFeatures } from '../data/usage.ts';
 import { formatNumber } from '../text/format.ts';
 
 /** @param id the name of the parameter to scroll to */
@@ -22,7 +26,7 @@ export function Parameters({ id }: Route) {
         {(governance) => (
           <>
             <Protocol governance={governance} />
-            <ParameterTable governance={governance} wanted={id} />
+            <Topics governance={governance} wanted={id} />
           </>
         )}
       </QueryResult>
@@ -81,46 +85,127 @@ function stateProperties({ bytes, max_bytes, byte_price }: NonNullable<Governanc
   ];
 }
 
-function ParameterTable({ governance, wanted }: { governance: Governance; wanted: string }) {
-  const { parameters, block_interval_ms } = governance;
-  const row = useRef<HTMLTableRowElement>(null);
-  useEffect(() => row.current?.scrollIntoView({ block: 'center' }), [wanted]);
-  // An owner is shown beside its parameter, and has its own row only if it is requested.
-  const shown = parameters.filter(({ name, type }) => type !== 'address' || name === 'acl_owner' || name === wanted);
+type Parameter = Governance['parameters'][number];
+
+/** The topics in the order of the reference, each with the feature without which it has no effect. */
+const TOPICS: Readonly<Record<ParamTopic, Feature | null>> = {
+  Validators: null,
+  'Delegation and referenda': null,
+  'State size': null,
+  'Sessions and claims': 'relays',
+  'Relay stakes': 'relays',
+  IBC: 'ibc',
+  Fees: null,
+  Unused: null,
+};
+const OWNERS = 'Owners';
+const RELAY_FEE =
+  /^message_(?:.*_(?:app|servicer|fisherman|gateway)|claim|proof|report|service|revenue_share|(?:un)?delegate)(?:_|$)/;
+const ORDER = [...PARAM_SPECS.keys()];
+
+const topicOf = ({ name }: Parameter): string => PARAM_SPECS.get(name)?.topic ?? OWNERS;
+
+function hasEffect({ name }: Parameter): boolean {
+  const spec = PARAM_SPECS.get(name);
+  if (spec === undefined) return true;
+  const feature = RELAY_FEE.test(name) ? 'relays' : TOPICS[spec.topic];
+  return !spec.isUnused && (feature === null || isUsed(feature));
+}
+
+/** The owner of the most parameters. */
+function findUsualOwner(parameters: readonly Parameter[]): string | null {
+  const countOf = ({ owner }: Parameter): number => parameters.filter((one) => one.owner === owner).length;
+  return sortRows(parameters, countOf, true)[0]?.owner ?? null;
+}
+
+function Owner({ address }: { address: string | null }) {
+  return address === null ? 'nobody' : <Address value={address} />;
+}
+
+function Topics({ governance, wanted }: { governance: Governance; wanted: string }) {
+  const [showsAll, setShowsAll] = useState(false);
+  // An owner is shown with its parameter, and has its own row only if it is requested.
+  const listed = governance.parameters
+    .filter(({ name, type }) => type !== 'address' || name === 'acl_owner' || name === wanted)
+    .sort((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name));
+  const shown = listed.filter((one) => showsAll || one.name === wanted || hasEffect(one));
+  const owner = findUsualOwner(listed);
   return (
-    <section>
+    <>
       {wanted !== '' && !shown.some(({ name }) => name === wanted) && (
         <p class="notice">The network has no parameter named {wanted}.</p>
       )}
-      <p class="soft">{formatNumber(shown.length)} governance parameters.</p>
-      <div class="scroll">
-        <table class="cards">
-          <thead>
-            <tr>
-              <th>Name</th>
-              <th>Value</th>
-              <th>Owner</th>
-              <th class="end wide">Changed</th>
-            </tr>
-          </thead>
-          <tbody>
-            {shown.map(({ name, type, value, owner, height }) => (
-              <tr key={name} ref={name === wanted ? row : undefined} class={name === wanted ? 'wanted' : undefined}>
-                <td class="parameter">
-                  <code>{name}</code>
-                  <small class="soft">{describeParameter(name)}</small>
-                </td>
-                <td class="written">
-                  <ParameterValue name={name} value={value} intervalMs={block_interval_ms} />{' '}
-                  {type !== 'address' && <Copy value={value} what={name} />}
-                </td>
-                <td>{owner === null ? <span class="soft">Nobody</span> : <Address value={owner} />}</td>
-                <td class="end wide">{height === 0 ? <span class="soft">Genesis</span> : <Height value={height} />}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
-    </section>
+      <p class="owner">
+        Unless a row names another owner, a parameter can be changed by <Owner address={owner} />
+      </p>
+      {[...Object.keys(TOPICS), OWNERS].map((topic) => {
+        const rows = shown.filter((one) => topicOf(one) === topic);
+        return (
+          rows.length > 0 && (
+            <section key={topic} aria-label={topic}>
+              <h2>{topic}</h2>
+              <div class="scroll">
+                <table class="cards parameters">
+                  <tbody>
+                    {rows.map((one) => (
+                      <Row
+                        key={one.name}
+                        {...one}
+                        usualOwner={owner}
+                        isWanted={one.name === wanted}
+                        intervalMs={governance.block_interval_ms}
+                      />
+                    ))}
+                  </tbody>
+                </table>
+              </div>
+            </section>
+          )
+        );
+      })}
+      {shown.length < listed.length && (
+        <p>
+          <button type="button" onClick={() => setShowsAll(true)}>
+            Show {formatNumber(listed.length - shown.length)} more, of features that this chain does not use
+          </button>
+        </p>
+      )}
+    </>
+  );
+}
+
+interface RowProps extends Parameter {
+  readonly usualOwner: string | null;
+  readonly isWanted: boolean;
+  readonly intervalMs: number | undefined;
+}
+
+function Row({ name, type, value, owner, height, usualOwner, isWanted, intervalMs }: RowProps) {
+  const row = useRef<HTMLTableRowElement>(null);
+  // The rows of a feature appear above it once the node has said that it is used.
+  useEffect(() => {
+    if (isWanted) row.current!.scrollIntoView({ block: 'center' });
+  }, [isWanted, usedFeatures.value?.length]);
+  return (
+    <tr ref={row} class={isWanted ? 'wanted' : undefined}>
+      <th scope="row">
+        <code>{name}</code>
+        <small class="soft">{describeParameter(name)}</small>
+      </th>
+      <td class="written">
+        <ParameterValue name={name} value={value} intervalMs={intervalMs} />{' '}
+        {type !== 'address' && <Copy value={value} what={name} />}
+        {height > 0 && (
+          <small class="soft">
+            Since block <Height value={height} />
+          </small>
+        )}
+        {owner !== usualOwner && (
+          <small class="soft owner">
+            Owner <Owner address={owner} />
+          </small>
+        )}
+      </td>
+    </tr>
   );
 }

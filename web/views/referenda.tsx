@@ -5,23 +5,25 @@ import {
   listReferenda,
 } from '../../actors/pocket/api/routes/governance/referenda.ts';
 import { listBalanceChanges } from '../../actors/pocket/api/routes/holders/balance-changes.ts';
+import { earliestTimeMs } from '../../actors/pocket/api/text/height-dates.ts';
 import { type Action, Commands } from '../components/commands.tsx';
 import { Deadline } from '../components/deadline.tsx';
 import { NestedMessages } from '../components/field.tsx';
 import { Title } from '../components/frame/title.tsx';
+import { Effects } from '../components/governance/effects.tsx';
 import { SettledHeight } from '../components/governance/parameter.tsx';
-import { ReferendumTable, Status, shareOf } from '../components/governance/referendum-table.tsx';
+import { ReferendumTable, Status } from '../components/governance/referendum-table.tsx';
+import { Tally } from '../components/governance/tally.tsx';
 import { AllVotes, ValidatorVotes } from '../components/governance/votes.tsx';
 import { Properties } from '../components/properties.tsx';
 import { PagedResult } from '../components/results/paged-result.tsx';
-import { Empty, QueryResult } from '../components/results/query-result.tsx';
-import { Table } from '../components/table.tsx';
+import { QueryResult } from '../components/results/query-result.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { blocks, refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { command } from '../text/commands.ts';
-import { formatBasisPoints } from '../text/format.ts';
+import { escapeInvisible, formatMinute, formatNumber } from '../text/format.ts';
 
 const PER_PAGE = 25;
 
@@ -39,46 +41,82 @@ export function Referenda({ page }: Route) {
 
 export function Referendum({ id }: Route) {
   const query = useQuery(getReferendum, { id: Number(id) }, refreshCount.value);
+  const blockIntervalMs = useQuery(getGovernance, {}).value?.block_interval_ms;
   return (
     <>
-      <header class="title">
-        <Title>{query.value ? `Referendum ${query.value.id}` : 'Referendum'}</Title>
-        {query.value && <Status status={query.value.status} />}
-      </header>
+      {query.value === undefined && <Title>Referendum</Title>}
       <QueryResult query={query} what="referendum">
         {(referendum) => (
-          <>
-            <Terms {...referendum} />
-            <section>
-              <h2>Messages</h2>
-              {referendum.messages.length === 0 ? (
-                <Empty>None. This is a poll.</Empty>
-              ) : (
-                <SettledHeight.Provider value={referendum.closed_height}>
-                  <NestedMessages messages={referendum.messages} />
-                </SettledHeight.Provider>
-              )}
+          <SettledHeight.Provider value={referendum.closed_height}>
+            <Question {...referendum} />
+            <section class="ballot" aria-label="Vote">
+              <Tally {...referendum} />
+              <NextStep {...referendum} blockIntervalMs={blockIntervalMs} />
+              <Actions {...referendum} />
             </section>
-            <Tally {...referendum} />
-            <Actions {...referendum} />
             <ValidatorVotes {...referendum} />
             <AllVotes {...referendum} />
-          </>
+            <section>
+              <h2>Details</h2>
+              <Terms {...referendum} blockIntervalMs={blockIntervalMs} />
+            </section>
+            {referendum.messages.length > 0 && (
+              <section>
+                <h2>Messages</h2>
+                <NestedMessages messages={referendum.messages} />
+              </section>
+            )}
+          </SettledHeight.Provider>
         )}
       </QueryResult>
     </>
   );
 }
 
-function Terms({ id, title, submitter, deposit, status, messages, tally, ...heights }: Found) {
+function Question({ id, title, status, submitter, submit_height, messages }: Found) {
   // The chain stores no description, but the deposit leads to the memo of the submission.
-  const deposits = useQuery(listBalanceChanges, {
-    address: submitter,
-    height: heights.submit_height,
-    reason: 'deposit',
-  });
+  const deposits = useQuery(listBalanceChanges, { address: submitter, height: submit_height, reason: 'deposit' });
   const memo = deposits.value?.changes.find(({ detail }) => detail === String(id))?.memo;
-  const blockIntervalMs = useQuery(getGovernance, {}).value?.block_interval_ms;
+  return (
+    <section class="question">
+      <p class="soft">
+        Referendum {id} <Status status={status} />
+      </p>
+      <Title>{escapeInvisible(title) || `Referendum ${id}`}</Title>
+      <Effects messages={messages} />
+      {!!memo && (
+        <p class="lead soft">
+          The submitter writes: <ChainText value={memo} />
+        </p>
+      )}
+    </section>
+  );
+}
+
+interface Timed extends Found {
+  /** The chain's shortest time between blocks. */
+  readonly blockIntervalMs: number | undefined;
+}
+
+/** What happens next. A deadline is the earliest that it can be, because blocks come faster under load. */
+function NextStep({ status, closed_height, end_height, executable_height, last_height, blockIntervalMs }: Timed) {
+  const latest = blocks.value[0];
+  if (closed_height !== undefined || latest === undefined) return null;
+  if (status !== 'voting')
+    return (
+      <p>
+        {latest.height + 1 < executable_height
+          ? 'Anyone can execute it from block '
+          : 'Anyone can execute it until block '}
+        <Deadline height={latest.height + 1 < executable_height ? executable_height : last_height} />.
+      </p>
+    );
+  const tip = { height: latest.height, timeMs: latest.timestamp_ms };
+  const atMs = blockIntervalMs === undefined ? null : earliestTimeMs(end_height, tip, blockIntervalMs);
+  return <h2>Vote before {atMs === null ? `block ${formatNumber(end_height + 1)}` : formatMinute(atMs)}</h2>;
+}
+
+function Terms({ submitter, deposit, status, messages, tally, blockIntervalMs, ...heights }: Timed) {
   const block = (height: number, fastestMs?: number) => (
     <>
       block <Deadline height={height} fastestMs={fastestMs} />
@@ -89,8 +127,6 @@ function Terms({ id, title, submitter, deposit, status, messages, tally, ...heig
   return (
     <Properties
       entries={[
-        ['Title', <ChainText key="title" value={title} />],
-        !!memo && ['Description (memo)', <ChainText key="memo" value={memo} />],
         ['Submitter', <Address key="submitter" value={submitter} isWhole />],
         [depositName, <Amount key="deposit" value={deposit} />],
         ['Submitted in block', <Height key="height" value={heights.submit_height} />],
@@ -119,46 +155,4 @@ function Actions({ id, status, closed_height, validator_end_height, executable_h
   if (status === 'voting') return <Commands actions={votes} />;
   const isExecutable = closed_height === undefined && next >= executable_height;
   return <Commands actions={[isExecutable && ['Execute', command`referendum execute KEY ${id}`]]} />;
-}
-
-function Tally({ status, tally, quorum, threshold }: Found) {
-  const silent = String(BigInt(tally.total) - BigInt(tally.yes) - BigInt(tally.no) - BigInt(tally.abstain));
-  const stakes = { Yes: tally.yes, No: tally.no, Abstain: tally.abstain, 'Not voted': silent };
-  const forecast = tally.passes ? 'pass' : tally.has_quorum ? 'be rejected' : 'miss the quorum';
-  return (
-    <section>
-      <h2>{status === 'voting' ? 'Running tally' : 'Result'}</h2>
-      <Table
-        rows={Object.entries(stakes)}
-        keyOf={([name]) => name}
-        columns={[
-          { name: 'Vote', hasLabel: false, cell: ([name]) => name },
-          { name: 'Stake', class: 'end', hasLabel: false, cell: ([, amount]) => <Amount value={amount} /> },
-          {
-            name: 'Of all stake',
-            class: 'end',
-            hasLabel: false,
-            cell: ([, amount]) => formatBasisPoints(shareOf(amount, tally)),
-          },
-          {
-            name: 'Share',
-            class: 'wide share',
-            cell: ([name, amount]) => (
-              <meter
-                data-vote={name}
-                min={0}
-                max={10_000}
-                value={shareOf(amount, tally)}
-                aria-label={`Share of ${name}`}
-              />
-            ),
-          },
-        ]}
-      />
-      <p class="soft">
-        Yes needs {quorum} % of all stake, and more than {threshold} % of yes and no together.
-        {status === 'voting' && ` If the vote ended now, it would ${forecast}.`}
-      </p>
-    </section>
-  );
 }

@@ -1,15 +1,19 @@
+import { describeForeignForm } from '../../actors/pocket/api/text/recipient.ts';
 import { Title } from '../components/frame/title.tsx';
 import { ValidatorTable } from '../components/holders/validators.tsx';
 import { Empty, QueryResult } from '../components/results/query-result.tsx';
 import { ChainText } from '../components/values.tsx';
 import { useLoaded } from '../data/api.ts';
+import { acceptsWallets, addressPrefix } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { readValidators } from '../data/validators.ts';
+import { openWallet } from '../data/wallet.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
 import { isNameMatch } from '../text/names.ts';
 
 /** All validators, in any status, whose name contains the parameter `name`. */
 export function SearchResults({ params: { name = '' } }: Route) {
+  const foreignForm = describeForeignForm(name, addressPrefix.value ?? '');
   const query = useLoaded(name, () => findValidators(name));
   return (
     <>
@@ -18,7 +22,9 @@ export function SearchResults({ params: { name = '' } }: Route) {
         {({ matches, searched, isComplete }) => (
           <section>
             {!isComplete && <p class="notice">Only the first {formatNumber(searched)} validators were searched.</p>}
-            {matches.length === 0 ? (
+            {matches.length === 0 && foreignForm !== null ? (
+              <ForeignAddress form={foreignForm} />
+            ) : matches.length === 0 ? (
               <Empty>
                 No validator's name contains “<ChainText value={name} />
                 ”. You can also enter a height (812), an address (Bech32, or 40 hex digits), a hash (64 hex digits) or a
@@ -37,6 +43,23 @@ export function SearchResults({ params: { name = '' } }: Route) {
         )}
       </QueryResult>
     </>
+  );
+}
+
+/** The address that a holder's wallet shows is not that of its account here. */
+function ForeignAddress({ form }: { form: string }) {
+  return (
+    <div class="notice" role="status">
+      <strong>This is not an address of this network.</strong>
+      <p>{form.charAt(0).toUpperCase() + form.slice(1)}.</p>
+      {acceptsWallets.value && (
+        <p>
+          <button type="button" onClick={() => openWallet()}>
+            Find my address with my wallet
+          </button>
+        </p>
+      )}
+    </div>
   );
 }
 

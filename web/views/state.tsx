@@ -1,8 +1,6 @@
 import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { getSupply } from '../../actors/pocket/api/routes/holders/accounts.ts';
 import { Title } from '../components/frame/title.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
-import { ValidatorTable } from '../components/holders/validators.tsx';
 import { PagedResult, Pager } from '../components/results/paged-result.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
@@ -11,13 +9,13 @@ import { useLoaded, useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { readTopHolders } from '../data/top-holders.ts';
+import { Validators } from './validators.tsx';
 
 const PER_PAGE = 50;
 const HOLDERS_PER_PAGE = 25;
 
-/** The lists of staked actors, by the ID in their route. */
+/** The lists of relay roles, by the ID in their route. */
 const LISTS: Readonly<Record<string, readonly [type: ActorTypeName, title: string]>> = {
-  validators: ['validator', 'Validators'],
   apps: ['application', 'Applications'],
   servicers: ['servicer', 'Servicers'],
   gateways: ['gateway', 'Gateways'],
@@ -44,26 +42,20 @@ const COLUMNS: readonly Column<StakedActor>[] = [
   SERVICE_URL,
 ];
 
-export function Staked({ id, page }: Route) {
-  const list = Object.hasOwn(LISTS, id) ? id : 'validators';
-  const [type, title] = LISTS[list]!;
+export function Staked(route: Route) {
+  return Object.hasOwn(LISTS, route.id) ? <RelayActors {...route} /> : <Validators {...route} />;
+}
+
+function RelayActors({ id, page }: Route) {
+  const [type, title] = LISTS[id]!;
   const query = useQuery(ACTOR_ROUTES[type].list, { page, per_page: PER_PAGE, sort: 'asc' }, refreshCount.value);
   return (
     <>
       <Title>{title}</Title>
-      <PagedResult query={query} what={title.toLowerCase()} view="staked" id={list} page={page}>
-        {(found) =>
-          type === 'validator' ? (
-            <ValidatorTable validators={actorsOn(type, found)} />
-          ) : (
-            <Table
-              rows={actorsOn(type, found)}
-              columns={COLUMNS}
-              keyOf={(row) => row.address}
-              empty="None are staked."
-            />
-          )
-        }
+      <PagedResult query={query} what={title.toLowerCase()} view="staked" id={id} page={page}>
+        {(found) => (
+          <Table rows={actorsOn(type, found)} columns={COLUMNS} keyOf={(row) => row.address} empty="None are staked." />
+        )}
       </PagedResult>
     </>
   );
@@ -104,52 +96,6 @@ export function TopHolders({ view, page }: Route) {
           </section>
         )}
       </QueryResult>
-    </>
-  );
-}
-
-export function Supply() {
-  const query = useQuery(getSupply, {});
-  return (
-    <>
-      <Title>Supply</Title>
-      <QueryResult query={query} what="supply">
-        {({ pools, accounts }) => (
-          <Holders
-            holders={[
-              { address: '', name: 'All accounts', amount: accounts.amount },
-              ...pools.filter(({ amount }) => amount !== '0'),
-            ]}
-          />
-        )}
-      </QueryResult>
-    </>
-  );
-}
-
-function Holders({ holders }: { holders: readonly { address: string; name: string; amount: string }[] }) {
-  const total = holders.reduce((sum, { amount }) => sum + BigInt(amount), 0n);
-  const shareOf = (amount: string): number => (total === 0n ? 0 : Number((BigInt(amount) * 1_000n) / total) / 1_000);
-  return (
-    <>
-      <p class="huge number">
-        <Amount value={String(total)} />
-      </p>
-      <Table
-        rows={holders}
-        columns={[
-          { name: 'Holder', hasLabel: false, cell: ({ name }) => name },
-          { name: 'Amount', class: 'end', hasLabel: false, cell: ({ amount }) => <Amount value={amount} /> },
-          {
-            name: 'Share',
-            class: 'wide share',
-            cell: ({ name, amount }) => (
-              <meter min={0} max={1} value={shareOf(amount)} aria-label={`Share of ${name}`} />
-            ),
-          },
-        ]}
-        keyOf={({ address }) => address}
-      />
     </>
   );
 }

@@ -1,18 +1,31 @@
 import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import { ParticipationLegend, ParticipationStrip } from '../components/charts/participation.tsx';
 import { Commands } from '../components/commands.tsx';
 import { Deadline } from '../components/deadline.tsx';
 import { Title } from '../components/frame/title.tsx';
+import { VotingRecord } from '../components/governance/voting-record.tsx';
 import { Commission } from '../components/holders/commission.tsx';
-import { Delegations } from '../components/holders/delegations.tsx';
+import { Delegators } from '../components/holders/delegators.tsx';
 import { PerformanceNote, Uptime, usePerformance, Yield } from '../components/holders/performance.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Tile } from '../components/tile.tsx';
 import { Address, Amount, ChainText, formatAmount, Hex } from '../components/values.tsx';
+import { getSignedShare } from '../data/blocks.ts';
 import { powerShareOf } from '../data/labels.ts';
+import { blocks } from '../data/live.ts';
+import { isUsed } from '../data/usage.ts';
 import { acceptsDelegations } from '../data/validators.ts';
 import { command } from '../text/commands.ts';
-import { escapeInvisible, formatBasisPoints, formatNumber, formatShare, orUnknown } from '../text/format.ts';
+import {
+  escapeInvisible,
+  formatBasisPoints,
+  formatCount,
+  formatNumber,
+  formatPercent,
+  formatShare,
+  orUnknown,
+} from '../text/format.ts';
 
 /** What a holder compares before delegating. */
 export function Validator(actor: StakedActor) {
@@ -32,8 +45,10 @@ export function Validator(actor: StakedActor) {
       </section>
       <Figures {...actor} />
       <Actions {...actor} />
+      <LastBlocks address={address} />
+      {isUsed('referenda') && <VotingRecord validator={address} />}
+      <Delegators {...actor} />
       <Details {...actor} />
-      <Delegations address={address} side="validator" />
     </>
   );
 }
@@ -85,6 +100,25 @@ function Actions(actor: StakedActor) {
         ],
       ]}
     />
+  );
+}
+
+function LastBlocks({ address }: { address: string }) {
+  const recent = blocks.value;
+  const signed = getSignedShare(address, recent);
+  const proposed = recent.filter(({ proposer }) => proposer === address).length;
+  return (
+    <section aria-label="Last blocks">
+      <header class="title">
+        <h2>Last {formatCount(recent.length, 'block')}</h2>
+        <p class="soft number">
+          {signed === null ? 'None had to be signed' : `Signed ${formatPercent(signed)}`}, proposed{' '}
+          {formatNumber(proposed)}
+        </p>
+      </header>
+      <ParticipationStrip address={address} />
+      <ParticipationLegend />
+    </section>
   );
 }
 

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import type { PinnedText } from '../../../runtime/io/files/pinned-text.ts';
+import { printable } from '../../../runtime/logging/printable.ts';
 import { MAX_DRY_RUNS } from '../utility/protocol.ts';
+import type { LogoFormat } from './core/chain-identity.ts';
 
 /** The limit of the copy of all balances: 2.3 million accounts. Those of a larger state are read from persistence. */
 export const BALANCE_COPY_BYTES = 128 * 2 ** 20;
@@ -12,6 +14,46 @@ const timeoutMs = (standard: number, meaning: string) =>
 function isOrigin(text: string): boolean {
   return text === '*' || (URL.canParse(text) && new URL(text).origin === text);
 }
+
+export const MAX_LOGO_BYTES = 128 * 1024;
+
+const label = z
+  .string()
+  .trim()
+  .min(1)
+  .max(40)
+  .refine((text) => printable(text) === text, 'must not have control or invisible characters');
+
+/** Any other scheme could run a script, and a login can disguise the host. */
+function isWebUrl(text: string): boolean {
+  if (!/^https?:\/\/\S+$/i.test(text) || printable(text) !== text || !URL.canParse(text)) return false;
+  const { username, password } = new URL(text);
+  return username === '' && password === '';
+}
+
+const chainSchema = z.strictObject({
+  name: label.optional().describe("The chain's name in the web page's header and title. Default: the token's name."),
+  logo_file: z
+    .string()
+    .optional()
+    .describe(
+      `The page's logo and icon: a square PNG, JPEG or WebP image of at most ${MAX_LOGO_BYTES / 1024} KiB. Relative to the home. Default: the first letter of the name.`,
+    ),
+  links: z
+    .array(
+      z.strictObject({
+        name: label.describe('The text of the link.'),
+        url: z
+          .string()
+          .max(500)
+          .refine(isWebUrl, 'must be a URL like https://example.org/forum, without a login')
+          .describe('An `https` or `http` URL.'),
+      }),
+    )
+    .max(8)
+    .optional()
+    .describe('Up to 8 links at the foot of the page, such as a website and a forum.'),
+});
 
 /** Section `rpc` of the node's configuration. */
 export const rpcConfigSchema = z.strictObject({
@@ -26,6 +68,7 @@ export const rpcConfigSchema = z.strictObject({
     .default('')
     .describe('File to write the URL to once the API is listening. Empty writes no file.'),
   page: z.boolean().default(true).describe('Serve the web page. Turning it off also turns off `rpc.diagnostics`.'),
+  chain: chainSchema.optional().describe('How the web page presents the chain.'),
   diagnostics: z
     .boolean()
     .default(true)
@@ -141,6 +184,11 @@ export const rpcConfigSchema = z.strictObject({
 
 export type RpcConfig = z.infer<typeof rpcConfigSchema>;
 
+export interface Logo {
+  readonly format: LogoFormat;
+  readonly base64: string;
+}
+
 /** The start parameters of the actor. */
 export interface RpcStart {
   readonly rpc: RpcConfig;
@@ -161,6 +209,8 @@ export interface RpcStart {
   readonly addressPrefix: string;
   /** The name of the network's own token. */
   readonly token: string;
+  /** The content of `rpc.chain.logo_file`. */
+  readonly logo?: Logo | undefined;
   /** How far ahead the last valid height of a transaction may be. */
   readonly txWindowBlocks: number;
   readonly blockIntervalMs: number;

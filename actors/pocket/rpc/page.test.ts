@@ -28,17 +28,34 @@ test('the page and all its assets are served, and total less than 150 KB', async
   assert.doesNotMatch(policy, /unsafe-inline|'unsafe-eval'|http|\*/);
   const assets = [...page.text.matchAll(/(?:href|src)="([^"]+)"/g)].map(([, path]) => `/${path}`);
   assert.equal(assets.length, 3);
-  let total = 0;
-  for (const path of ['/', ...assets]) {
+  assert.equal(page.headers.get('cache-control'), 'no-cache');
+  const [logo, ...built] = assets;
+  let total = page.text.length + (await plainGet(node.url, logo!, 'gzip')).body.length;
+  for (const path of built) {
     const plain = await plainGet(node.url, path, 'identity');
     assert.equal(plain.status, 200, path);
-    assert.match(plain.headers['cache-control']!, path === '/' ? /no-cache/ : /immutable/);
+    assert.match(plain.headers['cache-control']!, /immutable/);
     const { body, headers } = await plainGet(node.url, path, 'gzip, deflate, br');
     assert.equal(headers['content-encoding'], 'gzip');
     assert.deepEqual(gunzipSync(body), plain.body);
     total += body.length;
   }
   assert.ok(total < 150_000, `${total} bytes`);
+});
+
+test("the page has the token's name, or the configured one as text", async () => {
+  assert.match((await (await start(healthyPeers())).get('/')).text, /<title>POKT<\/title>/);
+  const name = `</title><script>"$&' CHAIN_LOGO`;
+  const links = [{ name: '"><b>', url: 'https://forum.example/?a="&b' }];
+  const node = await start(healthyPeers(), { chain: { name, links } });
+  const { text } = await node.get('/');
+  assert.deepEqual(text.match(/<\/title>|<script|<b>/g), ['</title>', '<script']);
+  const [, content] = /<meta name="chain" content="([^"]+)"/.exec(text)!;
+  const { logo, ...rest } = JSON.parse(content!.replaceAll(/&#(\d+);/g, (_, code) => String.fromCharCode(code)));
+  assert.deepEqual(rest, { name, links });
+  const image = await plainGet(node.url, `/${logo}`, 'identity');
+  assert.equal(image.headers['content-type'], 'image/svg+xml');
+  assert.match(String(image.body), />t<\/text><\/svg>$/);
 });
 
 test('no other file can be requested', async () => {

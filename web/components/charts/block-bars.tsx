@@ -18,7 +18,7 @@ export function BlockBars({ blocks }: { blocks: readonly BlockSummary[] }) {
   const total = blocks.reduce((sum, { transactions }) => sum + (transactions ?? 0), 0);
   return (
     <figure class="block-bars">
-      {/* Keyboard users skip these sixty links. The same blocks are in a table under Explore. */}
+      {/* Keyboard users skip these sixty links. The same blocks are in a table under Blocks. */}
       <div aria-hidden="true">
         {blocks.map(({ height, transactions, round }, index) => {
           const share = Math.max(MIN_HEIGHT, Math.sqrt((transactions ?? 0) / most));

@@ -1,7 +1,11 @@
 import { useEffect, useRef } from 'preact/hooks';
-import uPlot from 'uplot';
+import type uPlot from 'uplot';
+import { useLoaded } from '../../data/api.ts';
 import type { Point } from '../../data/samples.ts';
 import { formatCount, formatDateTime, formatSpan, formatTime } from '../../text/format.ts';
+
+/** File name of the bundle of plot.ts, next to this one. The build defines it. */
+declare const PLOT: string;
 
 export interface ChartProps {
   /** Oldest first. */
@@ -24,8 +28,11 @@ const Y_STEPS = Array.from({ length: 10 }, (_, power) => [1, 2, 5].map((step) =>
 /** Minimum top of the scale, so that an idle network still has distinct labels. */
 const MIN_TOP = 2;
 
+const loadLibrary = (): Promise<typeof import('./plot.ts')> => import(new URL(PLOT, import.meta.url).href);
+
 /** A line chart over a sliding time window. */
 export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
+  const { value: library, error } = useLoaded(PLOT, loadLibrary);
   const box = useRef<HTMLDivElement>(null);
   const readout = useRef<HTMLParagraphElement>(null);
   const plot = useRef<uPlot | null>(null);
@@ -34,6 +41,7 @@ export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
 
   // Created once; new points arrive through setData.
   useEffect(() => {
+    if (library === undefined) return;
     const element = box.current!;
     const range = (): [number, number] => [(rightMs.current - spanMs) / 1_000, rightMs.current / 1_000];
     const formatAt = spanMs < DAY_MS ? formatTime : formatDateTime;
@@ -42,7 +50,7 @@ export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
       readout.current!.textContent = at == null || value == null ? '' : `${text(value)} at ${formatAt(at * 1_000)}`;
     };
     const options = { ...optionsOf(element.clientWidth, spanMs, range, text), hooks: { setCursor: [read] } };
-    const created = new uPlot(options, [[], []], element);
+    const created = new library.Plot(options, [[], []], element);
     plot.current = created;
     const observer = new ResizeObserver(() => created.setSize({ width: element.clientWidth, height: HEIGHT_PX }));
     observer.observe(element);
@@ -50,11 +58,11 @@ export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
       observer.disconnect();
       created.destroy();
     };
-  }, []);
+  }, [library]);
 
   useEffect(() => {
     plot.current?.setData([points.map(({ atMs }) => atMs / 1_000), points.map(({ value }) => value)]);
-  }, [points]);
+  }, [points, library]);
 
   const known = points.flatMap(({ value }) => (value === null ? [] : [value]));
   const summary =
@@ -64,6 +72,7 @@ export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
   return (
     <div class="chart" ref={box} role="img" aria-label={`${label} over the last ${formatSpan(spanMs)}: ${summary}`}>
       <p class="readout number" ref={readout} />
+      {error !== undefined && <p class="soft">The chart did not load. Reload the page.</p>}
     </div>
   );
 }

@@ -1,4 +1,5 @@
 import { useEffect } from 'preact/hooks';
+import { CHAIN } from '../../data/chain.ts';
 import { networkId } from '../../data/live.ts';
 
 interface TitleProps {
@@ -9,7 +10,7 @@ interface TitleProps {
 }
 
 export function Title({ children: text, isHidden = false }: TitleProps) {
-  const title = [text, networkId.value, 'Potoroo'].filter(Boolean).join(' · ');
+  const title = [text, CHAIN.name, networkId.value].filter(Boolean).join(' · ');
   useEffect(() => {
     document.title = title;
   }, [title]);

@@ -28,7 +28,10 @@ export function describeParameter(name: string): string {
 
 /** A value with its unit. Amounts and heights follow the user's locale, as everywhere on the page. */
 export function ParameterValue({ name, value, intervalMs = 0 }: ParameterProps) {
-  if (HEX_ADDRESS.test(value)) return <Address value={value} isWhole />;
+  if (value === '') return <span class="soft">none</span>;
+  const addresses = value.split(',');
+  if (addresses.every((one) => HEX_ADDRESS.test(one)))
+    return addresses.map((one, index) => <Address key={index} value={one} isWhole={addresses.length === 1} />);
   const unit = /^(?:0|[1-9]\d{0,38})$/.test(value) ? PARAM_SPECS.get(name)?.unit : undefined;
   if (unit === 'upokt') return formatAmount(value);
   if (unit !== 'blocks') return <ChainText value={formatParam(name, value)} />;
@@ -41,7 +44,38 @@ export function ParameterValue({ name, value, intervalMs = 0 }: ParameterProps) 
   );
 }
 
-/** It reads the parameter's history, which a pruned node keeps. */
+/** The value that a change replaces. It reads the parameter's history, which a pruned node keeps. */
+function useOldValue(name: string): { old: string | undefined; intervalMs: number | undefined } {
+  const settled = useContext(SettledHeight);
+  const request = describeParameter(name) === '' ? null : { param_name: name };
+  const history = useQuery(listParamChanges, request, `${settled} ${summaryCount.value}`);
+  const isPeriod = PARAM_SPECS.get(name)?.unit === 'blocks';
+  const intervalMs = useQuery(getGovernance, isPeriod ? {} : null).value?.block_interval_ms;
+  const change = history.value?.changes.find(({ height }) => settled === undefined || height < settled);
+  return { old: change?.parameter_value, intervalMs };
+}
+
+/** A change in one line: what the parameter is, its old value and its new one. */
+export function ParameterEffect({ name, value }: { name: string; value: string }) {
+  const { old, intervalMs } = useOldValue(name);
+  const [subject] = describeParameter(name).split(/\.(?: |$)/);
+  return (
+    <>
+      {subject || <ChainText value={name} />}:{' '}
+      <span class="change">
+        {old !== undefined && (
+          <>
+            <ParameterValue name={name} value={old} intervalMs={intervalMs} /> →{' '}
+          </>
+        )}
+        <strong>
+          <ParameterValue name={name} value={value} intervalMs={intervalMs} />
+        </strong>
+      </span>
+    </>
+  );
+}
+
 export function ParameterChange({
   parameter_name: name,
   parameter_value: value,
@@ -49,14 +83,7 @@ export function ParameterChange({
 }: Record<'parameter_name' | 'parameter_value' | 'signer', string>) {
   const settled = useContext(SettledHeight);
   const meaning = describeParameter(name);
-  const history = useQuery(
-    listParamChanges,
-    meaning === '' ? null : { param_name: name },
-    `${settled} ${summaryCount.value}`,
-  );
-  const isPeriod = PARAM_SPECS.get(name)?.unit === 'blocks';
-  const intervalMs = useQuery(getGovernance, isPeriod ? {} : null).value?.block_interval_ms;
-  const old = history.value?.changes.find(({ height }) => settled === undefined || height < settled);
+  const { old, intervalMs } = useOldValue(name);
   return (
     <Properties
       entries={[
@@ -64,11 +91,7 @@ export function ParameterChange({
         meaning !== '' && ['Meaning', meaning],
         [
           settled === undefined ? 'Current value' : `Value before block ${formatNumber(settled)}`,
-          old === undefined ? (
-            UNKNOWN
-          ) : (
-            <ParameterValue key="old" intervalMs={intervalMs} name={name} value={old.parameter_value} />
-          ),
+          old === undefined ? UNKNOWN : <ParameterValue key="old" intervalMs={intervalMs} name={name} value={old} />,
         ],
         ['New value', <ParameterValue key="new" intervalMs={intervalMs} name={name} value={value} />],
         ['Signer', <Address key="signer" value={signer} isWhole />],

@@ -8,6 +8,7 @@ import {
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
+import type { QueryState } from '../../data/query.ts';
 import { formatNumber } from '../../text/format.ts';
 import { CursorButton } from '../results/cursor-button.tsx';
 import { QueryResult } from '../results/query-result.tsx';
@@ -30,16 +31,26 @@ const COLUMNS: readonly Column<CastVote>[] = [
   { name: 'Block', class: 'end', cell: ({ height }) => <Height value={height} /> },
 ];
 
-/** The tally removes the votes from the state. No validator can vote in its block, so the state before it has all. */
-export function ValidatorVotes({ id, end_height, validator_votes }: Referendum) {
-  const ended = useQuery(getReferendum, validator_votes ? null : { id, height: end_height - 1 });
+/**
+ * The tally removes the votes from the state. No validator can vote in its block, so the state before it has all.
+ * @param refreshKey counts only during the vote
+ */
+export function useValidatorVotes(
+  { id, status, end_height, validator_votes }: Referendum,
+  refreshKey = 0,
+): QueryState<Pick<Referendum, 'validator_votes'>> {
+  const isOpen = status === 'voting';
+  const request = { id, height: isOpen ? 0 : end_height - 1 };
+  const query = useQuery(getReferendum, validator_votes ? null : request, isOpen && refreshKey);
+  return validator_votes ? { value: { validator_votes }, error: undefined } : query;
+}
+
+export function ValidatorVotes(referendum: Referendum) {
+  const query = useValidatorVotes(referendum);
   return (
     <section aria-label="Votes of validators">
       <h2>Votes of validators</h2>
-      <QueryResult<Pick<Referendum, 'validator_votes'>>
-        query={validator_votes ? { value: { validator_votes }, error: undefined } : ended}
-        what="votes"
-      >
+      <QueryResult query={query} what="votes">
         {({ validator_votes: rows = [] }) => (
           <Table rows={rows} columns={VALIDATOR_COLUMNS} keyOf={({ validator }) => validator} empty="None has voted." />
         )}

@@ -1,3 +1,4 @@
+import { getParam, listParamChanges } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import {
   listValidatorPerformance,
   PERFORMANCE_DAYS,
@@ -7,6 +8,7 @@ import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
 import { summaryCount } from '../../data/live.ts';
 import type { QueryState } from '../../data/query.ts';
+import { isYieldRising } from '../../data/yield.ts';
 import {
   formatDuration,
   formatEstimatedUptime,
@@ -20,43 +22,64 @@ import { QueryResult } from '../results/query-result.tsx';
 
 type Performance = ResponseOf<typeof listValidatorPerformance>;
 
+export type PerformanceQuery = QueryState<Performance>;
+
 interface FigureProps {
-  readonly performance: QueryState<Performance>;
+  readonly performance: PerformanceQuery;
   readonly address: string;
 }
 
-export function usePerformance(): QueryState<Performance> {
+export function usePerformance(): PerformanceQuery {
   return useQuery(listValidatorPerformance, undefined, summaryCount.value);
 }
 
-function find({ performance, address }: FigureProps): ValidatorPerformance | undefined {
+export function findPerformance(performance: PerformanceQuery, address: string): ValidatorPerformance | undefined {
   return performance.value?.validators.find((one) => one.address === address);
 }
 
-export function Uptime(props: FigureProps) {
-  const { uptime = null, uptime_estimated } = find(props) ?? {};
+/** Whether the treasury's rewards have begun or risen so recently that the yields do not show them fully. */
+export function useIsYieldRising({ value }: PerformanceQuery): boolean {
+  const rates = useQuery(listParamChanges, { param_name: 'treasury_reward_ppm' }).value?.changes ?? [];
+  const session = useQuery(getParam, rates.length === 0 ? null : { param_name: 'blocks_per_session' }).value;
+  if (value === undefined || session === undefined) return false;
+  return isYieldRising(rates, Number(session.parameter_value), value.height);
+}
+
+export function Uptime({ performance, address }: FigureProps) {
+  const { uptime = null, uptime_estimated } = findPerformance(performance, address) ?? {};
   if (uptime === null) return UNKNOWN;
   return uptime_estimated ? formatEstimatedUptime(uptime) : formatUptime(uptime);
 }
 
-export function Yield(props: FigureProps) {
-  const found = find(props);
+export function Yield({ performance, address }: FigureProps) {
+  const found = findPerformance(performance, address);
   if (found === undefined) return UNKNOWN;
   const { annual_yield, yield_duration_ms, slashes } = found;
-  const isPartial = annual_yield !== null && yield_duration_ms < props.performance.value!.duration_ms;
+  const isPartial = annual_yield !== null && yield_duration_ms < performance.value!.duration_ms;
   return (
     <>
       {orUnknown(annual_yield, formatShare)}
-      {isPartial && <small class="soft"> from {formatDuration(yield_duration_ms)}</small>}{' '}
+      {isPartial && <small class="soft period"> from {formatDuration(yield_duration_ms)}</small>}{' '}
       {slashes > 0 && <span class="tag down">slashed</span>}
     </>
   );
 }
 
 export function PerformanceNote({ performance }: Pick<FigureProps, 'performance'>) {
+  const isRising = useIsYieldRising(performance);
   return (
     <QueryResult query={performance} what="uptime and yield">
-      {(found) => <Definitions {...found} />}
+      {(found) => (
+        <>
+          {isRising && (
+            <p class="soft">
+              <span class="tag up">still rising</span> The treasury's rewards have only just begun or risen. They are
+              paid out gradually, so the measured yield is below what they will give.
+            </p>
+          )}
+          <Definitions {...found} />
+        </>
+      )}
     </QueryResult>
   );
 }

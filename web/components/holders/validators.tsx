@@ -1,36 +1,119 @@
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { powerShareOf } from '../../data/labels.ts';
-import { useValidators } from '../../data/validators.ts';
-import { formatShare, orUnknown } from '../../text/format.ts';
+import { acceptsWallets } from '../../data/live.ts';
+import { type RankedValidator, stakeOf } from '../../data/ranking.ts';
+import { acceptsDelegations, useValidators } from '../../data/validators.ts';
+import { openWallet } from '../../data/wallet.ts';
+import { formatNumber, formatShare, orUnknown } from '../../text/format.ts';
 import { type Column, Table } from '../table.tsx';
 import { Address, Amount } from '../values.tsx';
 import { Commission } from './commission.tsx';
-import { PerformanceNote, Uptime, usePerformance, Yield } from './performance.tsx';
+import {
+  findPerformance,
+  PerformanceNote,
+  type PerformanceQuery,
+  Uptime,
+  usePerformance,
+  Yield,
+} from './performance.tsx';
 import { StakingStatus } from './staking-status.tsx';
 
+type ValidatorColumn = Column<RankedValidator>;
+
+const LEADING_COLUMNS: readonly ValidatorColumn[] = [
+  { name: 'Rank', class: 'rank', hasLabel: false, cell: ({ rank }) => orUnknown(rank, formatNumber) },
+  {
+    name: 'Validator',
+    cellClass: 'who',
+    hasLabel: false,
+    sort: { key: 'name', isDescending: false, read: ({ name }) => name || null },
+    cell: (actor) => (
+      <>
+        <Address value={actor.address} name={actor.name ?? ''} /> {actor.rank === null && <Absence {...actor} />}
+      </>
+    ),
+  },
+  {
+    name: 'Voting power',
+    class: 'end',
+    sort: { key: 'power', isDescending: true, read: ({ voting_power = '0' }) => BigInt(voting_power) },
+    cell: ({ address, canHalt }) => (
+      <span class="power">
+        {canHalt && <HaltingMark />} <span>{orUnknown(powerShareOf(address), formatShare)}</span>
+      </span>
+    ),
+  },
+  {
+    name: 'Stake',
+    class: 'end',
+    cellClass: 'end stake',
+    sort: { key: 'stake', isDescending: true, read: stakeOf },
+    cell: (actor) => <Amount value={String(stakeOf(actor))} />,
+  },
+];
+
+const COMMISSION: ValidatorColumn = {
+  name: 'Commission',
+  class: 'end',
+  sort: { key: 'commission', isDescending: false, read: (one) => one.pending_commission ?? one.commission ?? null },
+  cell: (actor) => <Commission {...actor} />,
+};
+
+const DELEGATE: ValidatorColumn = {
+  name: 'Action',
+  class: 'end action',
+  hasLabel: false,
+  cell: (actor) =>
+    acceptsDelegations(actor) && (
+      <button type="button" onClick={() => openWallet({ kind: 'delegate', validator: actor.address })}>
+        Delegate
+      </button>
+    ),
+};
+
 /** The columns about delegation appear only if one of the validators has a profile. */
-export function ValidatorTable({ validators }: { validators: readonly StakedActor[] }) {
+export function validatorColumns(
+  validators: readonly RankedValidator[],
+  performance: PerformanceQuery,
+): ValidatorColumn[] {
+  const figure = (name: 'uptime' | 'annual_yield') => (one: RankedValidator) =>
+    findPerformance(performance, one.address)?.[name] ?? null;
+  const uptime: ValidatorColumn = {
+    name: 'Uptime',
+    class: 'end',
+    sort: { key: 'uptime', isDescending: true, read: figure('uptime') },
+    cell: ({ address }) => <Uptime performance={performance} address={address} />,
+  };
+  if (validators.every(({ commission }) => commission === undefined)) return [...LEADING_COLUMNS, uptime];
+  const annualYield: ValidatorColumn = {
+    name: 'Annual yield',
+    class: 'end',
+    sort: { key: 'yield', isDescending: true, read: figure('annual_yield') },
+    cell: ({ address }) => <Yield performance={performance} address={address} />,
+  };
+  return [...LEADING_COLUMNS, uptime, COMMISSION, annualYield, ...(acceptsWallets.value ? [DELEGATE] : [])];
+}
+
+export function HaltingMark() {
+  return (
+    <span class="tag warn" title="One of the largest validators, which together can halt the chain">
+      top third
+    </span>
+  );
+}
+
+/** Why a validator is not in the set. */
+function Absence(actor: RankedValidator) {
+  if (actor.paused_height < 0 && actor.unstaking_height < 0) return <span class="tag">not in the set</span>;
+  return <StakingStatus actor={actor} />;
+}
+
+/** Some of the validators. */
+export function ValidatorTable({ validators }: { validators: readonly RankedValidator[] }) {
   const performance = usePerformance();
-  const columns: Column<StakedActor>[] = [
-    { name: 'Validator', hasLabel: false, cell: ({ address, name }) => <Address value={address} name={name ?? ''} /> },
-    { name: 'Status', hasLabel: false, cell: (actor) => <StakingStatus actor={actor} /> },
-    { name: 'Voting power', class: 'end', cell: ({ address }) => orUnknown(powerShareOf(address), formatShare) },
-    { name: 'Uptime', class: 'end', cell: ({ address }) => <Uptime performance={performance} address={address} /> },
-    { name: 'Self-stake', class: 'end', cell: ({ staked_amount }) => <Amount value={staked_amount} /> },
-  ];
-  if (validators.some(({ commission }) => commission !== undefined))
-    columns.push(
-      { name: 'Delegated', class: 'end', cell: ({ delegated_tokens = '0' }) => <Amount value={delegated_tokens} /> },
-      { name: 'Commission', cell: (actor) => <Commission {...actor} /> },
-      {
-        name: 'Annual yield',
-        class: 'end',
-        cell: ({ address }) => <Yield performance={performance} address={address} />,
-      },
-    );
+  const columns = validatorColumns(validators, performance);
   return (
     <>
-      <Table rows={validators} columns={columns} keyOf={({ address }) => address} />
+      <Table class="ranking" rows={validators} columns={columns} keyOf={({ address }) => address} />
       <PerformanceNote performance={performance} />
     </>
   );

@@ -1,0 +1,61 @@
+import { useState } from 'preact/hooks';
+import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import type { Delegation } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import { useLoaded } from '../../data/api.ts';
+import { refreshCount } from '../../data/live.ts';
+import { MAX_RANKED_DELEGATORS, readDelegators } from '../../data/validators.ts';
+import { formatNumber, formatShare } from '../../text/format.ts';
+import { QueryResult } from '../results/query-result.tsx';
+import { type Column, Table } from '../table.tsx';
+import { DELEGATOR_COLUMNS, Delegations } from './delegations.tsx';
+
+const SHOWN_STEP = 25;
+/** A longer list is not read again with every block. */
+const MAX_REFRESHED = 100;
+
+/** A validator's delegators, largest first. The node lists them by address, so the page must read all to sort them. */
+export function Delegators({ address, delegators = 0 }: StakedActor) {
+  const [shown, setShown] = useState(SHOWN_STEP);
+  const isRanked = delegators <= MAX_RANKED_DELEGATORS;
+  const load = isRanked ? () => readDelegators(address) : null;
+  const query = useLoaded(`${address} ${isRanked}`, load, delegators <= MAX_REFRESHED && refreshCount.value);
+  if (!isRanked || query.value === null)
+    return (
+      <section>
+        <Delegations address={address} side="validator" />
+        <p class="soft">
+          This validator has had too many delegators to sort them by value. They are sorted by address.
+        </p>
+      </section>
+    );
+  if (delegators === 0) return null;
+  return (
+    <section aria-label="Delegators">
+      <h2>Delegators</h2>
+      <QueryResult query={query} what="delegators">
+        {(all) => (
+          <>
+            <Table rows={all!.slice(0, shown)} columns={columnsOf(all!)} keyOf={({ delegator }) => delegator} />
+            {all!.length > shown && (
+              <p>
+                <button type="button" onClick={() => setShown(2 * shown)}>
+                  Show more of {formatNumber(all!.length)}
+                </button>
+              </p>
+            )}
+          </>
+        )}
+      </QueryResult>
+    </section>
+  );
+}
+
+function columnsOf(all: readonly Delegation[]): Column<Delegation>[] {
+  const total = all.reduce((sum, { value }) => sum + Number(value), 0);
+  const share: Column<Delegation> = {
+    name: 'Share',
+    class: 'end',
+    cell: ({ value }) => formatShare(Number(value) / (total || 1)),
+  };
+  return DELEGATOR_COLUMNS.toSpliced(1, 0, share);
+}

@@ -1,0 +1,79 @@
+import { Title } from '../components/frame/title.tsx';
+import { PerformanceNote, usePerformance } from '../components/holders/performance.tsx';
+import { HaltingMark, validatorColumns } from '../components/holders/validators.tsx';
+import { Pager } from '../components/results/paged-result.tsx';
+import { QueryResult } from '../components/results/query-result.tsx';
+import { type Sorting, Table } from '../components/table.tsx';
+import { useLoaded } from '../data/api.ts';
+import { summaryCount } from '../data/live.ts';
+import { type RankedValidator, sortRows } from '../data/ranking.ts';
+import { type Route, toHref } from '../data/route.ts';
+import { readValidators } from '../data/validators.ts';
+import { formatCount, formatNumber } from '../text/format.ts';
+
+const PER_PAGE = 50;
+
+/** All validators. The parameters `sort` and `order` choose the column and its direction. */
+export function Validators(route: Route) {
+  const query = useLoaded('validators', readValidators, summaryCount.value);
+  return (
+    <section>
+      <Title>Validators</Title>
+      <QueryResult query={query} what="validators">
+        {({ validators, isComplete }) => (
+          <>
+            <Halting validators={validators} />
+            {!isComplete && <p class="notice">Only {formatNumber(validators.length)} validators were read.</p>}
+            <List validators={validators} route={route} />
+          </>
+        )}
+      </QueryResult>
+    </section>
+  );
+}
+
+function Halting({ validators }: { validators: readonly RankedValidator[] }) {
+  const halting = validators.filter(({ canHalt }) => canHalt).length;
+  const active = validators.filter(({ rank }) => rank !== null).length;
+  return (
+    <p class="soft">
+      {formatCount(active, 'validator is', 'validators are')} active. The {halting > 1 ? formatNumber(halting) : 'one'}{' '}
+      marked <HaltingMark /> can halt the chain {halting > 1 ? 'together' : 'alone'}.
+      {active > halting && ' Delegating to others spreads that power.'}
+    </p>
+  );
+}
+
+function List({ validators, route: { page, params } }: { validators: readonly RankedValidator[]; route: Route }) {
+  const performance = usePerformance();
+  const columns = validatorColumns(validators, performance);
+  const sortBy = (wanted = '') => columns.find(({ sort }) => sort?.key === wanted)?.sort;
+  const sort = sortBy(params.sort) ?? sortBy('power')!;
+  const sorting: Sorting = {
+    key: sort.key,
+    isDescending: params.order === undefined ? sort.isDescending : params.order === 'desc',
+    hrefOf: (key, isDescending) =>
+      toHref('staked', 'validators', 1, { sort: key, order: isDescending ? 'desc' : 'asc' }),
+  };
+  const rows = sortRows(validators, sort.read, sorting.isDescending).slice((page - 1) * PER_PAGE, page * PER_PAGE);
+  return (
+    <>
+      <Table
+        class="ranking"
+        rows={rows}
+        columns={columns}
+        sorting={sorting}
+        keyOf={({ address }) => address}
+        empty="This page has no validators."
+      />
+      <Pager
+        view="staked"
+        id="validators"
+        page={page}
+        params={params}
+        pages={Math.ceil(validators.length / PER_PAGE)}
+      />
+      <PerformanceNote performance={performance} />
+    </>
+  );
+}
