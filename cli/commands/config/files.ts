@@ -1,5 +1,6 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { readLogo } from '../../../config/logo.ts';
 import type { NodeConfig } from '../../../config/schema.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { parseValkeyUrl } from '../../../runtime/io/valkey/url.ts';
@@ -14,6 +15,7 @@ type NamedFile = readonly [key: string, path: string];
  */
 export function checkFiles(config: NodeConfig, isNode: boolean): void {
   for (const file of [...listRoleFiles(config), ...(isNode ? listNodeFiles(config) : [])]) requireFile(file);
+  if (isNode) readLogo(config);
 }
 
 function listRoleFiles({ signer, servicer, gateway, fisherman }: NodeConfig): NamedFile[] {
