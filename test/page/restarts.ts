@@ -44,7 +44,7 @@ export async function testRestarts(suite: TestContext, { network, open }: Site) 
       const earlier = await open(t, '#/node', { tolerated: /ERR_|Failed to load/ });
       await earlier.locator('.actors').waitFor();
       const clip = { x: 0, y: 0, width: 8, height: 8 };
-      await earlier.screenshot({ path: join(network.home(1), 'logo.png'), clip });
+      await earlier.screenshot({ path: join(network.node(1).home, 'logo.png'), clip });
       const links = [{ name: 'Forum', url: 'https://forum.example/' }];
       const chain = { name: '<b>Lumen</b>', logo_file: 'logo.png', links };
       setConfig(network.home(1), { rpc: { diagnostics: false, chain } });

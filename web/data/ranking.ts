@@ -3,6 +3,8 @@ import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 export interface RankedValidator extends StakedActor {
   /** Counts from 1. Null outside the validator set. */
   readonly rank: number | null;
+  /** From 0 to 1. Null outside the validator set. */
+  readonly powerShare: number | null;
   /** Whether it is one of the fewest validators that halt the chain by going offline together. */
   readonly canHalt: boolean;
 }
@@ -23,7 +25,8 @@ export function rankValidators(validators: readonly StakedActor[]): RankedValida
     .map((one, index) => {
       const canHalt = 3n * above < total;
       above += powerOf(one);
-      return { ...one, rank: powerOf(one) > 0n ? index + 1 : null, canHalt };
+      if (powerOf(one) === 0n) return { ...one, rank: null, powerShare: null, canHalt };
+      return { ...one, rank: index + 1, powerShare: Number(powerOf(one)) / Number(total), canHalt };
     });
 }
 
@@ -34,7 +37,10 @@ export type SortValue = string | number | bigint | null;
 export function sortRows<Row>(rows: readonly Row[], read: (row: Row) => SortValue, isDescending: boolean): Row[] {
   const compare = (a: SortValue, b: SortValue): number => {
     if (a === null || b === null) return Number(a === null) - Number(b === null);
-    const order = typeof a === 'string' ? a.localeCompare(String(b)) : Number(a > b) - Number(a < b);
+    const order =
+      typeof a === 'string' || typeof b === 'string'
+        ? String(a).localeCompare(String(b))
+        : Number(a > b) - Number(a < b);
     return isDescending ? -order : order;
   };
   return rows

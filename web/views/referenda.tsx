@@ -11,6 +11,7 @@ import { Deadline } from '../components/deadline.tsx';
 import { NestedMessages } from '../components/field.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { Effects } from '../components/governance/effects.tsx';
+import { OwnVote } from '../components/governance/own-vote.tsx';
 import { SettledHeight } from '../components/governance/parameter.tsx';
 import { ReferendumTable, Status } from '../components/governance/referendum-table.tsx';
 import { Tally } from '../components/governance/tally.tsx';
@@ -52,6 +53,7 @@ export function Referendum({ id }: Route) {
             <section class="ballot" aria-label="Vote">
               <Tally {...referendum} />
               <NextStep {...referendum} blockIntervalMs={blockIntervalMs} />
+              <OwnVote {...referendum} />
               <Actions {...referendum} />
             </section>
             <ValidatorVotes {...referendum} />

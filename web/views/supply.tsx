@@ -7,7 +7,7 @@ import { Tile } from '../components/tile.tsx';
 import { Amount } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { summaryCount } from '../data/live.ts';
-import { formatShare } from '../text/format.ts';
+import { formatDecimal } from '../text/format.ts';
 
 const POOL_NAMES: Readonly<Record<string, string>> = {
   DAO: 'Treasury',
@@ -73,7 +73,7 @@ function Parts({ parts, total }: { parts: readonly Part[]; total: bigint }) {
           class: 'wide end share',
           cell: (part) => (
             <>
-              {formatShare(shareOf(part))}{' '}
+              {formatDecimal(100 * shareOf(part), 1)} %{' '}
               <meter min={0} max={1} value={shareOf(part)} aria-label={`Share: ${part.name}`} />
             </>
           ),

@@ -20,7 +20,7 @@ export function TallyBar({ tally, quorum }: Referendum) {
         ))}
       </div>
       <span style={{ left: `${quorum}%` }}>
-        <small>Quorum {quorum} %</small>
+        <small>Quorum: {quorum} % yes</small>
       </span>
     </div>
   );

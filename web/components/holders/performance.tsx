@@ -73,8 +73,8 @@ export function PerformanceNote({ performance }: Pick<FigureProps, 'performance'
         <>
           {isRising && (
             <p class="soft">
-              <span class="tag up">still rising</span> The treasury's rewards have only just begun or risen. They are
-              paid out gradually, so the measured yield is below what they will give.
+              <span class="tag up">still rising</span> The treasury's rewards are paid out gradually, so the yield does
+              not show them fully yet.
             </p>
           )}
           <Definitions {...found} />

@@ -1,4 +1,3 @@
-import { powerShareOf } from '../../data/labels.ts';
 import { acceptsWallets } from '../../data/live.ts';
 import { type RankedValidator, stakeOf } from '../../data/ranking.ts';
 import { acceptsDelegations, useValidators } from '../../data/validators.ts';
@@ -28,7 +27,8 @@ const LEADING_COLUMNS: readonly ValidatorColumn[] = [
     sort: { key: 'name', isDescending: false, read: ({ name }) => name || null },
     cell: (actor) => (
       <>
-        <Address value={actor.address} name={actor.name ?? ''} /> {actor.rank === null && <Absence {...actor} />}
+        <Address value={actor.address} name={actor.name ?? ''} /> {actor.canHalt && <HaltingMark />}
+        {actor.rank === null && <Absence {...actor} />}
       </>
     ),
   },
@@ -36,11 +36,7 @@ const LEADING_COLUMNS: readonly ValidatorColumn[] = [
     name: 'Voting power',
     class: 'end',
     sort: { key: 'power', isDescending: true, read: ({ voting_power = '0' }) => BigInt(voting_power) },
-    cell: ({ address, canHalt }) => (
-      <span class="power">
-        {canHalt && <HaltingMark />} <span>{orUnknown(powerShareOf(address), formatShare)}</span>
-      </span>
-    ),
+    cell: ({ powerShare }) => orUnknown(powerShare, formatShare),
   },
   {
     name: 'Stake',
