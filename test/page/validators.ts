@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { homeLayout } from '../../actors/home-layout.ts';
+import { ACTOR_ROUTES } from '../../actors/pocket/api/routes/actors.ts';
 import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
-import { listVotingPowers } from '../../actors/pocket/api/routes/holders/explorer.ts';
 import type { JoinedBroadcast } from '../../cli/commands/debug/join.ts';
 import { messages } from '../../sdk/client.ts';
 import { findCutContent, linkTo, region } from './browser.ts';
@@ -115,8 +115,10 @@ export async function testValidators(suite: TestContext, { network, url, open }:
     await delegate(network.accounts.indexOf(large), first, 90_000_000_000n);
     await delegate(2, second, 5_000_000_000n);
     await network.advanceUntil('the delegations to count', async () => {
-      const { validators } = await network.client(1).call(listVotingPowers);
-      return new Set(validators.map(({ voting_power }) => voting_power)).size === 3;
+      const { total_stake, staked_amount } = await network
+        .client(1)
+        .call(ACTOR_ROUTES.validator.get, { address: second });
+      return total_stake !== staked_amount;
     });
     await show('staked/validators');
     const row = (number: number, address: string) =>
