@@ -100,7 +100,7 @@ const TOPICS: Readonly<Record<ParamTopic, Feature | null>> = {
 };
 const OWNERS = 'Owners';
 const RELAY_FEE =
-  /^message_(?:.*_(?:app|servicer|fisherman|gateway)|claim|proof|report|service|revenue_share|(?:un)?delegate)(?:_|$)/;
+  /^(?:add|message)_(?:.*_(?:app|servicer|fisherman|gateway)|claim|proof|report|service|revenue_share|(?:un)?delegate)(?:_|$)/;
 const ORDER = [...PARAM_SPECS.keys()];
 
 const topicOf = ({ name }: Parameter): string => PARAM_SPECS.get(name)?.topic ?? OWNERS;

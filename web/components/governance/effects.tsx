@@ -10,7 +10,7 @@ import { ParameterEffect } from './parameter.tsx';
 export function Effects({ messages }: Pick<Referendum, 'messages'>) {
   if (messages.length === 0) return <p class="soft">This is a poll. It changes nothing on the chain.</p>;
   return (
-    <ul class="plain effects" aria-label="Changes">
+    <ul class="effects" aria-label="Changes">
       {messages.map((message, index) => (
         <li key={index}>
           <Effect {...message} />

@@ -24,7 +24,7 @@ export const QUESTION_COLUMNS: readonly Column<Referendum>[] = [
 
 const COLUMNS: readonly Column<Referendum>[] = [
   ...QUESTION_COLUMNS,
-  { name: 'Tally', class: 'wide', cell: (referendum) => <TallyBar {...referendum} /> },
+  { name: 'Tally', class: 'wide optional', cell: (referendum) => <TallyBar {...referendum} /> },
   { name: 'Yes', class: 'end', cell: ({ tally }) => formatBasisPoints(shareOf(tally.yes, tally)) },
   { name: 'No', class: 'end', cell: ({ tally }) => formatBasisPoints(shareOf(tally.no, tally)) },
   { name: 'Voting ends at block', class: 'end', cell: ({ end_height }) => <Deadline height={end_height} /> },

@@ -40,8 +40,7 @@ const LEADING_COLUMNS: readonly ValidatorColumn[] = [
   },
   {
     name: 'Stake',
-    class: 'end',
-    cellClass: 'end stake',
+    class: 'end stake optional',
     sort: { key: 'stake', isDescending: true, read: stakeOf },
     cell: (actor) => <Amount value={String(stakeOf(actor))} />,
   },

@@ -1,17 +1,6 @@
+import type { ChainIdentity } from '../../api/chain-identity.ts';
+
 /** How the web page presents its chain. Everything here comes from the operator, and stays text or a bitmap. */
-
-export interface ChainLink {
-  readonly name: string;
-  readonly url: string;
-}
-
-/** What the page reads from its `<meta name="chain">`. */
-export interface ChainIdentity {
-  readonly name: string;
-  /** The URL of the image, relative to the page. */
-  readonly logo: string;
-  readonly links: readonly ChainLink[];
-}
 
 export type LogoFormat = 'png' | 'jpg' | 'webp';
 
