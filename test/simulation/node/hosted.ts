@@ -4,6 +4,7 @@ import {
   decodeConsensusMessage,
   encodeConsensusMessage,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { firstEpoch } from '../../../actors/pocket/chain/consensus/epochs.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
@@ -72,8 +73,15 @@ export class HostedValidator {
   /**
    * @param home the directory of its key and its record, which may exist from an earlier run
    * @param genesis further fields of its genesis file
+   * @param config further keys of the section `consensus`
    */
-  static async start(home: string, validators: ValidatorSet, seed: Uint8Array, genesis = {}): Promise<HostedValidator> {
+  static async start(
+    home: string,
+    validators: ValidatorSet,
+    seed: Uint8Array,
+    genesis = {},
+    config = {},
+  ): Promise<HostedValidator> {
     const { path } = await createKey(home, { unencrypted: true, name: 'validator', seed });
     const own: OwnConfigs = {
       signer: {
@@ -88,7 +96,7 @@ export class HostedValidator {
         validators: validators.list,
       },
       consensus: {
-        consensus: consensusConfigSchema.parse({ journal_file: join(home, 'consensus', 'journal') }),
+        consensus: consensusConfigSchema.parse({ journal_file: join(home, 'consensus', 'journal'), ...config }),
         genesis: parseGenesis(genesisOf(validators, genesis)),
         version: 'test',
       },
@@ -116,7 +124,7 @@ export class HostedValidator {
   }
 
   async reportMempool(transactions: number): Promise<void> {
-    this.#ledger!.emit('mempool', { transactions, bytes: transactions });
+    this.#ledger!.emit('mempool', { transactions, bytes: transactions, height: BigInt(this.disk.committed.length) });
     await this.host.advance(1);
   }
 
@@ -164,8 +172,10 @@ export class HostedValidator {
 
   #persistence() {
     const { disk } = this;
+    // One endless epoch gives it the leader's policy of the latest protocol version.
+    const epoch = { ...firstEpoch(1n, disk.state.validators.list), lastHeight: 1n << 60n };
     const actor = stubActor(persistenceProtocol, {
-      tip: () => disk.tip(),
+      tip: () => ({ ...disk.tip(), epoch }),
       save: ({ blockHash }) => {
         disk.stage(disk.require(blockHash));
         return {};
@@ -173,7 +183,7 @@ export class HostedValidator {
       commit: ({ blockHash, commitQc }) => {
         disk.commit(blockHash.slice(), commitQc.slice());
         const { height, validators } = disk.tip();
-        return { height, validators };
+        return { height, validators, epoch };
       },
       block: ({ blockHash }) => ({ block: disk.find(blockHash) }),
       historyPolicy: () => ({ retention: 'archive', startFrom: 'genesis', stateFrom: 0n, joiningUntil: 0n }) as const,
