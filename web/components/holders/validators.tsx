@@ -28,7 +28,7 @@ const LEADING_COLUMNS: readonly ValidatorColumn[] = [
     cell: (actor) => (
       <>
         <Address value={actor.address} name={actor.name ?? ''} /> {actor.canHalt && <HaltingMark />}
-        {actor.rank === null && <Absence {...actor} />}
+        <Absence {...actor} />
       </>
     ),
   },
@@ -96,10 +96,10 @@ export function HaltingMark() {
   );
 }
 
-/** Why a validator is not in the set. */
+/** Why a validator earns nothing, if so. */
 function Absence(actor: RankedValidator) {
-  if (actor.paused_height < 0 && actor.unstaking_height < 0) return <span class="tag">not in the set</span>;
-  return <StakingStatus actor={actor} />;
+  if (actor.paused_height >= 0 || actor.unstaking_height >= 0) return <StakingStatus actor={actor} />;
+  return actor.rank === null && <span class="tag">not in the set</span>;
 }
 
 /** Some of the validators. */
