@@ -2,7 +2,7 @@ import type { Route } from './route.ts';
 import type { Feature } from './usage.ts';
 
 /** What a link depends on: a feature of the chain, the node's diagnostics, or a tree broadcast that it has seen. */
-export type Condition = Feature | 'diagnostics' | 'tree';
+type Condition = Feature | 'diagnostics' | 'tree';
 
 export interface Link {
   readonly name: string;
