@@ -143,6 +143,8 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['balances', { address: addressOf(7), cursor: '10-0' }, 4 * LOOKUP],
   ['token_balances', { address: addressOf(7) }, 2 * LOOKUP],
   ['balance_changes', { address: addressOf(7) }, 20 * LOOKUP],
+  ['balance_changes', { address: addressOf(7), fold_rewards: true, with_balances: true }, 30 * LOOKUP],
+  ['account_txs', { address: addressOf(7), with_effects: true }, 6 * LOOKUP],
   ['delegations', { validator: addressOf(1) }, LOOKUP],
   ['referendum', { id: 1 }, LOOKUP],
   ['referendum_votes', { id: 1 }, LOOKUP],

@@ -13,14 +13,17 @@ interface Receipt {
   readonly created?: readonly string[];
 }
 
+/** Whether a committed message has run what it carries. A member's also succeeds if it only stores an approval. */
+export function hasRun(message: Message, { code, created = [] }: Receipt): boolean {
+  return code === 0 && (!isMemberMessage(message) || created.some((id) => id.startsWith('execution-')));
+}
+
 /** Who a committed transaction has paid. The payees come from its receipt, as the histories of accounts do. */
 export function renderPayments(
   message: Message,
   { code, created = [] }: Receipt,
 ): { payments?: Payment[]; payees?: string[] } {
-  // A member's message also succeeds if it only stores an approval.
-  const hasRun = code === 0 && (!isMemberMessage(message) || created.some((id) => id.startsWith('execution-')));
-  if (!hasRun) return {};
+  if (!hasRun(message, { code, created })) return {};
   const payments = messagesRunBy(message).flatMap((one) => paymentOf(one) ?? []);
   const payees = created.flatMap((id) => /^payee-(.+)/.exec(id)?.[1] ?? []);
   return { ...(payments.length > 0 && { payments }), ...(payees.length > 0 && { payees }) };

@@ -27,6 +27,11 @@ const bound = (description: string, maximum = Number.MAX_SAFE_INTEGER) =>
     .meta({ type: 'integer', format: 'int64', minimum: 0, description })
     .optional();
 
+const balanceAfter = z
+  .string()
+  .optional()
+  .describe("With `with_balances`: the account's uPOKT at the end of the block at `height`.");
+
 export const balanceEntry = z
   .object({
     cursor: z
@@ -51,9 +56,23 @@ export const balanceEntry = z
     hash: hex('Its transaction. Null if the block itself caused the change.').nullable(),
     index: z.int().nullable().describe('Index of that transaction in the block.'),
     message_type: z.string().nullable().describe("Full protobuf name of that transaction's message."),
+    balance: balanceAfter,
   })
   .meta({ title: 'BalanceChange' });
 export type BalanceEntry = z.infer<typeof balanceEntry>;
+
+const rewardDay = z
+  .object({
+    first_height: integer('Height of the earliest.'),
+    height: integer('Height of the latest.'),
+    timestamp_ms: integer('Time of the latest, ms since the epoch.'),
+    address: hex('The account. Empty if there are several.'),
+    count: z.int().describe('The number of changes.'),
+    amount: z.string().describe('Their sum in uPOKT, base 10.'),
+    balance: balanceAfter,
+  })
+  .meta({ title: 'RewardDay' });
+export type RewardDay = z.infer<typeof rewardDay>;
 
 export const listBalanceChanges = defineRoute({
   operationId: 'listBalanceChanges',
@@ -79,6 +98,15 @@ export const listBalanceChanges = defineRoute({
       per_page: pageFields.per_page,
       cursor: changeCursorField('Continues after this cursor, in the order of `sort`.'),
       allow_pruned: z.boolean().default(false).describe("Begins the range where a pruned node's history begins."),
+      fold_rewards: z
+        .boolean()
+        .optional()
+        .describe('Moves the changes with the reason `block_reward` to `reward_days`, unless `reason` is set.'),
+      with_balances: z.boolean().optional().describe('Adds `balance`. It needs an `address`.'),
+    })
+    .refine(({ with_balances, address }) => !with_balances || address !== undefined, {
+      error: 'needs an address',
+      path: ['with_balances'],
     })
     .refine(({ height, from_height, to_height }) => height === undefined || (from_height ?? to_height) === undefined, {
       error: 'set either height, or from_height and to_height',
@@ -95,6 +123,12 @@ export const listBalanceChanges = defineRoute({
   response: z
     .object({
       changes: z.array(balanceEntry),
+      reward_days: z
+        .array(rewardDay)
+        .optional()
+        .describe(
+          'With `fold_rewards`: the rewards that this page has passed, by day in UTC. A page passes at most 20,000, so a day can continue on the next.',
+        ),
       to_height: integer('The last block of the range.'),
       next_cursor: nextCursor,
       resume_cursor: z

@@ -17,6 +17,7 @@ import {
 } from '../fields.ts';
 import { defineRoute } from '../route.ts';
 import { cost } from './cost.ts';
+import { effects, effectsField, shortWithEffects } from './effects.ts';
 import { txMessage } from './messages.ts';
 import { paymentFields } from './payments.ts';
 
@@ -74,6 +75,7 @@ export const committedTx = z
       .describe(
         'All that the signer paid, apart from amounts, stakes and deposits. `txMsg.fee` is only its fixed part. Absent from nodes before 0.7.0, and for a MessageService that this node executed before 0.6.0. Extension of V1.',
       ),
+    effects: effects.optional().describe('Present if the request has `with_effects`. Extension of V1.'),
     tx: transaction,
   })
   .describe('A committed transaction.')
@@ -91,7 +93,7 @@ export const getTx = defineRoute({
   method: 'POST',
   path: '/v1/query/tx',
   summary: 'Get a committed transaction by hash.',
-  request: z.strictObject({ hash: hashField('Hash of the transaction.') }),
+  request: z.strictObject({ hash: hashField('Hash of the transaction.'), ...effectsField }),
   response: committedTx,
   errorResponses: { 404: txNotFound },
 });
@@ -101,7 +103,7 @@ export const listBlockTxs = defineRoute({
   method: 'POST',
   path: '/v1/query/block_txs',
   summary: 'List the transactions of a block.',
-  request: sortedListRequest,
+  request: sortedListRequest.extend(effectsField).check(shortWithEffects),
   response: z
     .object({ transactions: z.array(committedTx), total_txs: z.int(), ...paged })
     .describe('Transactions of a block.'),
@@ -123,7 +125,7 @@ export const listTxs = defineRoute({
   method: 'POST',
   path: '/v1/query/txs',
   summary: 'List committed transactions, newest first. Extension of V1.',
-  request: latestRequest,
+  request: latestRequest.extend(effectsField).check(shortWithEffects),
   response: history,
 });
 
@@ -132,7 +134,7 @@ export const listAccountTxs = defineRoute({
   method: 'POST',
   path: '/v1/query/account_txs',
   summary: 'List the transactions that an account sent or received, newest first.',
-  request: historyRequest,
+  request: historyRequest.safeExtend(effectsField).check(shortWithEffects),
   response: history,
 });
 

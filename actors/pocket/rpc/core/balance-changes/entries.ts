@@ -53,7 +53,7 @@ export function matchesChange({ address, reason, direction }: ChangeFilter, chan
 }
 
 /** The changes that the ledger does not record, because the bytes of a MessageSend give them. */
-export function transferChanges(transaction: ChangeTransaction): Change[] {
+export function transferChanges(transaction: Omit<ChangeTransaction, 'hash' | 'message_type' | 'memo'>): Change[] {
   const { height, index, timestamp_ms, code, signer, recipient, amount, fee } = transaction;
   if (amount === null || fee === null) return [];
   const moved = code === 0 ? BigInt(amount) : 0n;
@@ -66,22 +66,26 @@ export function transferChanges(transaction: ChangeTransaction): Change[] {
     .filter((change) => change.amount !== '0');
 }
 
+/** The fields that say what changed, and why. */
+export function renderCause(change: Omit<Change, 'position' | 'timestamp_ms'>) {
+  const { address, amount, reason, counterparty = '', detail = '', burned = '0' } = change;
+  const packet = packetOf(change);
+  return { address, amount, reason, counterparty, ...(packet && { foreign_address: packet.account }), detail, burned };
+}
+
+function packetOf({ packet }: Pick<Change, 'packet'>): PacketNote | null {
+  return JSON.parse(packet ?? 'null');
+}
+
 export function renderChange(change: Change, transaction?: ChangeTransaction): Serializable<BalanceEntry> {
-  const { position, timestamp_ms, address, amount, reason, counterparty = '', detail = '', burned = '0' } = change;
-  const packet: PacketNote | null = JSON.parse(change.packet ?? 'null');
+  const { position, timestamp_ms, reason } = change;
   return {
     cursor: toCursor(position),
     height: splitPosition(position).height,
     timestamp_ms,
-    address,
-    amount,
-    reason,
-    counterparty,
-    ...(packet && { foreign_address: packet.account }),
-    detail,
-    burned,
+    ...renderCause(change),
     // A relayer writes the memo of its transaction, and must not be able to choose who is credited for a deposit.
-    memo: reason.startsWith('ibc_') ? (packet?.memo ?? null) : (transaction?.memo ?? ''),
+    memo: reason.startsWith('ibc_') ? (packetOf(change)?.memo ?? null) : (transaction?.memo ?? ''),
     hash: transaction?.hash ?? null,
     index: transaction?.index ?? null,
     message_type: transaction?.message_type ?? null,

@@ -3,6 +3,7 @@ import { balanceChangeQueries } from './balance-changes/pages.ts';
 import { blockQueries } from './blocks.ts';
 import { claimQueries } from './claims.ts';
 import { delegationQueries } from './delegation.ts';
+import { effectQueries } from './effects.ts';
 import { groupQueries } from './groups.ts';
 import { heightQueries } from './heights.ts';
 import { ibcStateQueries } from './ibc.ts';
@@ -23,6 +24,7 @@ export function createQueries(database: Database, memory: TipMemory) {
     ...heights,
     ...blockQueries(database, heights),
     ...transactionQueries(database, memory),
+    ...effectQueries(database),
     ...stateQueries(database, heights, memory),
     ...validatorQueries(database),
     ...balanceChangeQueries(database),

@@ -6,7 +6,6 @@ import { listAccountTxs, listTxs } from '../../../api/routes/transactions/transa
 import { checkTypeFilter } from '../../../chain/transactions/message-codecs.ts';
 import { type CursorRequest, cursorRangeOf, cutPage } from '../../core/cursor.ts';
 import { paginate, rangeOf } from '../../core/paging.ts';
-import { renderIndexed } from '../../core/render.ts';
 import type { ApiContext } from '../context.ts';
 import { prunedBelow } from '../queries/heights.ts';
 import { createHistoryQueries } from '../queries/history.ts';
@@ -16,12 +15,15 @@ import { register } from '../register.ts';
 export function registerHistoryRoutes(app: FastifyInstance, { database, queries }: ApiContext): void {
   const history = createHistoryQueries(database);
 
-  const transactions = async (address: string | null, request: CursorRequest) => {
+  const transactions = async (
+    address: string | null,
+    request: CursorRequest & { with_effects?: boolean | undefined },
+  ) => {
     const { items: found, total, ...pruned } = await history.transactions(address, cursorRangeOf(request));
     const page = paginate(request, total);
     const { items: rows, ...next } = cutPage(found, request.per_page);
     return {
-      txs: rows.map((row) => renderIndexed(row, row.fees)),
+      txs: await queries.renderTransactions(rows, request.with_effects),
       total_txs: total,
       ...(address !== null && next),
       ...pruned,

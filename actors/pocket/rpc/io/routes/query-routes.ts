@@ -14,7 +14,7 @@ import { toBech32 } from '../../../chain/encoding/address-text.ts';
 import { upokt } from '../../../chain/transactions/rows/row.ts';
 import { paginate, rangeOf } from '../../core/paging.ts';
 import { parsePlainAddress, parsePlainHash } from '../../core/plain-requests.ts';
-import { renderBlock, renderIndexed, renderTransaction } from '../../core/render.ts';
+import { renderBlock, renderTransaction } from '../../core/render.ts';
 import { repeatIfPruned } from '../../core/repeat-if-pruned.ts';
 import type { ApiContext } from '../context.ts';
 import { JSON_TYPE } from '../error-responses.ts';
@@ -42,16 +42,21 @@ export function registerChainRoutes(app: FastifyInstance, { queries, utility }: 
     const page = paginate(request, total);
     const fees = await queries.fees(height);
     const rows = await queries.blockTransactions(height, { ...rangeOf(request), sort: request.sort });
-    return { transactions: rows.map((row) => renderIndexed(row, fees)), total_txs: total, ...page };
+    const priced = rows.map((row) => ({ ...row, fees }));
+    return { transactions: await queries.renderTransactions(priced, request.with_effects), total_txs: total, ...page };
   });
   register(
     app,
     getTx,
-    async ({ hash }) => {
+    async ({ hash, with_effects }) => {
       const row = await queries.transaction(hash);
-      return renderIndexed(row, await queries.fees(row.height));
+      const fees = await queries.fees(row.height);
+      return (await queries.renderTransactions([{ ...row, fees }], with_effects))[0]!;
     },
-    { parsePlain: parsePlainHash, fromMemory: ({ hash }) => memory.transferJson(hash) },
+    {
+      parsePlain: parsePlainHash,
+      fromMemory: ({ hash, with_effects }) => (with_effects ? null : memory.transferJson(hash)),
+    },
   );
   register(app, listUnconfirmedTxs, async (request) => {
     const { transactions, total } = await utility.ask('pending', { page: request.page, perPage: request.per_page });

@@ -9,12 +9,12 @@ import {
 } from '../../../../api/routes/holders/change-position.ts';
 import type { ParsedRequestOf } from '../../../../api/routes/route.ts';
 import { max, min } from '../../../../chain/encoding/bigint.ts';
-import { after, isEmpty, type Range, startOf } from '../../../core/balance-changes/range.ts';
+import { after, contains, isEmpty, type Range, startOf, through } from '../../../core/balance-changes/range.ts';
 import type { Reply, Serializable } from '../../../core/json.ts';
 import type { Database } from '../../database.ts';
 import { prunedHeight, unknownHeight } from '../heights.ts';
 import { scanChanges } from './scan.ts';
-import { type Bounds, type ChangeSources, changeSources } from './sources.ts';
+import { type Bounds, type ChangeSources, changeSources, FOLDED_ROWS } from './sources.ts';
 
 /** If a filter leaves a page short, one more scan reads this many rows of each source. That bounds a request's work. */
 const SEARCH_ROWS = 2_000;
@@ -53,24 +53,58 @@ export function balanceChangeQueries(database: Pick<Database, 'query'>): Balance
 async function readPage(sources: ChangeSources, request: Request): Promise<Page> {
   const bounds = await sources.bounds(request.from_time_ms, request.to_time_ms);
   const { wanted, stored, ...fields } = resolveRange(request, bounds);
-  const terms = { filter: request, stateFrom: bounds.state_from, reasonsFrom: bounds.reasons_from };
+  const skipsRewards = request.fold_rewards === true && request.reason === undefined;
+  const terms = { filter: request, stateFrom: bounds.state_from, reasonsFrom: bounds.reasons_from, skipsRewards };
   const found: Serializable<BalanceEntry>[] = [];
   let reached = startOf(wanted) + (wanted.isAscending ? -1n : 1n);
+  let scans = 0;
   for (const most of [Math.min(request.per_page + 1, SEARCH_ROWS), SEARCH_ROWS]) {
     const range = after(stored, reached);
     if (isEmpty(range) || found.length >= request.per_page) break;
     const scanned = await scanChanges(sources, { ...terms, range, most });
     found.push(...scanned.entries);
     reached = scanned.reached;
+    scans++;
   }
-  const changes = found.slice(0, request.per_page);
-  if (changes.length < found.length) reached = fromCursor(changes.at(-1)!.cursor);
+  if (found.length > request.per_page) reached = fromCursor(found[request.per_page - 1]!.cursor);
+
+  const passed = through({ ...stored, low: max(stored.low, positionAt(bounds.blocks_from)) }, reached);
+  const hasRewards = skipsRewards && request.type === undefined && request.direction !== 'out' && !isEmpty(passed);
+  const days = hasRewards ? await sources.rewardDays(passed, scans * FOLDED_ROWS, request.address) : [];
+  if (days.length > request.per_page) {
+    days.length = request.per_page;
+    const { first_height, height } = days.at(-1)!;
+    reached = wanted.isAscending ? endOfBlock(BigInt(height)) : positionAt(BigInt(first_height));
+  }
+
+  const listed = through(stored, reached);
+  const changes = found.filter(({ cursor }) => contains(listed, fromCursor(cursor)));
+  const addBalance = await balanceAdder(sources, request, [...changes, ...days]);
   return {
-    changes,
+    changes: changes.map(addBalance),
+    ...(request.fold_rewards && { reward_days: days.map(addBalance) }),
     ...fields,
     ...(!isEmpty(after(wanted, reached)) && { next_cursor: toCursor(reached) }),
     ...(wanted.isAscending && { resume_cursor: toCursor(max(reached, 0n)) }),
   };
+}
+
+interface AtHeight {
+  readonly height: bigint | number;
+}
+
+/** A function that gives each of these rows its `balance`, if the request asks for it. */
+async function balanceAdder(
+  sources: ChangeSources,
+  { address, with_balances }: Request,
+  rows: readonly AtHeight[],
+): Promise<<Row extends AtHeight>(row: Row) => Row> {
+  if (!with_balances || address === undefined || rows.length === 0) return (row) => row;
+  const balances = await sources.balances(
+    address,
+    rows.map(({ height }) => BigInt(height)),
+  );
+  return (row) => ({ ...row, balance: balances.get(BigInt(row.height)) });
 }
 
 /**

@@ -24,6 +24,8 @@ interface Scan {
   /** The height of the opening balances. */
   readonly stateFrom: bigint;
   readonly reasonsFrom: bigint;
+  /** Leaves out the changes with the reason `block_reward`, and reads further instead. */
+  readonly skipsRewards: boolean;
 }
 
 /** All matching changes from the start of a range through the position `reached`, in order. */
@@ -49,7 +51,7 @@ export async function scanChanges(
 /** A source that fills its limit may have more, so `read` ends at its last row. Within `read`, nothing is missing. */
 async function scanBlocks(
   sources: ChangeSources,
-  { range, filter, most, reasonsFrom }: Scan,
+  { range, filter, most, reasonsFrom, skipsRewards }: Scan,
 ): Promise<{ changes: Change[]; transactions: ChangeTransaction[]; read: Range }> {
   let read = range;
   if (isEmpty(read)) return { changes: [], transactions: [], read };
@@ -62,15 +64,17 @@ async function scanBlocks(
   // An account's fees and transfers belong to its transactions, so the rewards before the next one need not be read.
   const isPayments = address !== undefined && (reason === 'fee' || reason === 'transfer');
   const searched = isPayments ? fromTransaction(read, signed[0]) : read;
-  const recorded = isEmpty(searched) ? [] : await sources.recorded(searched, most, address);
-  if (recorded.length === most) read = through(read, recorded.at(-1)!.position);
+  const recorded = isEmpty(searched) ? null : await sources.recorded(searched, most, address, skipsRewards);
+  if (recorded?.cutAt !== undefined) read = through(read, recorded.cutAt);
 
   const early = { ...read, high: min(read.high, positionAt(reasonsFrom) - 1n) };
   const limit = Math.min(most, MAX_UNRECORDED);
   const balances = wants('unrecorded') && !isEmpty(early) ? await sources.balancePositions(early, limit, address) : [];
   if (balances.length === limit) read = through(read, balances.at(-1)!);
 
-  const kept = recorded.filter((change) => contains(read, change.position) && matchesChange(filter, change));
+  const kept = (recorded?.changes ?? []).filter(
+    (change) => contains(read, change.position) && matchesChange(filter, change),
+  );
   const begun = signed.filter((position) => startOfTransaction(read.low) <= position && position <= read.high);
   const transactions = await sources.transactions(read, [...begun, ...kept.map(({ position }) => position)]);
   const unexplained = balances.filter((position) => contains(read, position));

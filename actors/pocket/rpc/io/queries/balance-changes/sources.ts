@@ -1,3 +1,4 @@
+import type { RewardDay } from '../../../../api/routes/holders/balance-changes.ts';
 import { endOfBlock, positionAt, splitPosition } from '../../../../api/routes/holders/change-position.ts';
 import { PAGE_TRANSACTIONS } from '../../../../persistence/protocol.ts';
 import {
@@ -8,12 +9,17 @@ import {
   UNRECORDED_INDEX,
 } from '../../../core/balance-changes/entries.ts';
 import { endOf, type Range, startOf } from '../../../core/balance-changes/range.ts';
+import type { Serializable } from '../../../core/json.ts';
 import type { Database, Sql } from '../../database.ts';
 import { present } from '../heights.ts';
 import { firstRow } from '../rows.ts';
 
 /** The kinds of the packed index. */
 const [TRANSACTIONS, BALANCES] = [0, 1];
+
+/** The recorded changes that one scan reads if it skips rewards. A chain can add one with every block. */
+export const FOLDED_ROWS = 10_000;
+const DAY_MS = 86_400_000;
 
 export interface Bounds {
   readonly state_from: bigint;
@@ -53,6 +59,12 @@ export function changeSources(database: Pick<Database, 'query'>) {
     );
   };
 
+  const scanRecorded = (sql: Sql, range: Range, most: number, address: string | undefined) => {
+    const { height, index, ordinal } = splitPosition(startOf(range));
+    return sql`scan_recorded_changes(${address ?? null}, ${height}, ${index}, ${ordinal - TRANSFER_PARTS},
+      ${splitPosition(endOf(range)).height}, ${range.isAscending}, ${most}, ${BLOCK_INDEX})`;
+  };
+
   return {
     async bounds(fromTimeMs: bigint | undefined, toTimeMs: bigint | undefined): Promise<Bounds> {
       const firstAt = (sql: Sql, timeMs: bigint | undefined) =>
@@ -85,16 +97,60 @@ export function changeSources(database: Pick<Database, 'query'>) {
       return found.map(({ height, slot }) => positionAt(height, UNRECORDED_INDEX, slot));
     },
 
-    async recorded(range: Range, most: number, address: string | undefined): Promise<Change[]> {
-      const { height, index, ordinal } = splitPosition(startOf(range));
+    /** @returns `cutAt`, the last position that was read, if a limit was reached and more may follow */
+    async recorded(
+      range: Range,
+      most: number,
+      address: string | undefined,
+      skipsRewards: boolean,
+    ): Promise<{ changes: Change[]; cutAt: bigint | undefined }> {
+      const scanned = skipsRewards ? FOLDED_ROWS : most;
       const rows = await database.query(
         'recorded_changes',
-        (sql) => sql<(ChangeRow & ReturnType<typeof splitPosition>)[]>`
-        select * from scan_recorded_changes(${address ?? null}, ${height}, ${index}, ${ordinal - TRANSFER_PARTS},
-          ${splitPosition(endOf(range)).height}, ${range.isAscending}, ${most}, ${BLOCK_INDEX})
-        where ${isKept(sql, range)}`,
+        (sql) => sql<(ChangeRow & ReturnType<typeof splitPosition> & { is_last: boolean })[]>`
+        select c.*, ordinality = ${scanned} as is_last from ${scanRecorded(sql, range, scanned, address)} with ordinality c
+        where (not ${skipsRewards} or reason <> 'block_reward' or ordinality = ${scanned}) and ${isKept(sql, range)}
+        order by ordinality limit ${most}`,
       );
-      return rows.map((row) => ({ ...row, position: positionAt(row.height, row.index, row.ordinal + TRANSFER_PARTS) }));
+      const read = rows.map((row) => ({
+        ...row,
+        position: positionAt(row.height, row.index, row.ordinal + TRANSFER_PARTS),
+      }));
+      const last = read.at(-1);
+      return {
+        changes: skipsRewards ? read.filter(({ reason }) => reason !== 'block_reward') : read,
+        cutAt: read.length === most || last?.is_last ? last?.position : undefined,
+      };
+    },
+
+    /** The rewards in a range, by day, in its order. @param most at least the number of its recorded changes */
+    rewardDays(range: Range, most: number, address: string | undefined): Promise<Serializable<RewardDay>[]> {
+      const row = (sql: Sql, position: bigint) => {
+        const { height, index, ordinal } = splitPosition(position);
+        return sql`(${height}::bigint, ${index}::integer, ${ordinal - TRANSFER_PARTS}::integer)`;
+      };
+      return database.query(
+        'reward_days',
+        (sql) => sql<Serializable<RewardDay>[]>`
+        select min(height) as first_height, max(height) as height, max(timestamp_ms) as timestamp_ms,
+          case when min(address collate "C") = max(address collate "C") then min(address collate "C") else '' end as address,
+          count(*)::integer as count, sum(amount)::text as amount
+        from ${scanRecorded(sql, range, most, address)}
+        where reason = 'block_reward' and (height, index, ordinal) between ${row(sql, range.low)} and ${row(sql, range.high)}
+          and ${isKept(sql, range)}
+        group by timestamp_ms / ${DAY_MS}::bigint order by min(height) * ${range.isAscending ? 1 : -1}::bigint`,
+      );
+    },
+
+    /** An account's balance at the end of each of these blocks. */
+    async balances(address: string, heights: readonly bigint[]): Promise<ReadonlyMap<bigint, string>> {
+      const rows = await database.query(
+        'balances_after',
+        (sql) => sql<{ at: bigint; amount: string }[]>`
+        select at, coalesce((select amount from latest_balances_of(${address}, at, 1)), 0)::text as amount
+        from unnest(string_to_array(${[...new Set(heights)].join()}, ',')::bigint[]) at`,
+      );
+      return new Map(rows.map(({ at, amount }) => [at, amount]));
     },
 
     /** The transactions that these positions belong to, each once. */
