@@ -22,7 +22,7 @@ const PREVIEW_ROWS = 8;
 
 /** The first view: the chain's tokens, open votes and recent activity. */
 export function Overview() {
-  const latest = useQuery(listTxs, { per_page: PREVIEW_ROWS }, refreshCount.value);
+  const latest = useQuery(listTxs, { per_page: PREVIEW_ROWS, with_effects: true }, refreshCount.value);
   return (
     <>
       <Title isHidden>Explore</Title>
