@@ -19,13 +19,12 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
     await page.getByRole('heading', { name: 'Batch' }).waitFor();
     const names = await page.locator('.messages strong').allTextContents();
     assert.equal(names.join(), 'Transfer,Transfer,Transfer,Delegation,Undelegation,Referendum vote');
-    await page
-      .getByRole('link', { name: addressToBech32(PAYEE) })
-      .first()
-      .click();
+    await page.locator('.headline', { hasText: /paid 4.25 POKT to 2 accounts, delegated 700 POKT/ }).waitFor();
+    assert.equal(await region(page, 'Steps').getByRole('listitem').count(), names.length);
+    await region(page, 'Steps').locator(linkTo(PAYEE)).first().click();
     await page.getByText('+3.25 POKT').waitFor();
     await page.goto(`${url}#/account/${network.accounts[3]}`);
-    await page.getByText('-4.25 POKT').waitFor();
+    await page.getByText('-704.25 POKT').waitFor();
     const delegation = page.locator('tr', { hasText: /123 POKT.*until block/ });
     await delegation.locator(linkTo(network.node(1).address)).click();
     await page.getByText('1.25 %').waitFor();
@@ -43,9 +42,15 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
 
   await suite.test("a group's payment shows its payer, memo and fee, and the lists label their accounts", async (t) => {
     const page = await open(t, `#/account/${GROUP_PAYEE}`, { locale: 'en-GB' });
-    const paid = region(page, 'Transactions').locator('tbody tr', { hasText: /Memo =Invoice 7.*group.*\+3 POKT/ });
-    await paid.locator(`[data-label="From"] ${linkTo(wallet)}`).waitFor();
-    await paid.locator(`[data-label="To"] ${linkTo(GROUP_PAYEE)}`).waitFor();
+    const paid = region(page, 'Transactions').locator('tbody tr', {
+      hasText: /group.*paid.*Memo =Invoice 7.*\+3 POKT/,
+    });
+    await paid.waitFor();
+    const parties = await paid.locator('.sentence a').evaluateAll((links) => links.map((a) => a.getAttribute('title')));
+    assert.deepEqual(
+      parties,
+      [wallet, GROUP_PAYEE, network.accounts[1]!].map((one) => addressToBech32(one)),
+    );
     const { txs } = await network.query<{ txs: { cost: { total: string } }[] }>(1, '/v1/query/account_txs', {
       address: GROUP_PAYEE,
     });
@@ -126,14 +131,15 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
     for (const [result, { hash, height }] of Object.entries(results)) {
       await page.goto(`${url}#/transaction/${hash}`);
       await page.locator('header .result', { hasText: result }).waitFor();
-      assert.equal(await page.getByText('The transaction failed.').count(), result === 'failed' ? 1 : 0);
+      assert.equal(await page.getByText('paid only the fee').count(), result === 'failed' ? 1 : 0);
       const shown = await page.locator('main time').getAttribute('datetime');
       const tokyo = new Date(shown!).toLocaleTimeString('en-GB', { timeZone: 'Asia/Tokyo' });
       assert.match((await page.locator('main time').textContent())!, new RegExp(`${tokyo} GMT\\+9`));
       for (const view of [`account/${network.accounts[3]}`, `block/${height}`]) {
         await page.goto(`${url}#/${view}`);
         const row = page.locator('tr', { has: page.locator(`a[title="${hash}"]`) });
-        assert.equal(await row.locator('.result').textContent(), result, view);
+        await row.waitFor();
+        assert.deepEqual(await row.locator('.result').allTextContents(), result === 'failed' ? [result] : [], view);
       }
       assert.equal(await page.locator('.properties time').getAttribute('datetime'), shown, 'the time of its block');
     }

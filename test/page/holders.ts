@@ -42,7 +42,9 @@ export async function testHolders(suite: TestContext, { network, url, open }: Si
       .waitFor();
     await region(page, 'Latest transactions').locator('.fee').first().waitFor();
     await page.setViewportSize(PHONE);
-    const edges = await page.$$eval('td.sum', (cells) =>
+    await page.goto(`${url}#/account/${holder}`);
+    await page.locator('.transactions .change').first().waitFor();
+    const edges = await page.$$eval('.transactions td.sum:has(.change)', (cells) =>
       cells.map(({ children: [amount, fee] }) =>
         [amount!.getBoundingClientRect().right, fee!.getBoundingClientRect().left].map(Math.round).join(),
       ),
@@ -65,7 +67,7 @@ export async function testHolders(suite: TestContext, { network, url, open }: Si
     await page.goto(`${url}#/account/${holder}`);
     await page
       .locator('tr', { hasText: 'Delegation' })
-      .locator(`[data-label="To"] ${linkTo(validator)}`)
+      .locator(`.sentence ${linkTo(validator)}`)
       .first()
       .waitFor();
     await runShown(page, 'Withdraw from', { KEY });

@@ -20,6 +20,7 @@ import { testNavigation } from './navigation.ts';
 import { testRelays } from './relays.ts';
 import { testRestarts } from './restarts.ts';
 import { type Site, siteOf } from './site.ts';
+import { testTransactions } from './transactions.ts';
 import { testValidators } from './validators.ts';
 import { testViews } from './views.ts';
 
@@ -34,6 +35,7 @@ const PARTS: Record<string, (suite: TestContext, site: Site, examples: Examples)
   live: testLiveUpdates,
   explorer: testExplorer,
   holders: testHolders,
+  transactions: testTransactions,
   views: (suite, site, examples) => testViews(suite, site, examples, values.short),
   relays: testRelays,
   restarts: testRestarts,

@@ -1,95 +1,89 @@
 import type { CommittedTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
-import { movedBy, stakeRecipientOf } from '../data/message.ts';
-import { UNKNOWN } from '../text/format.ts';
+import { changeOf, feeOf, messageOf, outcomeOf } from '../data/message.ts';
+import { toHref } from '../data/route.ts';
+import { shortenHex } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
+import { Change } from './changes/change-cells.tsx';
+import { Sentence } from './sentence.tsx';
 import { type Column, Table } from './table.tsx';
-import { Address, Amount, formatAmount, Height, Hex, Memo, Time } from './values.tsx';
+import { formatAmount, Height, Memo, Time } from './values.tsx';
 
 interface TransactionsProps {
+  /** Requested `with_effects`. */
   readonly transactions: readonly CommittedTx[];
-  /** The account whose list this is. Amounts that it sent or received get a sign. */
+  /** The account whose list this is. Each row then shows how its balance changed. */
   readonly of?: string;
   /** False for the transactions of a single block. */
   readonly hasHeights?: boolean;
 }
 
-const BLOCK_COLUMNS: readonly Column<CommittedTx>[] = [
-  { name: 'Block', class: 'end', cell: ({ height }) => <Height value={height} /> },
-  { name: 'Age', hasLabel: false, cell: (row) => row.timestamp_ms !== undefined && <Time atMs={row.timestamp_ms} /> },
-];
-
-const COLUMNS: readonly Column<CommittedTx>[] = [
-  { name: 'Transaction', hasLabel: false, cell: ({ tx }) => <Hex value={tx.hash} what="hash" view="transaction" /> },
+const WHAT: readonly Column<CommittedTx>[] = [
   {
-    name: 'Type',
+    name: 'Transaction',
+    cellClass: 'kind',
     hasLabel: false,
-    cell: ({ message_type, tx }) => (
+    cell: ({ message_type, result_code, tx }) => (
       <>
-        {messageName(message_type)}
-        <Memo value={tx.txMsg.memo} />
+        <a href={toHref('transaction', tx.hash)} title={tx.hash}>
+          {messageName(message_type)} <code>{shortenHex(tx.hash)}</code>
+        </a>
+        {result_code !== 0 && <Result code={result_code} />}
       </>
     ),
   },
-  { name: 'Result', hasLabel: false, cell: ({ result_code }) => <Result code={result_code} /> },
   {
-    name: 'From',
-    class: 'wide',
-    cell: (row) => <Address value={row.payees && row.payments ? row.payments[0]!.from : row.signer_addr} />,
+    name: 'What happened',
+    class: 'summary',
+    hasLabel: false,
+    cell: (row) => (
+      <>
+        <Sentence message={messageOf(row)} {...outcomeOf(row)} />
+        <Memo value={row.tx.txMsg.memo} />
+      </>
+    ),
   },
-  { name: 'To', class: 'wide', cell: (row) => <Recipient {...row} /> },
+];
+
+const WHEN: readonly Column<CommittedTx>[] = [
+  { name: 'Block', class: 'wide end', cell: ({ height }) => <Height value={height} /> },
+  {
+    name: 'Age',
+    class: 'age',
+    hasLabel: false,
+    cell: (row) => row.timestamp_ms !== undefined && <Time atMs={row.timestamp_ms} />,
+  },
 ];
 
 export function Transactions({ transactions, of, hasHeights = true }: TransactionsProps) {
-  const columns: Column<CommittedTx>[] = [
-    ...(hasHeights ? BLOCK_COLUMNS : []),
-    ...COLUMNS,
-    {
-      name: 'Amount',
-      class: 'end sum',
-      hasLabel: false,
-      cell: (row) => (
+  const cost: Column<CommittedTx> = {
+    name: of === undefined ? 'Fee' : 'Change',
+    class: 'end sum',
+    hasLabel: false,
+    cell: (row) => {
+      const change = of !== undefined && changeOf(row, of);
+      return (
         <>
-          <Sum transaction={row} of={of} />
-          <Fee {...row} />
+          {change && <Change {...change} />}
+          <small class="fee soft">
+            {row.cost ? 'Fee' : 'Fixed fee'} {formatAmount(feeOf(row))}
+          </small>
         </>
-      ),
+      );
     },
-  ];
-  return <Table rows={transactions} columns={columns} keyOf={({ tx }) => tx.hash} empty="No transactions." />;
+  };
+  return (
+    <div class="transactions">
+      <Table
+        rows={transactions}
+        columns={[...WHAT, ...(hasHeights ? WHEN : []), cost]}
+        keyOf={({ tx }) => tx.hash}
+        empty="No transactions."
+      />
+    </div>
+  );
 }
 
 /** Whether a committed transaction succeeded. */
 export function Result({ code }: { code: number }) {
   return code === 0 ? <span class="tag result up">succeeded</span> : <span class="tag result down">failed</span>;
-}
-
-function Sum({ transaction, of }: { transaction: CommittedTx; of: string | undefined }) {
-  const tokens = movedBy(transaction, of);
-  if (tokens === null) return <span class="soft">{UNKNOWN}</span>;
-  const amount = <Amount value={tokens.amount} denom={tokens.denom} />;
-  if (transaction.result_code !== 0) return <s>{amount}</s>;
-  return (
-    <span class={tokens.sign === '+' ? 'received' : undefined}>
-      {tokens.sign}
-      {amount}
-    </span>
-  );
-}
-
-/** All that the signer paid, or the fixed fee if the node did not record the rest. */
-function Fee({ cost, tx }: CommittedTx) {
-  return (
-    <small class="fee soft">
-      {cost ? 'Fee' : 'Fixed fee'} {formatAmount(cost?.total ?? tx.txMsg.fee.amount)}
-    </small>
-  );
-}
-
-function Recipient(transaction: CommittedTx) {
-  const { recipient_addr, payees = [] } = transaction;
-  return payees.length > 1 ? (
-    `${payees.length} accounts`
-  ) : (
-    <Address value={payees[0] ?? (recipient_addr || stakeRecipientOf(transaction))} />
-  );
 }

@@ -1,9 +1,9 @@
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
 import { getAccount } from '../../actors/pocket/api/routes/holders/accounts.ts';
 import { listAccountTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { hasGroupPrefix } from '../../actors/pocket/api/text/recipient.ts';
-import { ChangeTable, loadChanges } from '../components/changes/change-table.tsx';
+import { ChangeTable, readChanges } from '../components/changes/change-table.tsx';
 import { Commands } from '../components/commands.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { Delegations } from '../components/holders/delegations.tsx';
@@ -21,6 +21,7 @@ import { Loading, QueryResult } from '../components/results/query-result.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, Amount, ChainText, Hex } from '../components/values.tsx';
 import { useLoaded, useQuery } from '../data/api.ts';
+import { followChanges } from '../data/change-rows.ts';
 import { isPayee } from '../data/labels.ts';
 import { networkId, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
@@ -105,11 +106,8 @@ function Contents({ address, page, isValidator }: AccountProps) {
 }
 
 function RecentChanges({ address }: { address: string }) {
-  const query = useLoaded(
-    address,
-    () => loadChanges({ address, allow_pruned: true }, PREVIEW_ROWS),
-    refreshCount.value,
-  );
+  const load = useMemo(() => followChanges(readChanges, address, PREVIEW_ROWS), [address]);
+  const query = useLoaded(address, load, refreshCount.value);
   return (
     <section aria-label="Balance history">
       <header class="title">
@@ -117,14 +115,18 @@ function RecentChanges({ address }: { address: string }) {
         <a href={toHref('balances', address)}>Show all, filter and export</a>
       </header>
       <QueryResult query={query} what="balance changes">
-        {(page) => <ChangeTable page={page} />}
+        {(page) => <ChangeTable page={page} of={address} />}
       </QueryResult>
     </section>
   );
 }
 
 function History({ address, page, isValidator }: AccountProps) {
-  const query = useQuery(listAccountTxs, { address, page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
+  const query = useQuery(
+    listAccountTxs,
+    { address, page, per_page: PER_PAGE, with_effects: true },
+    page === 1 ? refreshCount.value : 0,
+  );
   // A delegation is in its delegator's history only, so "No transactions" would mislead.
   if (isValidator && query.value?.total_txs === 0) return null;
   return (

@@ -1,4 +1,4 @@
-import { ChangeTable, loadChanges } from '../components/changes/change-table.tsx';
+import { ChangeTable, readChanges } from '../components/changes/change-table.tsx';
 import { CsvExport } from '../components/changes/csv-export.tsx';
 import { Filters } from '../components/changes/filters.tsx';
 import { Title } from '../components/frame/title.tsx';
@@ -6,6 +6,7 @@ import { CursorResult } from '../components/results/paged-result.tsx';
 import { Empty, Loading } from '../components/results/query-result.tsx';
 import { Address } from '../components/values.tsx';
 import { useLoaded } from '../data/api.ts';
+import { loadChanges } from '../data/change-rows.ts';
 import { type ChangeRequest, toChangeRequest } from '../data/changes.ts';
 import { blocks } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
@@ -42,14 +43,14 @@ function Matches(route: Route) {
 /** It does not refresh, because a filter can take a long search. */
 function List({ route, request }: { route: Route; request: ChangeRequest }) {
   const { cursor } = route.params;
-  const query = useLoaded(cursor ?? '', () => loadChanges(request, PER_PAGE, cursor));
+  const query = useLoaded(cursor ?? '', () => loadChanges(readChanges, request, PER_PAGE, cursor));
   return (
     <section>
       <div class="end">
         <CsvExport request={request} />
       </div>
       <CursorResult query={query} what="balance changes" route={route}>
-        {(page) => <ChangeTable page={page} hasAccounts={route.id === ''} />}
+        {(page) => <ChangeTable page={page} of={route.id} />}
       </CursorResult>
     </section>
   );

@@ -124,7 +124,7 @@ function Validators({ summary, addresses }: { summary: string; addresses: readon
 }
 
 function Contents({ height, page }: { height: number; page: number }) {
-  const query = useQuery(listBlockTxs, { height, page, per_page: PER_PAGE, sort: 'asc' });
+  const query = useQuery(listBlockTxs, { height, page, per_page: PER_PAGE, sort: 'asc', with_effects: true });
   return (
     <section>
       <h2>Transactions</h2>

@@ -25,7 +25,11 @@ export function Blocks({ page }: Route) {
 }
 
 export function LatestTransactions({ page }: Route) {
-  const query = useQuery(listTxs, { page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
+  const query = useQuery(
+    listTxs,
+    { page, per_page: PER_PAGE, with_effects: true },
+    page === 1 ? refreshCount.value : 0,
+  );
   return (
     <>
       <header class="title">

@@ -1,22 +1,29 @@
 import { type CommittedTx, getTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
+import { TransactionChanges } from '../components/changes/transaction-changes.tsx';
+import { Deadline } from '../components/deadline.tsx';
 import { Field } from '../components/field.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { ParameterChange, SettledHeight } from '../components/governance/parameter.tsx';
 import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
+import { Sentence } from '../components/sentence.tsx';
 import { Result } from '../components/transactions.tsx';
-import { Amount, ChainText, Height, Hex, Time } from '../components/values.tsx';
+import { Amount, ChainText, formatAmount, Height, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
-import { messageOf, tokensOf } from '../data/message.ts';
+import { hasRun, messageOf, outcomeOf, tokensOf } from '../data/message.ts';
 import type { Route } from '../data/route.ts';
 import { formatNumber } from '../text/format.ts';
 import { fieldName, messageName } from '../text/message.ts';
+import { plainMessagesOf } from '../text/sentence/sentence.ts';
+
+/** The types whose sentence, or list of steps, leaves out no field that a reader needs. */
+const SELF_EXPLANATORY = /Message(Send|Stake(Delegate|Undelegate|Redelegate|Withdraw)|ReferendumVote|Batch)$/;
 
 export function Transaction({ id }: Route) {
   // Reloads with every block, so a pending transaction appears once it is committed.
-  const query = useQuery(getTx, { hash: id }, refreshCount.value);
+  const query = useQuery(getTx, { hash: id, with_effects: true }, refreshCount.value);
   return (
     <>
       <header class="title">
@@ -35,12 +42,104 @@ export function Transaction({ id }: Route) {
 }
 
 function Contents({ transaction }: { transaction: CommittedTx }) {
-  const { height, index, timestamp_ms, result_code, error, cost, tx } = transaction;
-  // The messages name the payees.
-  const created = transaction.created?.filter((id) => !id.startsWith('payee-')) ?? [];
-  const { fee, max_fee, memo, nonce, signature, valid_until_height } = tx.txMsg;
+  const { result_code, effects, tx } = transaction;
+  const { nonce, signature, valid_until_height } = tx.txMsg;
   const message = messageOf(transaction);
-  const failed = message.type === 'utility.MessageIbc' ? undefined : /\bmessage (\d+):/i.exec(error)?.[1];
+  const outcome = outcomeOf(transaction);
+  const steps = plainMessagesOf(message);
+  const isExplained = SELF_EXPLANATORY.test(message.type) && (steps.length === 1 || hasRun(transaction));
+  return (
+    <>
+      <div class={result_code === 0 ? 'notice outcome' : 'notice outcome down'}>
+        <p class="headline">
+          <Sentence message={message} {...outcome} />
+        </p>
+        {result_code !== 0 && <Failure {...transaction} />}
+        {effects?.unbondings.map(({ message: index, amount, release_height }) => (
+          <p key={index} class="soft">
+            The unbonding of {formatAmount(amount)} lasts until block <Deadline height={release_height} />.
+          </p>
+        ))}
+      </div>
+      <TransactionChanges changes={effects?.balance_changes} />
+      {steps.length > 1 && hasRun(transaction) && (
+        <section aria-label="Steps">
+          <h2>Steps</h2>
+          <ol class="batch">
+            {steps.map((step, index) => (
+              <li key={index}>
+                <Sentence message={step} tense="done" moved={[outcome.moved?.[index]]} />
+              </li>
+            ))}
+          </ol>
+        </section>
+      )}
+      <Details {...transaction} />
+      <details open={!isExplained}>
+        <summary>Message</summary>
+        <MessageFields {...transaction} />
+      </details>
+      <details>
+        <summary>Signature</summary>
+        <Properties
+          entries={[
+            ['Valid until block', formatNumber(valid_until_height)],
+            ['Nonce', <ChainText key="nonce" value={nonce} />],
+            ['Public key', <Hex key="key" value={signature.public_key} what="public key" isWhole />],
+            ['Signature', <Hex key="signature" value={signature.signature} what="signature" isWhole />],
+          ]}
+        />
+      </details>
+    </>
+  );
+}
+
+function Failure({ message_type, error, result_code }: CommittedTx) {
+  const failed = message_type === 'utility.MessageIbc' ? undefined : /\bmessage (\d+):/i.exec(error)?.[1];
+  return (
+    <>
+      <p>
+        <ChainText value={error} /> (code {result_code})
+      </p>
+      {failed !== undefined && <p>Errors count messages from 0, so this is number {Number(failed) + 1} below.</p>}
+    </>
+  );
+}
+
+function Details({ height, index, timestamp_ms, cost, tx, created = [] }: CommittedTx) {
+  const { fee, max_fee, memo } = tx.txMsg;
+  // The balance changes name the payees.
+  const ids = created.filter((id) => !id.startsWith('payee-'));
+  return (
+    <section>
+      <h2>Details</h2>
+      <Properties
+        entries={[
+          !!memo && ['Memo', <ChainText key="memo" value={memo} />],
+          ['Time', timestamp_ms !== undefined && <Time key="time" atMs={timestamp_ms} isWhole />],
+          [
+            'Block',
+            <span key="block">
+              <Height value={height} />, index {formatNumber(index)}
+            </span>,
+          ],
+          ['Hash', <Hex key="hash" value={tx.hash} what="hash" isWhole />],
+          ids.length > 0 && ['Created', <ChainText key="created" value={ids.join(', ')} />],
+          !!cost && ['Total fee', <Amount key="total" value={cost.total} />],
+          cost?.total !== fee.amount && ['Fixed fee', <Amount key="fee" value={fee.amount} />],
+          !!cost && cost.state_growth !== '0' && ['State growth', <Amount key="growth" value={cost.state_growth} />],
+          !!cost && cost.service_fee !== '0' && ['Service fee', <Amount key="service" value={cost.service_fee} />],
+          !!max_fee && ['Maximum fee', <Amount key="max" value={max_fee.amount} />],
+        ]}
+      />
+    </section>
+  );
+}
+
+/** What the signer asked for. */
+function MessageFields(transaction: CommittedTx) {
+  const message = messageOf(transaction);
+  if (message.type === 'utility.MessageChangeParameter') return <ParameterChange {...message.fields} />;
   const tokens = tokensOf(message);
   // An amount is shown with its unit, but the name of a voucher is shortened there.
   const fields = Object.entries({ ...message.fields, ...tokens }).filter(
@@ -50,53 +149,14 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
       (field !== 'denom' || tokens?.denom !== 'upokt'),
   );
   return (
-    <>
-      {result_code !== 0 && (
-        <div class="notice down">
-          <strong>The transaction failed. Its fee was charged.</strong>
-          <p>
-            <ChainText value={error} /> (code {result_code})
-          </p>
-          {failed !== undefined && <p>Errors count messages from 0, so this is number {Number(failed) + 1} below.</p>}
-        </div>
-      )}
-      {message.type === 'utility.MessageChangeParameter' ? (
-        <ParameterChange {...message.fields} />
-      ) : (
-        <Properties
-          entries={fields.map(([field, value]) => [
-            fieldName(field),
-            <Field key={field} name={field} value={value} denom={tokens?.denom} />,
-          ])}
-        />
-      )}
+    <section>
+      <Properties
+        entries={fields.map(([field, value]) => [
+          fieldName(field),
+          <Field key={field} name={field} value={value} denom={tokens?.denom} />,
+        ])}
+      />
       {message.type === 'utility.MessageIbc' && <IbcMessages messages={message.fields.messages} />}
-      <section>
-        <h2>Details</h2>
-        <Properties
-          entries={[
-            ['Hash', <Hex key="hash" value={tx.hash} what="hash" isWhole />],
-            [
-              'Block',
-              <span key="block">
-                <Height value={height} />, index {formatNumber(index)}
-              </span>,
-            ],
-            ['Time', timestamp_ms !== undefined && <Time key="time" atMs={timestamp_ms} isWhole />],
-            !!memo && ['Memo', <ChainText key="memo" value={memo} />],
-            created.length > 0 && ['Created', <ChainText key="created" value={created.join(', ')} />],
-            !!cost && ['Total fee', <Amount key="total" value={cost.total} />],
-            cost?.total !== fee.amount && ['Fixed fee', <Amount key="fee" value={fee.amount} />],
-            !!cost && cost.state_growth !== '0' && ['State growth', <Amount key="growth" value={cost.state_growth} />],
-            !!cost && cost.service_fee !== '0' && ['Service fee', <Amount key="service" value={cost.service_fee} />],
-            !!max_fee && ['Maximum fee', <Amount key="max" value={max_fee.amount} />],
-            ['Valid until block', formatNumber(valid_until_height)],
-            ['Nonce', <ChainText key="nonce" value={nonce} />],
-            ['Public key', <Hex key="key" value={signature.public_key} what="public key" isWhole />],
-            ['Signature', <Hex key="signature" value={signature.signature} what="signature" isWhole />],
-          ]}
-        />
-      </section>
-    </>
+    </section>
   );
 }

@@ -1,7 +1,7 @@
 import type { TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { formatBasisPoints, formatCount, formatNumber } from '../format.ts';
 import { messageName } from '../message.ts';
-import { address, type Part, type Phrase, phrase, referendum, text, tokens } from './parts.ts';
+import { address, joinPhrases, type Part, type Phrase, phrase, referendum, text, tokens } from './parts.ts';
 
 /** What a message moved, or would move, where its fields do not say so. Amounts are in uPOKT. */
 export interface Moved {
@@ -29,6 +29,9 @@ type Describe<T extends Type> = (fields: FieldsOf<T>, known: Known) => Action;
 /** These carry other messages, whose actions make up their sentences. */
 type Carrier = `utility.Message${'Batch' | `Group${'Propose' | 'Approve' | 'Revoke' | 'Execute'}`}`;
 export type PlainMessage = Exclude<TypedMessageJson, { type: Carrier }>;
+
+/** A batch has up to 64 messages. A sentence counts those beyond this many. */
+const MAX_ACTIONS = 3;
 
 /** This does not compile if a message type has no action. */
 const ACTIONS: { readonly [T in PlainMessage['type']]: Describe<T> } = {
@@ -73,7 +76,10 @@ const ACTIONS: { readonly [T in PlainMessage['type']]: Describe<T> } = {
     const subject = phrase`on ${referendum(id)}${!!validator && phrase` as ${address(validator)}`}`;
     return option === 'abstain' ? ['abstain', subject] : ['vote', phrase`${option} ${subject}`];
   },
-  'utility.MessageReferendumExecute': ({ id }) => ['execute', [referendum(id)]],
+  'utility.MessageReferendumExecute': ({ id, messages }) => {
+    const actions = messages.map((one) => actionOf(unnest(one) as PlainMessage, {}));
+    return ['execute', phrase`${referendum(id)}${actions.length > 0 && phrase` to ${inBaseForm(abridge(actions))}`}`];
+  },
 
   'utility.MessageChangeParameter': ({ parameter_name: name, parameter_value: value }) => [
     'set',
@@ -140,6 +146,20 @@ const ACTIONS: { readonly [T in PlainMessage['type']]: Describe<T> } = {
 export function actionOf({ type, fields }: PlainMessage, known: Known): Action {
   const describe = ACTIONS[type] as Describe<Type> | undefined;
   return describe?.(fields, known) ?? ['send', phrase`a message of the type “${text(messageName(type))}”`];
+}
+
+export function abridge(actions: Action[]): Action[] {
+  if (actions.length <= MAX_ACTIONS) return actions;
+  const more = formatCount(actions.length - MAX_ACTIONS + 1, 'more step');
+  return [...actions.slice(0, MAX_ACTIONS - 1), ['perform', [more]]];
+}
+
+export function inBaseForm(actions: readonly Action[]): Phrase {
+  return joinPhrases(actions.map(([verb, rest]) => phrase`${verb} ${rest}`));
+}
+
+export function unnest({ message_type, message }: { message_type: string; message: object }): TypedMessageJson {
+  return { type: message_type, fields: message } as TypedMessageJson;
 }
 
 /** The number in a receipt's ID, such as 3 in `proposal-3`. */

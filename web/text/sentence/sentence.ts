@@ -1,7 +1,16 @@
 import type { TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import { formatCount } from '../format.ts';
-import { type Action, accounts, actionOf, createdId, type Moved, type PlainMessage } from './actions.ts';
-import { address, joinPhrases, type Phrase, phrase, tokens } from './parts.ts';
+import {
+  type Action,
+  abridge,
+  accounts,
+  actionOf,
+  createdId,
+  inBaseForm,
+  type Moved,
+  type PlainMessage,
+  unnest,
+} from './actions.ts';
+import { address, type Phrase, phrase, tokens } from './parts.ts';
 
 export type { Moved };
 
@@ -16,9 +25,6 @@ export interface Outcome {
   /** The uPOKT that a failed transaction cost. */
   readonly fee?: string | undefined;
 }
-
-/** A batch has up to 64 messages. Its sentence counts those beyond this many. */
-const MAX_ACTIONS = 3;
 
 /** Other verbs take -ed. */
 const PAST: Readonly<Record<string, string>> = {
@@ -58,10 +64,6 @@ function isMemberMessage(message: TypedMessageJson): message is MemberMessage {
   return 'message_type' in message.fields;
 }
 
-function unnest({ message_type, message }: { message_type: string; message: object }): TypedMessageJson {
-  return { type: message_type, fields: message } as TypedMessageJson;
-}
-
 function clauseOf(message: TypedMessageJson, outcome: Outcome): [subject: string, actions: Action[]] {
   if (isMemberMessage(message)) return memberClause(message, outcome);
   const { signer, from_addr, address: offender } = message.fields as Partial<Record<string, string>>;
@@ -98,13 +100,7 @@ function actionsOf(message: TypedMessageJson, { moved, created }: Outcome): Acti
     const amount = String(sends.reduce((sum, { fields }) => sum + BigInt(fields.amount), 0n));
     return [['pay', phrase`${tokens({ amount })} to ${accounts(sends.map(({ fields }) => fields.to_addr))}`]];
   });
-  if (actions.length <= MAX_ACTIONS) return actions;
-  const more = formatCount(actions.length - MAX_ACTIONS + 1, 'more step');
-  return [...actions.slice(0, MAX_ACTIONS - 1), ['perform', [more]]];
-}
-
-function inBaseForm(actions: readonly Action[]): Phrase {
-  return joinPhrases(actions.map(([verb, rest]) => phrase`${verb} ${rest}`));
+  return abridge(actions);
 }
 
 function inPast(actions: readonly Action[]): Phrase {
