@@ -1,8 +1,8 @@
 import { Command as BaseCommand, type ErrorOptions } from 'commander';
 
-const SPLIT_AMOUNT = /(?:^| )(?:(\d+(?:\.\d+)?) )?(u?pokt)(?: |$)/i;
+const SPLIT_AMOUNT = /(?:^| )(?:(\d[\d,]*(?:\.\d+)?) )?(u?pokt)(?: |$)/i;
 /** The token's name is not known yet, so any last word after a number may be it. */
-const SPLIT_LAST_AMOUNT = / (\d+(?:\.\d+)?) ([a-z]{3,9})$/i;
+const SPLIT_LAST_AMOUNT = / (\d[\d,]*(?:\.\d+)?) ([a-z]{3,9})$/i;
 
 /** A command with the options and help sections that most commands share. */
 export class Command extends BaseCommand {

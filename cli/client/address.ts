@@ -1,3 +1,4 @@
+import { refuseShortened } from '../../actors/pocket/api/text/recipient.ts';
 import {
   DEFAULT_ADDRESS_PREFIX,
   HEX_ADDRESS,
@@ -32,6 +33,7 @@ export async function withoutName(text: string, flags: TargetFlags): Promise<str
 /** As `withoutName`, where the text can only be a name or an address. @throws ADDRESS_INVALID for an unknown name */
 export async function addressText(text: string, flags: TargetFlags): Promise<string> {
   const address = await withoutName(text, flags);
+  refuseShortened(address);
   if (address.length >= SHORTEST_ADDRESS) return address;
   const problem = `an address is 40 hex digits, or Bech32, or a key's name, and there is no key "${text}"`;
   throw new CodedError('ADDRESS_INVALID', `${problem}. ${unknownKeyFix(text)}`, { value: text, length: text.length });

@@ -1,5 +1,6 @@
 import { Option } from 'commander';
 import { parseTokens } from '../../actors/pocket/api/text/amounts.ts';
+import { isAmbiguous, readNumeral } from '../../actors/pocket/api/text/numerals.ts';
 import { TOKEN_NAME, TOKEN_NAME_FIX } from '../../actors/pocket/chain/encoding/token-name.ts';
 import { NATIVE_DENOM } from '../../actors/pocket/chain/ibc/packet.ts';
 import { CodedError } from '../../runtime/errors.ts';
@@ -9,8 +10,11 @@ export const AMOUNT_FORMS = 'such as 1.5pokt or 1000upokt; a bare number is uPOK
 
 /** An amount of any token. The chain does not know a voucher's decimals, so it has no unit. @throws AMOUNT_INVALID */
 export function parseAmountOf(text: string, denom: string = NATIVE_DENOM): bigint {
-  if (denom === NATIVE_DENOM || /^\d+$/.test(text)) return parseTokens(text);
-  throw new CodedError('AMOUNT_INVALID', `an amount of ${denom} is a whole number of its smallest unit, such as 1000`);
+  if (denom === NATIVE_DENOM) return parseTokens(text);
+  const readings = readNumeral(text);
+  if (readings[0]?.fraction === '' && !isAmbiguous(readings)) return parseTokens(readings[0].whole);
+  const rule = `an amount of ${denom} is a whole number of its smallest unit, such as 1000`;
+  throw new CodedError('AMOUNT_INVALID', isAmbiguous(readings) ? `"${text}" is ambiguous: ${rule}` : rule);
 }
 
 /** @throws AMOUNT_INVALID */

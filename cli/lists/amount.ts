@@ -1,4 +1,5 @@
 import { decimalsOfUnit, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { isAmbiguous, readNumeral } from '../../actors/pocket/api/text/numerals.ts';
 import { MAX_AMOUNT } from '../../actors/pocket/chain/encoding/amounts.ts';
 import { CodedError } from '../../runtime/errors.ts';
 
@@ -7,11 +8,7 @@ export type Unit = 'upokt' | 'pokt';
 export type DecimalMark = 'point' | 'comma';
 
 const DECIMALS = { upokt: 0, pokt: 6 } as const;
-/** The whole part, which may have one kind of separator between thousands, and the fraction. */
-const NOTATIONS = {
-  point: /^(?<whole>\d{1,40}|[1-9]\d{0,2}([,'’\s])\d{3}(?:\2\d{3}){0,12})(?:\.(?<fraction>\d{1,40}))?$/,
-  comma: /^(?<whole>\d{1,40}|[1-9]\d{0,2}([.'’\s])\d{3}(?:\2\d{3}){0,12})(?:,(?<fraction>\d{1,40}))?$/,
-} as const;
+const MARKS = { point: '.', comma: ',' } as const;
 
 /** A spreadsheet writes a long number like this, and drops its last digits. */
 export const SCIENTIFIC = /^\d(?:[.,]\d+)?E[+-]\d+$/i;
@@ -47,16 +44,15 @@ export function parseCellAmount(cell: string, columnUnit: Unit, mark?: DecimalMa
     new CodedError('AMOUNT_INVALID', `the amount "${cell.slice(0, 60)}" ${withTokenName(reason)}`);
   if (SCIENTIFIC.test(text)) throw invalid('may have lost digits. Format the column as text, and enter it again');
   if (/\d/.test(text) && UNIT.test(text)) throw invalid('has another unit than POKT or uPOKT');
-  const notations = mark === undefined ? Object.values(NOTATIONS) : [NOTATIONS[mark]];
-  const [reading, other] = notations.map((notation) => notation.exec(text)?.groups).filter(Boolean);
+  const readings = readNumeral(text).filter((one) => mark === undefined || one.mark === MARKS[mark]);
+  const [reading] = readings;
   if (reading === undefined) throw invalid(`is not a positive number${mark ? ` with a decimal ${mark}` : ''}`);
-  if (other && other.whole !== reading.whole)
-    throw invalid('is ambiguous. Pass --decimal-mark point or --decimal-mark comma');
-  const fraction = (reading.fraction ?? '').replace(/0+$/, '');
+  if (isAmbiguous(readings)) throw invalid('is ambiguous. Pass --decimal-mark point or --decimal-mark comma');
+  const fraction = reading.fraction.replace(/0+$/, '');
   if (fraction.length > DECIMALS[unit]) {
     throw invalid(`has a fraction of a uPOKT${unit === 'upokt' ? '. For POKT, name the column "amount (POKT)"' : ''}`);
   }
-  const amount = BigInt(reading.whole!.replace(/\D/g, '') + fraction.padEnd(DECIMALS[unit], '0'));
+  const amount = BigInt(reading.whole + fraction.padEnd(DECIMALS[unit], '0'));
   if (amount === 0n || amount > MAX_AMOUNT) throw invalid(amount === 0n ? 'is zero. Remove the row' : 'is too large');
   return amount;
 }

@@ -3,7 +3,7 @@ import { replaceInvisible } from '../../runtime/logging/printable.ts';
 /** Formats numbers and times for display. Digits follow the user's locale, and units are in the page's language. */
 
 const whole = new Intl.NumberFormat();
-const exact = new Intl.NumberFormat(undefined, { maximumFractionDigits: 6 });
+const exact = amountFormatOf();
 const significant = new Intl.NumberFormat(undefined, { maximumSignificantDigits: 3 });
 const fixed = [0, 1, 2, 3].map(
   (digits) => new Intl.NumberFormat(undefined, { minimumFractionDigits: digits, maximumFractionDigits: digits }),
@@ -56,10 +56,19 @@ export function formatUptime(share: number): string {
 
 /** Formats a uPOKT amount of any size as POKT, without rounding. */
 export function formatPokt(upokt: string | number | bigint): string {
+  return formatPoktWith(exact, upokt);
+}
+
+/** How a locale writes amounts. @param locale default: the user's */
+export function amountFormatOf(locale?: string): Intl.NumberFormat {
+  return new Intl.NumberFormat(locale, { maximumFractionDigits: 6 });
+}
+
+export function formatPoktWith(format: Intl.NumberFormat, upokt: string | number | bigint): string {
   const amount = BigInt(upokt);
   const [size, sign] = amount < 0n ? [-amount, '-'] : [amount, ''];
   const parts = `${sign}${size / 1_000_000n}.${(size % 1_000_000n).toString().padStart(6, '0')}`;
-  return exact.format(parts as `${number}`);
+  return format.format(parts as `${number}`);
 }
 
 const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];

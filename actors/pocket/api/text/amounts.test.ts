@@ -6,7 +6,8 @@ import { formatTokens, parseTokens, setTokenName, toPokt, withTokenName } from '
 test('an amount of any size keeps every digit in each notation', () => {
   for (let amount = MAX_AMOUNT; amount > 0n; amount /= 7n) {
     const texts = [`${amount}`, `${amount}upokt`, `${amount} µPOKT`, `${toPokt(amount)}pokt`];
-    for (const text of [...texts, formatTokens(amount).replaceAll(',', '')]) assert.equal(parseTokens(text), amount);
+    for (const text of [...texts, formatTokens(amount).replace(/^(\d+),(?=\d+ )/, '$1')])
+      assert.equal(parseTokens(text), amount);
   }
   assert.equal(parseTokens('1.50000000Pokt'), 1_500_000n);
   const shown = [0n, -1n, 15_000_123_400n].map(formatTokens);
@@ -14,7 +15,8 @@ test('an amount of any size keeps every digit in each notation', () => {
 });
 
 test('an amount that would need a guess or rounding is refused', () => {
-  const texts = '1.5 1.0 1,5pokt 1,000pokt 1.000upokt 0.0000001pokt -1 +1 1e6 0x10 01 1.pokt pokt 1mpokt all ١';
+  const texts =
+    '1.5 1.0 1,5pokt 1,500pokt 1,000 1,00,0pokt 01,000pokt 1.000upokt 0.0000001pokt -1 +1 1e6 0x10 01 1.pokt pokt 1mpokt all ١';
   for (const text of [...texts.split(' '), '', '1\n', `${MAX_AMOUNT + 1n}`, `${MAX_AMOUNT}pokt`])
     assert.throws(() => parseTokens(text), { code: 'AMOUNT_INVALID' }, text);
 });

@@ -75,11 +75,19 @@ const PUBLISHED_KEYS = new Set([
  * @throws ADDRESS_INVALID, also for the forms that only other chains have
  */
 export function readRecipient(text: string, prefix: string): Recipient {
+  refuseShortened(text);
   refuseForeignForm(text, prefix);
   const address = normalizeAddress(text, prefix);
   const hasChecksum = looksLikeBech32(text);
   const kind = kindOf(address) ?? (!hasChecksum && isEthereumForm(text) ? 'ethereum' : null);
   return { address, hasChecksum, problem: kind && problemOf(kind) };
+}
+
+/** Lists leave out the middle of an address. @throws ADDRESS_INVALID */
+export function refuseShortened(text: string): void {
+  if (!text.includes('…')) return;
+  const message = 'the address is shortened, and so is ambiguous. Copy the whole address with the icon beside it';
+  throw new CodedError('ADDRESS_INVALID', message, { length: text.length });
 }
 
 export function withNetworkProblem(recipient: Recipient, known: KnownAddresses): Recipient {

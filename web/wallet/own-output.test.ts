@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { test } from 'node:test';
+import { formatTokens, parseTokens, setTokenName, tokenName, toPokt } from '../../actors/pocket/api/text/amounts.ts';
+import { readRecipient } from '../../actors/pocket/api/text/recipient.ts';
+import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
+import { MAX_AMOUNT } from '../../actors/pocket/chain/encoding/amounts.ts';
+import { parseAmountOf } from '../../cli/client/amount.ts';
+import { formatBothUnits, parseCellAmount } from '../../cli/lists/amount.ts';
+import { resolveSearch } from '../data/route.ts';
+import { amountFormatOf, formatPoktWith, shortenBech32 } from '../text/format.ts';
+import { parseAmountField } from './amount.ts';
+
+/** The product accepts its own output: each reader returns what was printed, or refuses it as ambiguous. */
+
+/** They differ in their decimal marks, separators, sizes of groups, and digits. */
+const LOCALES =
+  `en-US en-GB en-IN en-ZA de-DE de-AT de-CH fr-FR fr-CH fr-CA es-ES es-MX it-IT pt-BR pt-PT nl-NL sv-SE pl-PL
+  ru-RU tr-TR he-IL ar-EG ar-MA fa-IR ur-IN hi-IN mr-IN bn-BD ne-NP my-MM th-TH-u-nu-thai ja-JP zh-CN id-ID`.split(
+    /\s+/,
+  );
+const SAMPLES = 60;
+const VOUCHER = `ibc/${'A'.repeat(64)}`;
+
+const digestOf = (seed: unknown): string => createHash('sha256').update(String(seed)).digest('hex');
+
+/** Of every length and number of decimals, and those that look like both thousands and decimals. */
+const AMOUNTS = [
+  ...[1n, MAX_AMOUNT, 1_000_000n, 1_125_000n, 125_000n, 1_000_000_000n, 1_500_000_000n, 54_321_000_000n],
+  ...Array.from({ length: SAMPLES }, (_, seed) => {
+    const digits = (BigInt(`0x${digestOf(seed)}`) % 10n ** BigInt(1 + (seed % 11))) + 1n;
+    return digits * 10n ** BigInt(seed % 7);
+  }),
+];
+
+/** Only a number with one mark before three digits has two meanings. */
+function assertReads(read: (text: string) => bigint, text: string, amount: bigint, where: string): void {
+  try {
+    assert.equal(read(text), amount);
+  } catch (error) {
+    const mayRefuse = /^\p{Nd}{1,3}[.,]\p{Nd}{3}(?: |$)/u.test(text) && /ambiguous/.test((error as Error).message);
+    assert.ok(mayRefuse, `${where} reads "${text}", which is ${amount}: ${error}`);
+  }
+}
+
+function printedByCommands(amount: bigint): string[] {
+  const bothUnits = formatBothUnits(amount).split(/ \(|\)/, 2);
+  return [formatTokens(amount), `${toPokt(amount)} ${tokenName()}`, ...bothUnits];
+}
+
+for (const token of ['POKT', 'USDX']) {
+  test(`every amount of ${token} that is printed is read again, in every locale`, (t) => {
+    setTokenName(token);
+    t.after(() => setTokenName(undefined));
+    const cell = (text: string) => parseCellAmount(text, 'pokt');
+    for (const locale of LOCALES) {
+      const format = amountFormatOf(locale);
+      const field = (text: string) => parseAmountField(text, format);
+      for (const amount of AMOUNTS) {
+        const number = formatPoktWith(format, amount);
+        const [shown, copied] = [`${number} ${token}`, `${amount}u${token.toLowerCase()}`];
+        assert.equal(field(number), amount, `"${number}" in ${locale}`);
+        if (locale === 'en-US') assert.equal(field(shown), amount, shown);
+        for (const text of [shown, copied, ...printedByCommands(amount)])
+          assertReads(field, text, amount, `a field in ${locale}`);
+        assertReads(cell, shown, amount, 'a list');
+        // Scripts rely on a point being a decimal point. The command warns of it.
+        const hasThousandsPoint = /^\d{1,3}\.\d{3}$/.test(number) && amount % 1_000_000n === 0n;
+        if (!hasThousandsPoint) assertReads(parseTokens, shown, amount, 'an option');
+        assertReads((text) => parseAmountOf(text, VOUCHER), format.format(amount), amount, "a voucher's option");
+      }
+    }
+    for (const amount of AMOUNTS) {
+      for (const text of printedByCommands(amount)) {
+        assertReads(parseTokens, text, amount, 'an option');
+        assertReads(cell, text, amount, 'a list');
+      }
+    }
+  });
+}
+
+test('every address that is printed is read again, unless it is shortened', () => {
+  for (let seed = 0; seed < SAMPLES; seed++) {
+    const [hex, prefix] = [digestOf(seed).slice(0, 40), ['poto', 'ab', 'abcdefghijklmnop'][seed % 3]!];
+    const bech32 = toBech32(hex, prefix);
+    for (const text of [hex, bech32]) {
+      const { address, problem } = readRecipient(text, prefix);
+      assert.deepEqual([address, problem], [hex, null]);
+      assert.equal(resolveSearch(text), `#/account/${text}`);
+    }
+    assert.throws(() => readRecipient(shortenBech32(bech32), prefix), /ambiguous/);
+  }
+});
