@@ -9,7 +9,7 @@ import { RecentChain } from '../../sdk/client/transactions/recent-chain.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { note } from '../terminal/terminal.ts';
 import { formatCost, warnOfExecution } from './receipt.ts';
-import { noteWithDates } from './text/dates.ts';
+import { explain } from './text/explain.ts';
 import { unlessUnavailable } from './text/optional.ts';
 
 /** A command also works without a forecast, so it does not wait long for a busy node. */
@@ -60,7 +60,7 @@ export function wouldFail(forecast: DryRunResult | null): boolean {
 export async function warnOfFailure(client: NodeClient, forecast: DryRunResult | null): Promise<void> {
   if (forecast === null) note('warning: the node gave no forecast. If the transaction fails, it still pays its fee');
   else if (wouldFail(forecast))
-    await noteWithDates(client, `warning: on the latest state it would fail, and pay its fee (${forecast.error})`);
+    note(await explain(client, `warning: on the latest state it would fail, and pay its fee (${forecast.error})`));
   else warnOfExecution(forecast);
 }
 

@@ -13,6 +13,7 @@ import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { note } from '../terminal/terminal.ts';
 import { readPosition } from './position.ts';
 import { stakeHoldingOf } from './takeover.ts';
+import { readAddressFormat } from './text/display.ts';
 
 /**
  * Warns of stake for a validator that is absent or would hold a third, and of leaving while others are absent. Nodes
@@ -27,11 +28,12 @@ export async function warnOfPowerChanges(client: NodeClient, message: Message): 
   const after = new Map(before);
   for (const one of messages) await applyChange(client, one, validators, after);
   const gaining = [...after].filter(([address, stake]) => stake > (before.get(address) ?? 0n));
+  const format = await readAddressFormat(client);
   for (const { address, missedBlocks } of active) {
     if (missedBlocks < EPOCH_ABSENT_AFTER_BLOCKS || !after.has(address)) continue;
     if (after.size < before.size || after.get(address)! > before.get(address)!)
       note(
-        `warning: validator ${address} has missed the last ${missedBlocks} blocks, and would get a larger share of the stake`,
+        `warning: validator ${format(address)} has missed the last ${missedBlocks} blocks, and would get a larger share of the stake`,
       );
   }
   if ((await RecentChain.of(client).params()).get(VOTE_WEIGHT) !== 'stake') return;
@@ -39,7 +41,7 @@ export async function warnOfPowerChanges(client: NodeClient, message: Message): 
   for (const [address, stake] of gaining) {
     if (3n * stake >= total)
       note(
-        `warning: validator ${address} would have ${(100n * stake) / total}% of the votes. The chain halts whenever it is down`,
+        `warning: validator ${format(address)} would have ${(100n * stake) / total}% of the votes. The chain halts whenever it is down`,
       );
   }
 }

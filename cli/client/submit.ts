@@ -1,7 +1,8 @@
 import { Option } from 'commander';
 import { offlineLifetime, VALID_BLOCKS } from '../../actors/pocket/api/client/lifetime.ts';
 import type { DryRunResult } from '../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { tokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { formatTokens, tokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { explainLedgerError } from '../../actors/pocket/api/text/ledger-errors.ts';
 import { DEFAULT_TOKEN } from '../../actors/pocket/chain/encoding/token-name.ts';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import { paidRecipientsOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
@@ -40,8 +41,10 @@ import { type CommonFlags, resolveNode, type SelectedNode, withNode } from './re
 import { findSender, type Sender, signerOf } from './sender.ts';
 import { refuseFailure } from './sending/failure.ts';
 import { suggestOwningGroup } from './sending/owning-group.ts';
+import { warnOfStranding } from './sending/stranding.ts';
 import { slashWarning } from './slash-warning.ts';
-import { noteWithDates, withDates } from './text/dates.ts';
+import { noteWithDates } from './text/dates.ts';
+import { explain } from './text/explain.ts';
 import { unlessUnavailable } from './text/optional.ts';
 
 /** The home's node may have just been started. Time allowed for its first response on a busy machine. */
@@ -119,7 +122,7 @@ const CONNECTIONS = 64;
 export interface Made extends Subject {
   readonly message: Message;
   /** Runs once the cost is shown, and throws if the transaction must not be signed. */
-  review?(forecast: DryRunResult | null): void | Promise<void>;
+  review?(): void | Promise<void>;
   /** Advice to print if the transaction is refused or fails. */
   explainRefusal?(): Promise<string | null>;
 }
@@ -150,8 +153,7 @@ export async function submitMessage(
     const draft = await prepareTransaction(client, message, prepareOptionsOf(flags), chain);
     // A proposal has its effect later, or never.
     const describeEffect = group === null ? made.describeEffect : undefined;
-    if (flags.dryRun)
-      return printDryRun(client, await requestDryRun(client, draft), { shown, describeEffect }, flags.json);
+    if (flags.dryRun) return showDryRun(client, draft, { shown, describeEffect }, flags.json);
     const { fee, forecast } = await reviewDraft(client, draft, made, flags);
     // The lifetime begins after the confirmation. The maximum fee stays as it was shown.
     const terms = { ...prepareOptionsOf(flags), maxFee: draft.maxFee ?? null };
@@ -173,9 +175,10 @@ async function reviewDraft(
   const forecast = flags.generateOnly ? first : await explained(refuseFailure(client, draft, first, flags), made);
   await showCost(client, draft, { fee, forecast }, flags.generateOnly === true || flags.yes === false);
   await warnOfFailure(client, forecast);
+  await warnOfStranding(client, draft.message, forecast);
   const activation = activationHeightOf(draft.message);
   if (activation !== 0n) await noteWithDates(client, `it takes effect at height ${activation}`);
-  await made.review?.(forecast);
+  await made.review?.();
   return { fee, forecast };
 }
 
@@ -229,6 +232,7 @@ export async function submitSigned(transaction: SignedTransaction, flags: Broadc
     const forecast = await refuseFailure(client, transaction, first, flags);
     await showCost(client, transaction, { fee, forecast }, false);
     await warnOfFailure(client, forecast);
+    await warnOfStranding(client, transaction.message, forecast);
     await broadcast(client, transaction, { shown: {}, fee, forecast, isNew: false }, flags);
   });
 }
@@ -237,8 +241,19 @@ export async function submitSigned(transaction: SignedTransaction, flags: Broadc
 export async function dryRunFile(transaction: UnsignedTransaction, flags: BroadcastFlags): Promise<void> {
   await withReadyNode(resolveNode(flags), flags, async (client) => {
     note(await forecastParams(client, [transaction.message]));
-    await printDryRun(client, await requestDryRun(client, transaction), { shown: {} }, flags.json);
+    await showDryRun(client, transaction, { shown: {} }, flags.json);
   });
+}
+
+async function showDryRun(
+  client: NodeClient,
+  transaction: UnsignedTransaction,
+  subject: Subject,
+  json: boolean,
+): Promise<void> {
+  const result = await requestDryRun(client, transaction);
+  await printDryRun(client, result, subject, json);
+  await warnOfStranding(client, transaction.message, result);
 }
 
 /** Prints a transaction file: indented for people, or on one line with --json. */
@@ -285,14 +300,14 @@ async function whenReady(
     await requireSameToken(client);
     await use(client);
   } catch (error) {
-    throw await withDatesInError(client, withCommandAdvice(error, wait));
+    throw await explainError(client, withCommandAdvice(error, wait));
   }
 }
 
-/** A node that has failed or stalled cannot tell a date, and an error of IBC may name another chain's height. */
-async function withDatesInError(client: NodeClient, error: unknown): Promise<unknown> {
+/** A node that has failed or stalled cannot tell a date, and an error of IBC may be about another chain. */
+async function explainError(client: NodeClient, error: unknown): Promise<unknown> {
   if (!(error instanceof CodedError) || /^NODE_|^CHAIN_|IBC_/.test(`${error.code} ${error.message}`)) return error;
-  return new CodedError(error.code, await withDates(client, error.message), error.data);
+  return new CodedError(error.code, await explain(client, error.message), error.data);
 }
 
 /** Replaces the library's advice with commands and options. */
@@ -327,7 +342,7 @@ async function broadcast(
 ): Promise<void> {
   try {
     const onMaxFeeExceeded = (reason: string): void => {
-      note(reason);
+      note(explainLedgerError(reason, { amount: formatTokens, address: String }));
       void noteWithDates(client, `It may still be committed up to height ${transaction.validUntilHeight}. Waiting …`);
     };
     const committed = wait ? await commitTransaction(client, transaction, { onMaxFeeExceeded }, isNew) : null;

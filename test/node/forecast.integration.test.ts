@@ -133,6 +133,11 @@ test('a delegator is told what would keep it from leaving, and pays for no amoun
   assert.match(await run(`stake undelegate ${position} ${5n * POKT} --wait`, 1), /nothing was sent.*EXCEEDED/);
   assert.match(await run(`stake undelegate ${position} ${4n * POKT + 1n} --wait`), /all of it is taken/);
   assert.match(await run(`stake delegate ${position} ${balance - 20_000n} --wait`), /this leaves 0 POKT/);
+  await run('account send alice bob 1pokt --wait');
+  const list = `${save('all.csv', 'to,amount\nalice,0.98pokt')} --journal ${layout.home}/payments`;
+  for (const payment of ['send bob alice all', `send-many bob ${list}`])
+    assert.match(await run(`account ${payment} --dry-run`), /this leaves 0(\.01)? POKT, and the fees to undelegate/);
+  assert.doesNotMatch(await run('account send bob alice 0.5pokt --dry-run'), /this leaves/);
 });
 
 test('status and an export say what control of the network costs, which an allow list does not change', async () => {
@@ -188,9 +193,13 @@ test('a mistaken amount gets its cause in POKT, and its fix', async () => {
   assert.match(await run('account send alice bob 7 POKT', 2), /too many arguments.* 7pokt/);
   assert.match(
     await run('stake delegate alice validator 1000 --wait', 1),
-    /0\.001 POKT, but minimum_delegation is 1 POKT.*bare number.*--allow-failure/,
+    /minimum delegation is 1 POKT.* only 0\.001 POKT.*bare number.*--allow-failure/,
   );
   assert.match(await run('stake undelegate alice validator 900pokt --wait', 1), /worth only [\d.]+ POKT.*`all`/);
+  const { value: held } = await client.delegations({ delegator: ALICE.hex, validator: B.hex }).next();
+  const nearlyAll = `stake undelegate alice ${B.hex} ${held!.value - 53n} --dry-run`;
+  assert.match(await run(nearlyAll, 1), /would remain, below the minimum of 1 POKT\n.*add --yes/);
+  assert.match(await run(`${nearlyAll} --yes --field amount`), /^all$/m);
 });
 
 test('a script is only warned of a failure that a vote or a pending transaction can remove', async () => {

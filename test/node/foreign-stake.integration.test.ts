@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { chmodSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { genesisText, stakedEntry, type TestKey, testKeys } from '../../actors/pocket/utility/testing/fixtures.ts';
@@ -53,7 +54,10 @@ test('the log, status and the staking commands tell an operator that an outsider
 
   const flags = ['--home', layout.home, '--wait'];
   const late = await potoroo('validator', 'stake', operator.path, `${STAKE}`, '127.0.0.1:1', ...flags);
-  assert.match(late.stderr, new RegExp(`ACTOR_EXISTS: .* output address ${OUTSIDER.hex}.*validator unstake`));
+  assert.match(
+    late.stderr,
+    new RegExp(`ACTOR_EXISTS: .* output address ${toBech32(OUTSIDER.hex, 'poto')}.*validator unstake`),
+  );
   assert.deepEqual([late.code, late.stdout], [1, ''], 'nothing is sent');
 
   const terms = [`${STAKE + 1n}`, '0001', 'http://127.0.0.1:1', ...flags];

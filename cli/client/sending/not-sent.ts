@@ -1,17 +1,15 @@
 import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { formatTokens, withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
+import { withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 
-/** The chain's errors count in uPOKT, and two of them leave out the unit. */
-const AMOUNT = /\b(\d+) u[A-Z]{3,8}\b|(?<=minimum_delegation is )\d+|\b\d+(?= and one share)/g;
 const FIXES: readonly (readonly [RegExp, string])[] = [
-  [/^DELEGATION_EXCEEDED:/, 'To take everything, give `all` as the amount'],
+  [/^DELEGATION_EXCEEDED:|must remain delegated/, 'To take everything, give `all` as the amount'],
   [/minimum_delegation is/, 'A bare number is uPOKT. For POKT, add the unit, as in 5pokt'],
 ];
 
-/** Gives the cause in POKT, then its fix, and only then the option that overrides the refusal. */
+/** Gives the cause, then its fix, and only then the option that overrides the refusal. */
 export function notSentError({ result_code: code, error }: DryRunResult): CodedError {
-  const cause = error.replace(AMOUNT, (bare, upokt?: string) => formatTokens(upokt ?? bare)).replace(/\.$/, '');
+  const cause = error.replace(/\.$/, '');
   const sentences = [
     `nothing was sent (code ${code}: ${cause})`,
     ...FIXES.filter(([pattern]) => pattern.test(error)).map(([, fix]) => withTokenName(fix)),

@@ -43,7 +43,8 @@ async function send(from: string, to: string, text: string, flags: SubmitFlags &
   const isVoucher = flags.denom !== undefined && flags.denom !== NATIVE_DENOM;
   const token = isVoucher ? { denom: flags.denom } : {};
   await submitMessage(from, flags, async ({ address }, client) => {
-    await warnOfRecipients(client, [[recipient.address, recipient]]);
+    const shownRecipient = (await readAddressFormat(client))(recipient.address);
+    await warnOfRecipients(client, [[recipient.hasChecksum ? shownRecipient : recipient.address, recipient]]);
     const parties = { from: address, to: recipient.address };
     const build = (amount: bigint) => messages.send({ ...parties, amount, ...token });
     const amount = await resolveAmount(client, asked, { address, ...token, build }, flags);
@@ -51,7 +52,7 @@ async function send(from: string, to: string, text: string, flags: SubmitFlags &
     return {
       message: build(amount),
       shown: { ...parties, amount, ...token },
-      describeEffect: async () => `${sent} to ${(await readAddressFormat(client))(parties.to)}`,
+      describeEffect: async () => `${sent} to ${shownRecipient}`,
     };
   });
 }

@@ -44,7 +44,9 @@ async function impliedValidator(ballot: Ballot): Promise<string | undefined> {
   const owned = await validatorsOf(client, key.address);
   if (owned.length === 1 && owned[0] !== key.address) return onlyOne(ballot, owned);
   const fix =
-    owned.length === 0 ? 'A validator votes with its output key and --validator' : await suggest(ballot, owned);
+    owned.length === 0
+      ? 'Delegate first: only staked tokens vote. A validator votes with its output key and --validator'
+      : await suggest(ballot, owned);
   throw new CodedError('DELEGATION_UNKNOWN', `${key.address} has no delegation. ${fix}`);
 }
 

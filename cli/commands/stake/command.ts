@@ -19,10 +19,11 @@ import { note } from '../../terminal/terminal.ts';
 import { formatCommission } from '../staking/commission.ts';
 import { describeRedelegation, describeUndelegation, describeWithdrawal } from './effects.ts';
 import { listCommand } from './list-command.ts';
-import { type LeavingFlags, reviewAmount, warnOfEmptyBalance } from './review.ts';
+import { type LeavingFlags, reviewAmount } from './review.ts';
 
 const AMOUNT_OR_ALL = `\`all\`, or an amount ${AMOUNT_FORMS}`;
 const FORCE = 'send exactly this amount, even if that would fail on the latest state';
+const TAKE_ALL = 'take all without asking, if the amount would leave less than minimum_delegation';
 
 export function stakeCommand(): Command {
   return new Command('stake')
@@ -58,7 +59,6 @@ function delegateCommand(): Command {
         return {
           message: build(amount),
           shown: { signer, validator, amount },
-          review: warnOfEmptyBalance,
           describeEffect: async () => `${formatTokens(amount)} delegated`,
         };
       });
@@ -69,6 +69,7 @@ function undelegateCommand(): Command {
   return positionCommand('undelegate', 'Start to unbond delegated tokens. `stake withdraw` pays them out later')
     .argument('<amount>', AMOUNT_OR_ALL)
     .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
+    .addOption(new Option('--yes', TAKE_ALL).conflicts('force'))
     .notes(`They are released validator_unstaking_blocks after the end of the epoch.
 You can have 7 unbonding amounts with a validator. The command warns at the sixth.
 An eighth must take all that is left, and needs protocol version 6.
@@ -94,6 +95,7 @@ function redelegateCommand(): Command {
     .argument('<destination>', 'address of the new validator')
     .argument('<amount>', AMOUNT_OR_ALL)
     .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
+    .addOption(new Option('--yes', TAKE_ALL).conflicts('force'))
     .notes('What a slash could take (double_sign_burn_percentage) stays behind and unbonds. Withdraw it later.')
     .examples('potoroo stake redelegate alice OLD_VALIDATOR NEW_VALIDATOR all --wait')
     .action(async (wanted: string, from: string, to: string, text: string, flags: LeavingFlags) => {

@@ -1,8 +1,8 @@
-import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import { MAX_ENTRIES } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
+import { isNearlyAll, minimumDelegationOf } from '../../../sdk/client/transactions/leaving.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { readPosition } from '../../client/position.ts';
 import { requireRule } from '../../client/require-rule.ts';
@@ -10,21 +10,11 @@ import { waitForPending } from '../../client/sending/failure.ts';
 import { runsAtOnce, type SubmitFlags } from '../../client/submit.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
 import { unlessUnavailable } from '../../client/text/optional.ts';
-import { note } from '../../terminal/terminal.ts';
+import { confirm, note } from '../../terminal/terminal.ts';
 import type { Parties } from './effects.ts';
 
 export interface LeavingFlags extends SubmitFlags {
   force: boolean;
-}
-
-/** Undelegating and withdrawing each cost the fee of a delegation. */
-export function warnOfEmptyBalance(forecast: DryRunResult | null): void {
-  if (forecast?.result_code !== 0) return;
-  const needed = 2n * BigInt(forecast.cost.fee);
-  if (BigInt(forecast.balance_after) >= needed) return;
-  note(
-    `warning: this leaves ${formatTokens(forecast.balance_after)}, and the fees to undelegate and withdraw are ${formatTokens(needed)}. The account must be funded before it can leave`,
-  );
 }
 
 /** The amount to sign for. It warns as the position runs out of unbonding entries. */
@@ -40,6 +30,9 @@ export async function reviewAmount(
   if (position === null) return amount;
   const { value, entries } = position;
   if (amount === value + 1n && runsAtOnce(flags) && !flags.force) return allowForRounding(client, parties, amount);
+  const params = await client.params();
+  if (isNearlyAll(amount, value, params) && (await offerAll(value - amount, minimumDelegationOf(params), flags)))
+    return 'all';
   const left = MAX_ENTRIES - entries.length - 1;
   if (amount < value && (left === 0 || left === 1)) {
     const release = entries.map(({ releaseHeight }) => releaseHeight).reduce(min);
@@ -53,6 +46,17 @@ export async function reviewAmount(
     );
   }
   return amount;
+}
+
+/** Without --yes, it asks only where the command would otherwise refuse. A script gets the amount that it gave. */
+async function offerAll(rest: bigint, minimum: bigint, flags: LeavingFlags): Promise<boolean> {
+  if (rest === 0n || flags.force) return flags.yes === true;
+  note(`${formatTokens(rest)} would remain, below the minimum of ${formatTokens(minimum)}`);
+  const isInteractive = process.stdin.isTTY && process.stdout.isTTY && !flags.json && !flags.allowFailure;
+  if (flags.yes) note('all of it is taken');
+  else if (isInteractive && runsAtOnce(flags) && !flags.dryRun) return confirm('Take all of it instead?');
+  else note('To take all of it instead, give `all` as the amount, or add --yes');
+  return flags.yes === true;
 }
 
 /** `all` would also take a delegation that is still pending, and which may cover the amount. */

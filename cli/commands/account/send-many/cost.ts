@@ -1,6 +1,6 @@
 import type { DryRunResult } from '../../../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { tokenName } from '../../../../actors/pocket/api/text/amounts.ts';
-import { divideUp } from '../../../../actors/pocket/chain/encoding/bigint.ts';
+import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
+import { divideUp, max } from '../../../../actors/pocket/chain/encoding/bigint.ts';
 import { PROTOCOL_VERSION } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
 import { stateSpaceOf } from '../../../../actors/pocket/chain/state/state-size.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
@@ -9,7 +9,10 @@ import { estimateGrowth } from '../../../../sdk/client/transactions/growth-estim
 import { feeOf, randomNonce } from '../../../../sdk/client/transactions/prepare.ts';
 import { tryDryRun, wouldFail } from '../../../client/forecast.ts';
 import { requireSuccess } from '../../../client/receipt.ts';
+import { warnOfRest } from '../../../client/sending/stranding.ts';
 import { prepareOptionsOf, type SubmitFlags } from '../../../client/submit.ts';
+import { readAddressFormat } from '../../../client/text/display.ts';
+import { explain } from '../../../client/text/explain.ts';
 import { formatBothUnits } from '../../../lists/amount.ts';
 import { type Payment, totalOf } from '../../../lists/payments.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
@@ -76,7 +79,7 @@ async function measureGrowth(
     const unsigned = await prepareUnsigned(run, payments, prepareOptionsOf(flags));
     const result = await (flags.dryRun ? requestDryRun : tryDryRun)(run.client, unsigned);
     if (result === null) break;
-    reviewResult(result, `the transaction that begins with line ${payments[0]!.line}`, flags);
+    await reviewResult(run, result, `the transaction that begins with line ${payments[0]!.line}`, flags);
     if (isMeasurable) measured++;
     if (isMeasurable && result.result_code === 0)
       sizes[index] = Number(divideUp(BigInt(result.cost.state_growth), bytePrice));
@@ -87,9 +90,10 @@ async function measureGrowth(
 }
 
 /** The warning comes before the confirmation. @throws TX_REFUSED with --dry-run */
-function reviewResult(result: DryRunResult, subject: string, { dryRun }: SubmitFlags): void {
+async function reviewResult(run: Run, result: DryRunResult, subject: string, { dryRun }: SubmitFlags): Promise<void> {
   if (dryRun) requireSuccess(result, subject);
-  else if (wouldFail(result)) note(`warning: ${subject} would fail, and pay its fee (${result.error})`);
+  else if (wouldFail(result))
+    note(await explain(run.client, `warning: ${subject} would fail, and pay its fee (${result.error})`));
 }
 
 /** Shows the sums. @throws INSUFFICIENT_FUNDS, so that a list does not stop halfway for lack of funds */
@@ -116,15 +120,15 @@ export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<vo
   // An upper bound must not refuse an account that can pay.
   const least = sumOf('fee') + sumOf('leastGrowth');
   const costs = group === null ? { [payer]: total + least } : { [payer]: total, [sender.address]: least };
+  const formatAddress = await readAddressFormat(client);
   for (const [address, cost] of Object.entries(costs)) {
     const balance = await client.balance(address);
+    const holding = `${formatAddress(address)} has ${formatTokens(balance)}`;
     if (balance < cost)
-      throw new CodedError(
-        'INSUFFICIENT_FUNDS',
-        `${address} has ${balance} u${tokenName()}, and needs ${cost}. Fund it first`,
-      );
+      throw new CodedError('INSUFFICIENT_FUNDS', `${holding}, and needs ${formatTokens(cost)}. Fund it first`);
     const most = address === sender.address ? cost + fees - least : cost;
-    if (balance < most)
-      note(`warning: ${address} has ${balance} u${tokenName()}, and may need ${most}. The run could stop early`);
+    if (balance < most) note(`warning: ${holding}, and may need ${formatTokens(most)}. The run could stop early`);
+    // The members pay the fees of a group.
+    if (address === sender.address) await warnOfRest(client, address, max(0n, balance - most));
   }
 }

@@ -1,0 +1,67 @@
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { messagesRunBy, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { QueryClient } from '../queries/query-client.ts';
+import type { Delegation } from '../queries/types.ts';
+
+/** What the page and the command check so that a delegator can always leave. Fees come only from the balance. */
+
+type Params = ReadonlyMap<string, string>;
+type Position = Pick<Delegation, 'validator' | 'shares' | 'validatorStatus'>;
+
+/** A delegation needs an undelegation and a withdrawal, and unbonding tokens only the withdrawal. */
+const [BONDED, UNBONDING] = [2n, 1n];
+
+/** The uPOKT with which an account can undelegate and withdraw everything, once these messages have run. */
+export async function readFeesToLeave(
+  client: QueryClient,
+  delegator: string,
+  params: Params,
+  planned: readonly Message[] = [],
+): Promise<bigint> {
+  const positions: Position[] = [];
+  for await (const position of client.delegations({ delegator })) positions.push(position);
+  const own = planned.flatMap(messagesRunBy).filter((one) => toHex(signerOf(one) ?? new Uint8Array()) === delegator);
+  return countStepsToLeave(positions, own) * BigInt(params.get('message_stake_delegation_fee') ?? 0);
+}
+
+/** @param planned messages that the holder of the positions signs */
+export function countStepsToLeave(positions: readonly Position[], planned: readonly Message[]): bigint {
+  const steps = new Map<string, bigint>(
+    positions.map((one) => [one.validator, one.shares > 0n && one.validatorStatus !== 'retired' ? BONDED : UNBONDING]),
+  );
+  for (const message of planned) {
+    switch (message.type) {
+      case 'utility.MessageStakeDelegate':
+        steps.set(toHex(message.validator), BONDED);
+        break;
+      case 'utility.MessageStakeUndelegate':
+      case 'utility.MessageStakeRedelegate':
+        if (message.amount === 'all') steps.set(toHex(message.validator), UNBONDING);
+        if ('destination' in message) steps.set(toHex(message.destination), BONDED);
+        break;
+      case 'utility.MessageStakeWithdraw':
+        if (toHex(message.delegator) === toHex(message.signer) && steps.get(toHex(message.validator)) === UNBONDING)
+          steps.delete(toHex(message.validator));
+    }
+  }
+  return [...steps.values()].reduce((sum, count) => sum + count, 0n);
+}
+
+/** Begins in lower case, and has no final full stop. Null if the balance is enough. */
+export function describeStranding(balance: bigint, fees: bigint, format: (upokt: bigint) => string): string | null {
+  if (balance >= fees) return null;
+  return `this leaves ${format(balance)}, and the fees to undelegate and withdraw are ${format(fees)}. The account must be funded before it can leave`;
+}
+
+export function minimumDelegationOf(params: Params): bigint {
+  return BigInt(params.get('minimum_delegation') ?? 0);
+}
+
+/**
+ * True if only `all` can take this much of a delegation. The ledger refuses a rest below the minimum, and the next
+ * reward makes such a rest out of none.
+ */
+export function isNearlyAll(amount: bigint, value: bigint, params: Params): boolean {
+  return amount === value || (amount < value && value - amount < minimumDelegationOf(params));
+}
