@@ -27,7 +27,9 @@ export interface WalletSigner extends Signer {
 }
 
 interface Features {
-  readonly 'standard:connect': { connect(): Promise<{ accounts: readonly WalletAccount[] }> };
+  readonly 'standard:connect': {
+    connect(input?: { silent: boolean }): Promise<{ accounts: readonly WalletAccount[] }>;
+  };
   readonly 'solana:signMessage': {
     signMessage(input: { account: WalletAccount; message: Uint8Array }): Promise<readonly { signature: Uint8Array }[]>;
   };
@@ -49,36 +51,60 @@ export function firstSigningAccount(accounts: readonly WalletAccount[]): WalletA
  * @throws WALLET_UNSUPPORTED, WALLET_REFUSED, WALLET_SIGNATURE_INVALID
  */
 export async function signerFromWallet(wallet: Wallet, account?: WalletAccount): Promise<WalletSigner> {
-  if (!canSignMessages(wallet)) throw unsupported('The wallet cannot sign Solana messages. Use another one.');
-  const features = wallet.features as unknown as Features;
-  const chosen = account ?? firstSigningAccount((await ask(() => features['standard:connect'].connect())).accounts);
-  if (chosen === undefined) throw unsupported('The wallet offers no Solana account that signs messages. Select one.');
-  const publicKey = Uint8Array.from(chosen.publicKey);
-  const address = addressOfKey(publicKey);
+  const chosen = account ?? (await connectAccount(wallet));
+  const signer = untestedSigner(wallet, chosen);
+  await signText(wallet, chosen, testText(), signer.publicKey);
+  return signer;
+}
 
-  const signText = async (text: Uint8Array): Promise<Uint8Array> => {
-    // The wallet gets a copy, and its `signedMessage` is ignored: MetaMask can return one message and sign another.
-    const input = { account: chosen, message: Uint8Array.from(text) };
-    const outputs = await ask(() => features['solana:signMessage'].signMessage(input));
-    const signature = Uint8Array.from(outputs?.[0]?.signature ?? []);
-    if (signature.length === SIGNATURE_BYTES && ed25519.verify(signature, text, publicKey, { zip215: false }))
-      return signature;
-    throw new CodedError(
-      'WALLET_SIGNATURE_INVALID',
-      'The wallet signed other bytes, or with another key. Nothing was sent. Accounts on a Ledger cannot be used.',
-    );
-  };
+/**
+ * The first account that a wallet offers.
+ * @param input with `silent`, the wallet should offer only an account that the site may already use
+ * @throws WALLET_UNSUPPORTED, WALLET_REFUSED
+ */
+export async function connectAccount(wallet: Wallet, input?: { silent: boolean }): Promise<WalletAccount> {
+  const feature = featuresOf(wallet)['standard:connect'];
+  const account = firstSigningAccount((await ask(() => feature.connect(input))).accounts);
+  if (account === undefined) throw unsupported('The wallet offers no Solana account that signs messages. Select one.');
+  return account;
+}
 
-  await signText(testText());
+/** For an account that has passed the test of `signerFromWallet` before. */
+export function untestedSigner(wallet: Wallet, account: WalletAccount): WalletSigner {
+  const publicKey = Uint8Array.from(account.publicKey);
   return {
     publicKey,
-    address,
+    address: addressOfKey(publicKey),
     signsText: true,
     async sign(bytes, request) {
-      if (request.kind === 'transaction' && request.transaction.signsText) return signText(bytes);
+      if (request.kind === 'transaction' && request.transaction.signsText)
+        return signText(wallet, account, bytes, publicKey);
       throw unsupported('A wallet signs only transactions that were prepared with the option signsText.');
     },
   };
+}
+
+async function signText(
+  wallet: Wallet,
+  account: WalletAccount,
+  text: Uint8Array,
+  publicKey: Uint8Array,
+): Promise<Uint8Array> {
+  const feature = featuresOf(wallet)['solana:signMessage'];
+  // The wallet gets a copy, and its `signedMessage` is ignored: MetaMask can return one message and sign another.
+  const outputs = await ask(() => feature.signMessage({ account, message: Uint8Array.from(text) }));
+  const signature = Uint8Array.from(outputs?.[0]?.signature ?? []);
+  if (signature.length === SIGNATURE_BYTES && ed25519.verify(signature, text, publicKey, { zip215: false }))
+    return signature;
+  throw new CodedError(
+    'WALLET_SIGNATURE_INVALID',
+    'The wallet signed other bytes, or with another key. Nothing was sent. Accounts on a Ledger cannot be used.',
+  );
+}
+
+function featuresOf(wallet: Wallet): Features {
+  if (!canSignMessages(wallet)) throw unsupported('The wallet cannot sign Solana messages. Use another one.');
+  return wallet.features as unknown as Features;
 }
 
 /** It has several lines, like a transaction's text, but another heading. */

@@ -26,7 +26,7 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
     await page.getByText('+3.25 POKT').waitFor();
     await page.goto(`${url}#/account/${network.accounts[3]}`);
     await page.getByText('-4.25 POKT').waitFor();
-    const delegation = page.locator('tr', { hasText: /123 POKT.*until block/ });
+    const delegation = page.locator('tr', { hasText: /123 POKT.*until .*block/ });
     await delegation.locator(linkTo(network.node(1).address)).click();
     await page.getByText('1.25 %').waitFor();
     await delegation.locator(linkTo(network.accounts[3]!)).waitFor();

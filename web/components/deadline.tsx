@@ -10,37 +10,40 @@ interface Props {
   readonly height: number;
   /** `block_interval_ms`, to add the earliest time of a height that must not be missed. */
   readonly fastestMs?: number | undefined;
+  /** Writes `about DATE (block 401)`, for a reader who asks when. */
+  readonly isDateFirst?: boolean;
 }
 
 /** A height, with its estimated date while it is in the future. */
-export function Deadline({ height, fastestMs }: Props) {
+export function Deadline(props: Props) {
   const latest = blocks.value[0];
-  const isAhead = latest !== undefined && height > latest.height && !BEHIND.includes(health.value?.sync_state);
-  return (
-    <>
-      {formatNumber(height)}
-      {isAhead && <Estimate height={height} fastestMs={fastestMs} />}
-    </>
-  );
+  const isAhead = latest !== undefined && props.height > latest.height && !BEHIND.includes(health.value?.sync_state);
+  return isAhead ? <Estimate {...props} /> : formatHeight(props);
 }
 
-function Estimate({ height, fastestMs }: Props) {
+function formatHeight({ height, isDateFirst }: Props): string {
+  return `${isDateFirst ? 'block ' : ''}${formatNumber(height)}`;
+}
+
+function Estimate(props: Props) {
+  const { height, fastestMs, isDateFirst } = props;
   const intervalMs = useBlockIntervalMs();
   const latest = blocks.value[0];
-  if (intervalMs === null || latest === undefined) return null;
+  if (intervalMs === null || latest === undefined) return formatHeight(props);
   const pace = { height: latest.height, timeMs: latest.timestamp_ms, intervalMs };
   const atMs = estimateTimeMs(height, pace, nowMs.value);
-  if (atMs === null) return null;
+  if (atMs === null) return formatHeight(props);
   const rounded = roundEstimate(atMs, nowMs.value);
   const firstMs = fastestMs === undefined ? null : earliestTimeMs(height, pace, fastestMs);
+  const earliest = firstMs === null ? '' : `; at the earliest ${formatMinute(Math.min(firstMs, atMs))}`;
+  const date = `about ${rounded.hasTime ? formatMinute(rounded.atMs) : formatDay(rounded.atMs)}${earliest}`;
+  const title = `In ${formatDuration(atMs - nowMs.value)}, if blocks keep coming every ${formatDuration(intervalMs)}`;
   return (
-    <span
-      class="estimate"
-      title={`In ${formatDuration(atMs - nowMs.value)}, if blocks keep coming every ${formatDuration(intervalMs)}`}
-    >
-      {' '}
-      (about {rounded.hasTime ? formatMinute(rounded.atMs) : formatDay(rounded.atMs)}
-      {firstMs !== null && `; at the earliest ${formatMinute(Math.min(firstMs, atMs))}`})
-    </span>
+    <>
+      {!isDateFirst && formatHeight(props)}
+      <span class="estimate" title={title}>
+        {isDateFirst ? `${date} (${formatHeight(props)})` : ` (${date})`}
+      </span>
+    </>
   );
 }

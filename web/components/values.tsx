@@ -1,4 +1,5 @@
 import { HEX_ADDRESS, toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
+import { walletAddress } from '../data/connected.ts';
 import { nameOf, rolesOf } from '../data/labels.ts';
 import { addressPrefix, nowMs, token } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
@@ -63,6 +64,7 @@ export function Address({ value, isWhole = false, name }: AddressProps) {
   return (
     <span class="named">
       <span class={isWhole || name ? 'labels' : 'labels brief'}>
+        {value === walletAddress.value && <span class="tag you">You</span>}
         {roles.map((role) => (
           <span key={role} class="tag">
             {role}

@@ -1,3 +1,4 @@
+import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { MAX_PER_PAGE } from '../../actors/pocket/api/routes/fields.ts';
 import {
   getReferendum,
@@ -6,7 +7,7 @@ import {
 } from '../../actors/pocket/api/routes/governance/referenda.ts';
 import { listDelegations } from '../../actors/pocket/api/routes/holders/delegations.ts';
 import { api } from './api.ts';
-import { readValidators } from './validators.ts';
+import { isBonded } from './positions.ts';
 
 type Option = ValidatorVote['option'];
 
@@ -22,7 +23,12 @@ export interface StakeVote {
 }
 
 /** @param endHeight null during the vote. The tally removes the votes, so an ended one is read from the block before */
-export async function readOwnVotes(address: string, id: number, endHeight: number | null): Promise<StakeVote[]> {
+export async function readOwnVotes(
+  address: string,
+  validators: readonly StakedActor[],
+  id: number,
+  endHeight: number | null,
+): Promise<StakeVote[]> {
   const request = { delegator: address, height: endHeight === null ? 0 : endHeight - 1, per_page: MAX_PER_PAGE };
   const { height, delegations } = await api.call(listDelegations, request);
   const { validator_votes = [] } = await api.call(getReferendum, { id, height });
@@ -30,10 +36,10 @@ export async function readOwnVotes(address: string, id: number, endHeight: numbe
     const option = validator_votes.find((vote) => vote.validator === validator)?.option ?? null;
     return { kind, validator, name, option, stake: BigInt(stake) };
   };
-  const owned = (await readValidators(height)).validators
+  const owned = validators
     .filter(({ output_addr }) => output_addr === address)
     .map((one) => voteOf('validator', one.address, one.name ?? '', one.staked_amount));
-  const bonded = delegations.filter(({ shares, validator_status }) => shares !== '0' && validator_status !== 'retired');
+  const bonded = delegations.filter(isBonded);
   const inherited = bonded.map((one) => voteOf('inherited', one.validator, one.validator_name ?? '', one.value));
   if (bonded.length === 0) return owned;
   const last = endHeight === null ? undefined : await readLastBlockVote(address, id, endHeight);

@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { WalletSigner } from '../../sdk/client/wallet.ts';
+import { connection } from '../data/live.ts';
 import { fieldName } from '../text/message.ts';
 import { delivery, dismiss, isSettled } from './delivery.ts';
 import type { Intent } from './intent.ts';
@@ -45,6 +46,12 @@ function Modal({ intent }: { intent: Intent | null }) {
           Close
         </button>
       </header>
+      {/* The dialog covers the page's own banner. */}
+      {connection.value === 'disconnected' && (
+        <p class="notice down" role="alert">
+          The node does not respond. Keep this page open: it cannot be reloaded until the node is back.
+        </p>
+      )}
       <Step intent={intent} />
     </dialog>
   );

@@ -1,19 +1,22 @@
 import '../data/zod-setup.ts';
 import type { Signal } from '@preact/signals';
 import { render } from 'preact';
+import { walletAddress } from '../data/connected.ts';
 import { labelLoader } from '../data/labels.ts';
-import { blocks, health, networkId, nowMs, refreshCount } from '../data/live.ts';
+import { blocks, connection, health, networkId, nowMs, refreshCount, summaryCount } from '../data/live.ts';
 import { resumeDelivery } from './delivery.ts';
 import { request, WalletDialog } from './dialog.tsx';
 import type { Intent } from './intent.ts';
-import { discoverWallets, signer } from './session.ts';
+import { discoverWallets } from './session.ts';
 
 interface PageState {
   readonly blocks: typeof blocks;
+  readonly connection: typeof connection;
   readonly health: typeof health;
   readonly nowMs: typeof nowMs;
   readonly refreshCount: typeof refreshCount;
-  readonly walletAddress: Signal<string | null>;
+  readonly summaryCount: typeof summaryCount;
+  readonly walletAddress: typeof walletAddress;
 }
 
 /** This bundle has its own copy of every module. It mirrors the page's state, so that only the page follows the node. */
@@ -21,14 +24,14 @@ export function mountWallet(page: PageState): { open(intent: Intent | null): voi
   mirror(page.blocks, blocks);
   mirror(page.health, health);
   mirror(page.refreshCount, refreshCount);
+  mirror(page.summaryCount, summaryCount);
+  mirror(page.connection, connection);
   mirror(page.nowMs, nowMs);
+  mirror(walletAddress, page.walletAddress);
   // The client signs for the first network that it has seen, and a second launch or a reset has another ID.
   const first = networkId.value;
   networkId.subscribe((id) => {
     if (id && first && id !== first) location.reload();
-  });
-  signer.subscribe((connected) => {
-    page.walletAddress.value = connected?.address ?? null;
   });
   discoverWallets();
   render(<WalletDialog />, document.body.appendChild(document.createElement('div')));

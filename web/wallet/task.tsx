@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { ChainText } from '../components/values.tsx';
+import { explain } from './explain.ts';
 
 /** Work that a button starts. `failure` shows its error. */
 export function useTask() {
@@ -14,7 +15,7 @@ export function useTask() {
   }
   const failure = error !== '' && (
     <p class="notice down" role="alert">
-      <ChainText value={error.charAt(0).toUpperCase() + error.slice(1)} />
+      <ChainText value={explain(error)} />
     </p>
   );
   return { isBusy, failure, run };

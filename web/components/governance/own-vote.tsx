@@ -1,19 +1,26 @@
 import type { Referendum } from '../../../actors/pocket/api/routes/governance/referenda.ts';
 import { useLoaded } from '../../data/api.ts';
+import { walletAddress } from '../../data/connected.ts';
 import { refreshCount } from '../../data/live.ts';
 import { readOwnVotes, type StakeVote } from '../../data/own-votes.ts';
-import { walletAddress } from '../../data/wallet.ts';
+import { useValidators } from '../../data/validators.ts';
 import { shortenBech32 } from '../../text/format.ts';
 import { ChainText, formatAddress, formatAmount } from '../values.tsx';
 
+type Subject = Pick<Referendum, 'id' | 'status' | 'end_height'>;
+
 /** How the connected holder's stake votes. It shows nothing without a wallet, or if the node lacks the vote's state. */
-export function OwnVote({ id, status, end_height }: Pick<Referendum, 'id' | 'status' | 'end_height'>) {
-  const [address, isOpen] = [walletAddress.value, status === 'voting'];
-  const load = address === null ? null : () => readOwnVotes(address, id, isOpen ? null : end_height);
-  const votes = useLoaded(`${address} ${id} ${isOpen}`, load, isOpen && refreshCount.value).value;
+export function OwnVote(subject: Subject) {
+  return walletAddress.value === null ? null : <Votes {...subject} address={walletAddress.value} />;
+}
+
+function Votes({ id, status, end_height, address }: Subject & { address: string }) {
+  const [validators, isOpen] = [useValidators().value, status === 'voting'];
+  const load = validators ? () => readOwnVotes(address, validators, id, isOpen ? null : end_height) : null;
+  const votes = useLoaded(`${address} ${id} ${isOpen} ${load !== null}`, load, isOpen && refreshCount.value).value;
   if (votes === undefined || (votes.length === 0 && !isOpen)) return null;
   return (
-    <div class="notice own-vote" role="status">
+    <div class="notice" role="status">
       {votes.length === 0 && <p>You have no vote yet. Delegate first: only staked tokens vote.</p>}
       {votes.map((vote) => (
         <p key={vote.kind + vote.validator}>

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
+import { withoutWithdrawable } from '../../data/positions.ts';
 import { toHref } from '../../data/route.ts';
 import { command } from '../../text/commands.ts';
 import { shortenBech32, UNKNOWN } from '../../text/format.ts';
@@ -52,7 +53,7 @@ export function Delegations({ address, side }: { address: string; side: 'delegat
     refreshCount.value,
   );
   if (value === undefined && error !== undefined) return <Failure error={error} />;
-  const rows = value?.delegations ?? [];
+  const rows = value?.delegations.map((one) => withoutWithdrawable(one, value.height)) ?? [];
   if (rows.length === 0 && (cursor ?? value?.next_cursor) === undefined) return null;
   return (
     <section>

@@ -12,7 +12,7 @@ import { OwnedValidators } from './validators.tsx';
 
 const LOCKED_PARTS = [
   ['Delegated', 'delegated'],
-  ['Unbonding', 'unbonding'],
+  ['Not yet withdrawn', 'unbonding'],
   ['Staked', 'staked'],
   ['Referendum deposits', 'deposits'],
 ] as const;

@@ -7,7 +7,7 @@ export function Unbonding({ amount, at_risk, slashed, release_height }: Delegati
     <div>
       <Amount value={slashed ? String(BigInt(amount) - BigInt(at_risk)) : amount} />{' '}
       <span class="soft">
-        until block <Deadline height={release_height} />
+        until <Deadline height={release_height} isDateFirst />
       </span>{' '}
       {slashed && <span class="tag down">slashed</span>}
     </div>

@@ -1,26 +1,42 @@
 import { ChainText } from '../../components/values.tsx';
-import { connect, hasAccountChanged, wallets } from '../session.ts';
+import { walletAddress } from '../../data/connected.ts';
+import { connect, disconnect, hasAccountChanged, isReconnecting, wallets } from '../session.ts';
 import { useTask } from '../task.tsx';
 
 export function Connect() {
   const { isBusy, failure, run } = useTask();
+  if (isReconnecting.value)
+    return (
+      <>
+        <p role="status">Waiting for your wallet… Unlock it if it asks.</p>
+        <Disconnect />
+      </>
+    );
   if (wallets.value.length === 0)
     return (
-      <p class="notice">
-        No wallet was found. Install one that has Solana accounts, such as MetaMask, and reload this page. On a phone,
-        open the page in the wallet's own browser.
-      </p>
+      <>
+        <p class="notice">
+          <span>
+            No wallet was found. Install one that has Solana accounts, such as{' '}
+            <a href="https://metamask.io/download" target="_blank" rel="noreferrer">
+              MetaMask
+            </a>
+            , and reload this page. On a phone, open the page in the wallet's own browser.
+          </span>
+        </p>
+        {walletAddress.value !== null && <Disconnect />}
+      </>
     );
   return (
     <>
       {hasAccountChanged.value && (
         <p class="notice warn" role="status">
-          The wallet has changed its account. Connect again to test the new one.
+          The wallet has changed its account. Connect again to use the new one.
         </p>
       )}
       <p>
-        Your key stays in the wallet. It first signs a test message, which moves no tokens, to show that its Solana
-        account works on this network.
+        Your key stays in the wallet. A new account first signs a test message, which moves no tokens, to show that it
+        works on this network.
       </p>
       {failure}
       <div class="buttons">
@@ -38,5 +54,15 @@ export function Connect() {
       </div>
       {isBusy && <p role="status">Waiting for your wallet…</p>}
     </>
+  );
+}
+
+function Disconnect() {
+  return (
+    <div class="buttons">
+      <button type="button" onClick={disconnect}>
+        Disconnect
+      </button>
+    </div>
   );
 }

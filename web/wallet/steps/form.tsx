@@ -1,16 +1,16 @@
 import { useRef } from 'preact/hooks';
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
-import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import { ParameterValue } from '../../components/governance/parameter.tsx';
+import { getEpoch } from '../../../actors/pocket/api/routes/actors.ts';
+import { getParam } from '../../../actors/pocket/api/routes/governance/governance.ts';
+import { Deadline } from '../../components/deadline.tsx';
 import { Address, formatAddress, formatAmount } from '../../components/values.tsx';
 import { useQuery } from '../../data/api.ts';
-import { addressPrefix, token } from '../../data/live.ts';
-import { acceptsDelegations, useValidators } from '../../data/validators.ts';
-import { escapeInvisible, shortenBech32, UNKNOWN } from '../../text/format.ts';
+import { addressPrefix, summaryCount, token } from '../../data/live.ts';
+import { UNKNOWN } from '../../text/format.ts';
 import { useFunds } from '../funds.ts';
 import type { Answers, Intent } from '../intent.ts';
 import { type Plan, planTransaction } from '../plan.ts';
 import { useTask } from '../task.tsx';
+import { ValidatorField, VoterField } from './validator-fields.tsx';
 
 interface FieldProps {
   readonly address: string;
@@ -72,7 +72,7 @@ function Fields({ address, intent }: FieldProps) {
           {amount}
           <p class="soft">
             “All” keeps a little back for fees. If the validator is slashed, your delegation can be too.{' '}
-            <UnbondingPeriod />
+            <Release lead="Tokens that you undelegated now would be locked until" />
           </p>
         </>
       );
@@ -81,7 +81,7 @@ function Fields({ address, intent }: FieldProps) {
         <>
           {amount}
           <p class="soft">
-            <UnbondingPeriod /> The tokens earn nothing meanwhile. Withdraw them afterwards.
+            <Release lead="The tokens stay locked until" /> They earn nothing meanwhile. Withdraw them afterwards.
           </p>
         </>
       );
@@ -91,7 +91,7 @@ function Fields({ address, intent }: FieldProps) {
           <ValidatorField label="New validator" except={intent.validator} />
           {amount}
           <p class="soft">
-            The part that a slash could take stays behind and unbonds. <UnbondingPeriod />
+            The part that a slash could take stays behind and unbonds. <Release lead="It is locked until" />
           </p>
         </>
       );
@@ -123,11 +123,9 @@ function AmountField({ address, intent }: FieldProps) {
         Amount in {token.value}
         <input ref={input} name="amount" required inputMode="decimal" />
       </label>
-      {intent.kind !== 'pay' && (
-        <button type="button" onClick={takeAll}>
-          All
-        </button>
-      )}
+      <button type="button" onClick={takeAll}>
+        All
+      </button>
       <small class="soft">
         {source ? 'Delegated' : 'Balance'}: {funds ? formatAmount(held ?? '0') : UNKNOWN}
       </small>
@@ -135,64 +133,14 @@ function AmountField({ address, intent }: FieldProps) {
   );
 }
 
-function ValidatorField({ label, except }: { label: string; except?: string }) {
-  const { value, error } = useValidators();
-  if (value === undefined) return <MissingValidators hasFailed={error !== undefined} />;
-  const open = value.filter((one) => acceptsDelegations(one) && one.address !== except);
-  return (
-    <label>
-      {label}
-      <select name="chosen" required>
-        <option value="">Choose…</option>
-        {open.map(toOption)}
-      </select>
-    </label>
-  );
-}
-
-/** An output address has one vote for each of its validators, and one for its delegations. */
-function VoterField({ address }: { address: string }) {
-  const { value, error } = useValidators();
-  if (value === undefined) return <MissingValidators hasFailed={error !== undefined} />;
-  const owned = value.filter(({ output_addr }) => output_addr === address);
-  if (owned.length === 0) return null;
-  return (
-    <label>
-      Vote with
-      <select name="chosen">
-        {owned.map(toOption)}
-        <option value="">Your delegations</option>
-      </select>
-    </label>
-  );
-}
-
-/** A required choice without options, so that the form cannot be submitted before the real one is known. */
-function MissingValidators({ hasFailed }: { hasFailed: boolean }) {
-  return (
-    <select required aria-label="Choices" aria-busy={!hasFailed}>
-      <option value="">{hasFailed ? 'The validators cannot be loaded' : 'Loading the validators…'}</option>
-    </select>
-  );
-}
-
-/** The address comes first, so that no name can hide it. */
-function toOption({ address, name = '', paused_height }: StakedActor) {
-  return (
-    <option key={address} value={address}>
-      {shortenBech32(formatAddress(address))} {paused_height >= 0 && '(paused)'} {escapeInvisible(name)}
-    </option>
-  );
-}
-
-function UnbondingPeriod() {
-  const governance = useQuery(getGovernance, {}).value;
-  const period = governance?.parameters.find(({ name }) => name === 'validator_unstaking_blocks');
-  if (period === undefined) return null;
+/** A sentence that ends with the date on which tokens are released that begin to unbond now. */
+function Release({ lead }: { lead: string }) {
+  const epoch = useQuery(getEpoch, {}, summaryCount.value).value;
+  const period = useQuery(getParam, { param_name: 'validator_unstaking_blocks' }).value;
+  if (epoch === undefined || period === undefined) return null;
   return (
     <>
-      Unbonding takes the rest of an epoch and <ParameterValue {...period} intervalMs={governance?.block_interval_ms} />
-      .
+      {lead} <Deadline height={Number(epoch.last_height) + Number(period.parameter_value)} isDateFirst />.
     </>
   );
 }

@@ -1,10 +1,16 @@
+import { listReferenda } from '../../../actors/pocket/api/routes/governance/referenda.ts';
 import type { Delegation } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import { getHolding } from '../../../actors/pocket/api/routes/holders/explorer.ts';
 import { isLocalNetwork, isLocalOrigin, sendTestFunds } from '../../../actors/pocket/api/test-funds.ts';
+import { Earned } from '../../components/holders/earned.tsx';
 import { Unbonding } from '../../components/holders/unbonding.tsx';
 import { Properties } from '../../components/properties.tsx';
 import { QueryResult } from '../../components/results/query-result.tsx';
-import { Address, Amount } from '../../components/values.tsx';
-import { networkId } from '../../data/live.ts';
+import { Address, Amount, ChainText } from '../../components/values.tsx';
+import { useQuery } from '../../data/api.ts';
+import { networkId, summaryCount } from '../../data/live.ts';
+import { isBonded } from '../../data/positions.ts';
+import { toHref } from '../../data/route.ts';
 import { fieldName } from '../../text/message.ts';
 import { client } from '../client.ts';
 import { useFunds } from '../funds.ts';
@@ -19,6 +25,7 @@ interface Starting {
 /** The connected account, and what it can do. */
 export function Home({ address, onIntent }: Starting & { address: string }) {
   const funds = useFunds(address);
+  const positions = funds.value?.delegations ?? [];
   const { isBusy, failure, run } = useTask();
   return (
     <>
@@ -49,9 +56,11 @@ export function Home({ address, onIntent }: Starting & { address: string }) {
           Disconnect
         </button>
       </div>
-      {funds.value?.delegations.map((one) => (
-        <Position key={one.validator} {...one} onIntent={onIntent} />
+      <Rewards address={address} hasPositions={positions.length > 0} />
+      {positions.map((one) => (
+        <Position key={one.validator} position={one} onIntent={onIntent} />
       ))}
+      {positions.some(isBonded) && <Votes votes={positions[0]!.votes} />}
     </>
   );
 }
@@ -63,21 +72,58 @@ async function requestTestFunds(address: string): Promise<void> {
   if (error !== '') throw new Error(error);
 }
 
-function Position({ delegator, validator, value, entries, withdrawable, onIntent, ...about }: Delegation & Starting) {
-  const isBonded = about.shares !== '0' && about.validator_status !== 'retired';
+function Rewards({ address, hasPositions }: { address: string; hasPositions: boolean }) {
+  const holding = useQuery(getHolding, { address }, summaryCount.value).value;
+  if (holding === undefined || (!hasPositions && holding.delegation_rewards.amount === '0')) return null;
+  return (
+    <section class="position" aria-label="Rewards">
+      <div>
+        <h3>Rewards</h3>
+        <p>
+          <Earned address={address} holding={holding} field="delegation_rewards" />
+        </p>
+        <small class="soft">They are added to your delegations, less any slashes. There is nothing to claim.</small>
+      </div>
+    </section>
+  );
+}
+
+/** The referenda on which a delegator can vote now. */
+function Votes({ votes }: Pick<Delegation, 'votes'>) {
+  const referenda = useQuery(listReferenda, { status: 'voting' }, summaryCount.value).value?.referenda ?? [];
+  if (referenda.length === 0) return null;
+  return (
+    <section class="position" aria-label="Your votes">
+      <h3>Your votes</h3>
+      {referenda.map(({ id, title }) => {
+        const option = votes.find((vote) => vote.id === id)?.option;
+        return (
+          <p key={id}>
+            <a href={toHref('referendum', id)}>Referendum {id}</a>: <ChainText value={title} />{' '}
+            <span class={option ? 'tag' : 'tag warn'}>{option ? `Your vote: ${option}` : 'You have not voted'}</span>
+          </p>
+        );
+      })}
+    </section>
+  );
+}
+
+function Position({ position, onIntent }: Starting & { position: Delegation }) {
+  const { delegator, validator, validator_name, value, entries, withdrawable } = position;
+  const canLeave = isBonded(position);
   return (
     <section class="position">
-      <Address value={validator} name={about.validator_name ?? ''} />
+      <Address value={validator} name={validator_name ?? ''} />
       <Properties
         entries={[
-          isBonded && ['Delegated', <Amount key="value" value={value} />],
+          canLeave && ['Delegated', <Amount key="value" value={value} />],
           entries.length > 0 && ['Unbonding', entries.map((entry, index) => <Unbonding key={index} {...entry} />)],
           withdrawable !== '0' && ['Withdrawable', <Amount key="due" value={withdrawable} />],
         ]}
       />
       <div class="buttons">
-        {isBonded && <Start intent={{ kind: 'undelegate', validator }} onIntent={onIntent} />}
-        {isBonded && <Start intent={{ kind: 'redelegate', validator }} onIntent={onIntent} />}
+        {canLeave && <Start intent={{ kind: 'undelegate', validator }} onIntent={onIntent} />}
+        {canLeave && <Start intent={{ kind: 'redelegate', validator }} onIntent={onIntent} />}
         {withdrawable !== '0' && <Start intent={{ kind: 'withdraw', validator, delegator }} onIntent={onIntent} />}
       </div>
     </section>

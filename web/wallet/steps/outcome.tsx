@@ -1,11 +1,13 @@
-import type { StoredTransaction } from '../../../sdk/client/transactions/pending.ts';
+import { messageJson, type TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { decodeTransaction } from '../../../sdk/client/transactions/sign.ts';
 import { Deadline } from '../../components/deadline.tsx';
-import { type Entry, Properties } from '../../components/properties.tsx';
+import { Properties } from '../../components/properties.tsx';
+import { Sentence } from '../../components/sentence.tsx';
 import { ChainText, Hex } from '../../components/values.tsx';
+import { connection } from '../../data/live.ts';
 import { formatNumber } from '../../text/format.ts';
 import { type Delivery, follow, isSettled } from '../delivery.ts';
-import { summarize } from './summary.tsx';
+import { explain } from '../explain.ts';
 
 /** A signed transaction, from its submission to its result. It needs no wallet. */
 export function Outcome({ delivery, onDismiss }: { delivery: Delivery; onDismiss(): void }) {
@@ -17,7 +19,7 @@ export function Outcome({ delivery, onDismiss }: { delivery: Delivery; onDismiss
         <strong>{heading}</strong>
         <ChainText value={text} />
       </div>
-      <Properties entries={entriesOf(delivery.stored, isOver)} />
+      <Subject delivery={delivery} />
       {delivery.state !== 'pending' && (
         <div class="buttons">
           <button type="button" class="primary" onClick={isOver ? onDismiss : () => follow(delivery.stored)}>
@@ -42,7 +44,9 @@ function describe(delivery: Delivery): [tone: string, heading: string, text: str
   switch (delivery.state) {
     case 'pending':
       if (delivery.refusal)
-        return ['warn', 'The node refused it. It is sent again until its last block.', delivery.refusal];
+        return ['warn', 'The node refused it. It is sent again until it expires.', explain(delivery.refusal)];
+      if (connection.value === 'disconnected')
+        return ['warn', 'Waiting for the node…', 'The transaction is saved in this browser. Do not sign it again.'];
       return ['', 'Waiting for a block…', 'You can reload this page. The transaction is executed at most once.'];
     case 'expired':
       return ['warn', 'Expired', delivery.reason];
@@ -50,22 +54,38 @@ function describe(delivery: Delivery): [tone: string, heading: string, text: str
       return ['warn', 'The outcome is unknown. Do not sign it again.', delivery.reason];
     case 'committed': {
       const { resultCode, height, error } = delivery.result;
-      if (resultCode !== 0) return ['down', 'The transaction failed. Its fee was charged.', error];
+      if (resultCode !== 0) return ['down', 'The transaction failed. Its fee was charged.', explain(error)];
       return ['up', 'Succeeded', `The transaction is final, in block ${formatNumber(height)}.`];
     }
   }
 }
 
-function entriesOf(stored: StoredTransaction, isOver: boolean): (Entry | false)[] {
+function Subject({ delivery }: { delivery: Delivery }) {
+  const transaction = tryDecode(delivery.stored.bytes);
+  if (transaction === null) return null;
+  const { message, hash, validUntilHeight } = transaction;
+  const json = { type: message.type, fields: messageJson(message) } as TypedMessageJson;
+  const isDone = delivery.state === 'committed' && delivery.result.resultCode === 0;
+  return (
+    <>
+      <p class="summary">
+        <Sentence message={json} tense={isDone ? 'done' : isSettled(delivery) ? 'failed' : 'planned'} isWhole />
+      </p>
+      <Properties
+        entries={[
+          ['Transaction', <Hex key="hash" value={hash} what="hash" view="transaction" />],
+          !isSettled(delivery) && ['Expires', <Deadline key="last" height={Number(validUntilHeight)} isDateFirst />],
+        ]}
+      />
+    </>
+  );
+}
+
+function tryDecode(bytes: string): ReturnType<typeof decodeTransaction> | null {
   try {
-    const { message, hash, validUntilHeight } = decodeTransaction(stored.bytes);
-    return [
-      ...summarize(message),
-      ['Transaction', <Hex key="hash" value={hash} what="hash" view="transaction" />],
-      !isOver && ['Last block', <Deadline key="last" height={Number(validUntilHeight)} />],
-    ];
+    return decodeTransaction(bytes);
   } catch {
     // The submission reports damaged bytes, and the holder must still be able to forget them.
-    return [];
+    return null;
   }
 }

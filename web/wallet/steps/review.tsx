@@ -1,20 +1,21 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { messageJson, type TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { WalletSigner } from '../../../sdk/client/wallet.ts';
 import { Properties } from '../../components/properties.tsx';
-import { ChainText } from '../../components/values.tsx';
+import { Sentence } from '../../components/sentence.tsx';
+import { Amount, ChainText } from '../../components/values.tsx';
 import { networkId } from '../../data/live.ts';
 import { requireEmptyOutbox } from '../../data/outbox.ts';
 import { client } from '../client.ts';
 import { deliver } from '../delivery.ts';
 import type { Plan } from '../plan.ts';
 import { useTask } from '../task.tsx';
-import { amountOf, summarize } from './summary.tsx';
 
 /** The dry run, and the only place that asks for a transaction's signature. */
 export function Review({ signer, plan, onBack }: { signer: WalletSigner; plan: Plan; onBack(): void }) {
-  const { message, memo, maxFee, dryRun, warning } = plan;
+  const { message, moved, memo, maxFee, dryRun, warnings, notes = [], prompt } = plan;
   const { isBusy, failure, run } = useTask();
-  const [isAccepted, setAccepted] = useState(warning === undefined);
+  const [isAccepted, setAccepted] = useState(warnings.length === 0);
   const section = useRef<HTMLElement>(null);
   useLayoutEffect(() => section.current!.focus(), []);
 
@@ -25,29 +26,43 @@ export function Review({ signer, plan, onBack }: { signer: WalletSigner; plan: P
     if (section.current !== null) deliver(stored);
   }
 
+  const json = { type: message.type, fields: messageJson(message) } as TypedMessageJson;
   return (
     <section ref={section} tabIndex={-1} aria-label="Review">
+      <p class="summary">
+        <Sentence message={json} tense="planned" moved={[moved]} isWhole />
+      </p>
       <Properties
         entries={[
-          ...summarize(message),
           memo !== '' && ['Memo', <ChainText key="memo" value={memo} />],
-          ['Fee', amountOf(dryRun.cost.total)],
-          ['Maximum fee', amountOf(maxFee)],
-          ['Balance after', amountOf(dryRun.balanceAfter)],
+          ['Fee', <Amount key="fee" value={String(dryRun.cost.total)} />],
+          ['Balance after', <Amount key="after" value={String(dryRun.balanceAfter)} />],
         ]}
       />
-      {warning && (
+      {notes.map((note) => (
+        <p key={note} class="notice">
+          {note}
+        </p>
+      ))}
+      {warnings.length > 0 && (
         <div class="notice warn">
-          <p>{warning}</p>
+          {warnings.map((warning) => (
+            <p key={warning}>{warning}</p>
+          ))}
           <label class="check">
             <input type="checkbox" onChange={(event) => setAccepted(event.currentTarget.checked)} /> Continue anyway
           </label>
         </div>
       )}
+      <figure class="prompt">
+        <figcaption class="soft">
+          The check succeeded. Sign only if your wallet shows these lines, with a last block and an ID.
+          {prompt.includes('%') && ' It writes accents and symbols as codes that begin with %.'}
+        </figcaption>
+        <pre>{prompt}</pre>
+      </figure>
       <p class="soft" role="status">
-        {isBusy
-          ? 'Waiting for your wallet… If you leave this step, nothing is sent.'
-          : 'The dry run succeeded. Your wallet shows this transaction as a message: sign only if it says the same.'}
+        {isBusy && 'Waiting for your wallet… If you leave this step, nothing is sent.'}
       </p>
       {failure}
       <div class="buttons">

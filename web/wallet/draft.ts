@@ -1,0 +1,159 @@
+import { hasGroupPrefix, readRecipient, withNetworkProblem } from '../../actors/pocket/api/text/recipient.ts';
+import { VOTE_WEIGHT } from '../../actors/pocket/chain/consensus/voting-rules.ts';
+import { divideUp, max } from '../../actors/pocket/chain/encoding/bigint.ts';
+import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
+import type { Delegation } from '../../sdk/client/queries/types.ts';
+import { isNearlyAll, minimumDelegationOf, readFeesToLeave } from '../../sdk/client/transactions/leaving.ts';
+import * as messages from '../../sdk/client/transactions/messages.ts';
+import { formatAmount } from '../components/values.tsx';
+import { readValidators } from '../data/validators.ts';
+import { formatPercent } from '../text/format.ts';
+import type { Moved } from '../text/sentence/sentence.ts';
+import { parseAmountField } from './amount.ts';
+import { client } from './client.ts';
+import type { Answers, Intent } from './intent.ts';
+
+/** The votes whose fees "All" leaves in the balance of a delegator. */
+const RESERVED_VOTES = 20n;
+/** "All" leaves the fees to leave this many times, because they can rise meanwhile. */
+const FEE_MARGIN = 2n;
+
+/** The message for a filled-in form. */
+export interface Draft {
+  readonly message: Message;
+  /** What it would move on the latest state, where its fields do not say so. */
+  readonly moved?: Moved | undefined;
+  /** A reason not to send it. */
+  readonly doubt?: string | undefined;
+  /** What the holder should know, but need not accept. */
+  readonly notes?: readonly string[];
+}
+
+interface Context {
+  readonly signer: string;
+  readonly params: ReadonlyMap<string, string>;
+}
+
+type Asked = bigint | 'all';
+
+/** @throws an error whose message is for the holder */
+export async function draftMessage(context: Context, intent: Intent, answers: Answers): Promise<Draft> {
+  const { signer } = context;
+  const { to = '', amount: typed = '', chosen = '' } = answers;
+  const amount = (): Asked => (typed.trim().toLowerCase() === 'all' ? 'all' : parseAmountField(typed));
+  switch (intent.kind) {
+    case 'pay':
+      return draftPayment(context, to.trim(), amount());
+    case 'delegate':
+      return draftDelegation(context, intent.validator ?? chosen, amount());
+    case 'undelegate': {
+      const { taken, ...about } = await quoteSale(context, intent.validator, amount());
+      return { ...about, message: messages.undelegateStake({ ...intent, signer, amount: taken }) };
+    }
+    case 'redelegate':
+      return draftRedelegation(context, intent.validator, chosen, amount());
+    case 'withdraw': {
+      const position = await readPosition(intent.delegator, intent.validator);
+      const moved = position && { amount: String(position.withdrawable) };
+      return { message: messages.withdrawStake({ ...intent, signer }), moved };
+    }
+    case 'vote': {
+      const vote = { ...intent, signer, id: BigInt(intent.id), validator: chosen || undefined };
+      return { message: messages.voteOnReferendum(vote) };
+    }
+  }
+}
+
+async function draftPayment(context: Context, typed: string, asked: Asked): Promise<Draft> {
+  const recipient = readRecipient(typed, await client.addressPrefix());
+  const { address: to, hasChecksum } = recipient;
+  const hasGroup = hasGroupPrefix(to) && (await client.group(to)) !== null;
+  const isValidator = (await client.actor('validator', to)) !== null;
+  const { problem } = withNetworkProblem(recipient, { hasGroup: () => hasGroup, isValidator: () => isValidator });
+  // A validator's key can spend, and needs funds for its fees.
+  if (problem !== null && problem.kind !== 'validator') throw new Error(`You cannot pay here: ${problem.text}.`);
+  const doubt = problem?.text ?? (hasChecksum ? undefined : 'hex has no checksum, so one wrong digit loses the tokens');
+  const build = (amount: bigint): Message => messages.send({ from: context.signer, to, amount });
+  const { amount, notes } = await resolveSpending(context, asked, 1n, build);
+  return { message: build(amount), notes, doubt: doubt && `Check the recipient: ${doubt}.` };
+}
+
+async function draftDelegation(context: Context, validator: string, asked: Asked): Promise<Draft> {
+  const build = (amount: bigint): Message => messages.delegateStake({ signer: context.signer, validator, amount });
+  const { amount, notes } = await resolveSpending(context, asked, max(1n, minimumDelegationOf(context.params)), build);
+  return { message: build(amount), notes: [...notes, ...(await describePower(context, validator, amount, amount))] };
+}
+
+async function draftRedelegation(context: Context, from: string, to: string, asked: Asked): Promise<Draft> {
+  const { taken, moved, notes } = await quoteSale(context, from, asked);
+  const message = messages.redelegateStake({ signer: context.signer, validator: from, destination: to, amount: taken });
+  if (moved === undefined) return { message };
+  // What a slash could take stays behind.
+  const amount = BigInt(moved.amount);
+  const percent = BigInt(context.params.get('double_sign_burn_percentage') ?? 0);
+  const arrived = amount - max(1n, divideUp(amount * percent, 100n));
+  return {
+    message,
+    moved: { ...moved, arrived: String(arrived) },
+    notes: [...notes, ...(await describePower(context, to, arrived, arrived - amount))],
+  };
+}
+
+/**
+ * "All" is the balance less the transaction's cost. Fees come from the balance, so a delegator also keeps those to
+ * vote and to leave.
+ * @param least an amount with which the message can succeed. Its cost is the same for any amount
+ */
+async function resolveSpending(
+  { signer, params }: Context,
+  asked: Asked,
+  least: bigint,
+  build: (amount: bigint) => Message,
+): Promise<{ amount: bigint; notes: string[] }> {
+  if (asked !== 'all') return { amount: asked, notes: [] };
+  const { cost, balanceBefore, resultCode } = await client.dryRun(build(least), { signsText: true });
+  // The review explains why even this fails.
+  if (resultCode !== 0) return { amount: least, notes: [] };
+  const fees = await readFeesToLeave(client, signer, params, [build(least)]);
+  const vote = messages.voteOnReferendum({ signer, id: 1n, option: 'yes' });
+  const kept = fees === 0n ? 0n : FEE_MARGIN * fees + RESERVED_VOTES * (await client.fee(vote));
+  const amount = balanceBefore - cost.total - kept;
+  if (amount <= 0n) throw new Error(`Nothing is left after ${formatAmount(cost.total + kept)} for fees.`);
+  const note = `“All” keeps ${formatAmount(kept)} back, for the fees to vote, undelegate and withdraw.`;
+  return { amount, notes: kept === 0n ? [] : [note] };
+}
+
+/** Rewards raise a delegation with every block, so the amount that the form showed is never quite all of it. */
+async function quoteSale(
+  { signer, params }: Context,
+  validator: string,
+  asked: Asked,
+): Promise<{ taken: Asked; moved: Moved | undefined; notes: string[] }> {
+  const value = (await readPosition(signer, validator))?.value;
+  if (value === undefined) return { taken: asked, moved: undefined, notes: [] };
+  // Rounding can make a delegation worth one millionth less than was paid.
+  const taken = asked === 'all' || asked === value + 1n || isNearlyAll(asked, value, params) ? 'all' : asked;
+  const minimum = formatAmount(minimumDelegationOf(params));
+  const note = `Less than the minimum of ${minimum} would stay delegated, so this takes all of it. To keep a delegation, go back and take less.`;
+  return { taken, moved: { amount: String(taken === 'all' ? value : taken) }, notes: taken === asked ? [] : [note] };
+}
+
+async function readPosition(delegator: string, validator: string): Promise<Delegation | undefined> {
+  return (await client.delegations({ delegator, validator }).next()).value ?? undefined;
+}
+
+/** @param gain the uPOKT that the validator gains @param added those that all validators together gain */
+async function describePower({ params }: Context, validator: string, gain: bigint, added: bigint): Promise<string[]> {
+  if (params.get(VOTE_WEIGHT) !== 'stake') return [];
+  const active = (await readValidators()).validators.filter((one) => one.paused_height < 0 && one.unstaking_height < 0);
+  const stakes = new Map(
+    active.map((one) => [one.address, BigInt(one.staked_amount) + BigInt(one.delegated_tokens ?? 0)]),
+  );
+  const before = stakes.get(validator);
+  const total = [...stakes.values()].reduce((sum, stake) => sum + stake, added);
+  if (before === undefined || 3n * (before + gain) < total) return [];
+  const share = formatPercent(Number(before + gain) / Number(total));
+  return [
+    `This validator would have ${share} of the voting power. With a third or more, the chain halts whenever it is down.`,
+  ];
+}
