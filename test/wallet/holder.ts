@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import { findCutContent } from '../page/browser.ts';
-import { DESKTOP, PHONE } from '../page/site.ts';
+import { PHONE } from '../page/site.ts';
 import { findAccessibilityViolations } from '../page/views.ts';
+import type { Extension } from './extension.ts';
 
 const screenshots = process.env.POTOROO_PICTURES ?? '';
+const LAPTOP = { width: 1280, height: 900 };
 
 /** What a holder does on the page. */
 export class Holder {
@@ -53,22 +55,58 @@ export class Holder {
     await this.press('Done');
   }
 
+  async choose(validator: string): Promise<void> {
+    await this.dialog.getByRole('radio', { name: validator }).check();
+  }
+
+  /** The wallet stays connected, without another signature. */
+  async reload(extension: Extension): Promise<void> {
+    const asked = extension.prompts.length;
+    await this.page.reload();
+    await this.start('Your wallet');
+    await this.sees('Delegated');
+    assert.equal(extension.prompts.length, asked);
+  }
+
+  /** Copies the amount from the form, and takes so long that a reward arrives. */
+  async undelegateAsShown(): Promise<void> {
+    await this.press('Undelegate');
+    const hint = this.dialog.getByText(/^Delegated: \d/);
+    const shown = (await hint.textContent())!.replace('Delegated: ', '');
+    await hint.filter({ hasNotText: shown }).waitFor();
+    await this.sees(/locked until about .*\(block /);
+    await this.review({ Amount: shown });
+    await this.sees('so this takes all of it');
+    await this.sees(/will undelegate all \d/);
+    await this.picture(`undelegate-${await this.page.evaluate(() => navigator.language)}`);
+    await this.send();
+  }
+
   /** The view fits a phone, and has the default token's name in no text or attribute. */
   async checkView(name: string): Promise<void> {
     assert.deepEqual(await findCutContent(this.page), [], name);
     assert.deepEqual((await this.page.content()).match(/.{0,60}pokt.{0,20}/gi), null, name);
   }
 
-  /** Also checks accessibility. With POTOROO_PICTURES=DIRECTORY, it saves screenshots. */
+  /** Also checks accessibility. */
   async inspect(name: string): Promise<void> {
     await this.checkView(name);
     assert.deepEqual(await findAccessibilityViolations(this.page), [], name);
+    await this.picture(name);
+  }
+
+  /** With POTOROO_PICTURES=DIRECTORY, it saves screenshots, and checks accessibility in both themes. */
+  async picture(name: string): Promise<void> {
     if (screenshots === '') return;
     const fullPage = !(await this.dialog.isVisible());
-    for (const [size, viewport] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
+    for (const [size, viewport] of Object.entries({ desktop: LAPTOP, phone: PHONE })) {
       await this.page.setViewportSize(viewport);
       await this.page.evaluate(() => scrollTo(0, 0));
-      await this.page.screenshot({ path: join(screenshots, `${size}-${name}.png`), fullPage });
+      for (const colorScheme of ['dark', 'light'] as const) {
+        await this.page.emulateMedia({ colorScheme });
+        await this.page.screenshot({ path: join(screenshots, `${size}-${colorScheme}-${name}.png`), fullPage });
+        if (size === 'phone') assert.deepEqual(await findAccessibilityViolations(this.page), [], name);
+      }
     }
   }
 }

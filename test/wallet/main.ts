@@ -1,7 +1,8 @@
 /**
  * `npm run test:e2e -- wallet`
  *
- * A holder with MetaMask's signer uses the page in Chromium, at the width of a phone, on a network with its own token.
+ * Holders with MetaMask's signer use the page in Chromium, in English and in German, at the width of a phone, on a
+ * network with its own token.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -15,9 +16,11 @@ import { potorooJson } from '../support/command.ts';
 import { TestNetwork } from '../support/networks/test-network.ts';
 import { EXPLORING } from './exploring.ts';
 import { Extension } from './extension.ts';
+import { holdInGerman } from './german.ts';
 import { Holder } from './holder.ts';
 import { PAYING } from './paying.ts';
 import { STAKING } from './staking.ts';
+import type { Story } from './story.ts';
 
 const directory = temporaryDirectory();
 const mnemonic = createMnemonic();
@@ -37,6 +40,16 @@ async function recover(index: number): Promise<string> {
   return String((await potorooJson('keys', 'recover', '--solana', ...options)).address);
 }
 
+async function play(story: Story, steps: Record<string, (story: Story) => Promise<void>>): Promise<void> {
+  for (const [name, step] of Object.entries(steps)) {
+    console.log(name);
+    await step(story).catch(async (error: unknown) => {
+      console.log(await story.holder.page.locator('body').textContent());
+      throw error;
+    });
+  }
+}
+
 test('a wallet in the browser', { skip }, async (t) => {
   const [own, second] = [await recover(0), await recover(1)];
   const browser = await launchBrowser();
@@ -50,15 +63,17 @@ test('a wallet in the browser', { skip }, async (t) => {
   t.after(() => network.stop());
 
   await t.test('the story of a holder', async (suite) => {
-    const page = await siteOf(browser, network).open(suite, '', { viewport: PHONE, locale: 'en-GB' });
-    const [client, extension] = [new Client(network.node(1).rpc_url), new Extension(page, mnemonic)];
-    const story = { network, client, holder: new Holder(page), extension, own, second };
-    for (const [name, step] of Object.entries({ ...PAYING, ...STAKING, ...EXPLORING })) {
-      console.log(name);
-      await step(story).catch(async (error: unknown) => {
-        console.log(await page.locator('body').textContent());
-        throw error;
-      });
-    }
+    const client = new Client(network.node(1).rpc_url);
+    const storyIn = async (locale: string): Promise<Story> => {
+      // One step cuts the page off from its node.
+      const options = { viewport: PHONE, locale, tolerated: /ERR_CONNECTION_REFUSED/ };
+      const page = await siteOf(browser, network).open(suite, '', options);
+      return { network, client, holder: new Holder(page), extension: new Extension(page, mnemonic), own, second };
+    };
+    const english = await storyIn('en-GB');
+    await play(english, PAYING);
+    const german = storyIn('de-DE').then((story) => play(story, { 'a holder in German': holdInGerman }));
+    await Promise.all([play(english, STAKING), german]);
+    await play(english, EXPLORING);
   });
 });

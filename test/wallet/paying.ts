@@ -3,6 +3,7 @@ import { request } from 'node:http';
 import type { Route } from 'playwright-core';
 import { sendTestFunds, TEST_FUNDS_UPOKT } from '../../actors/pocket/api/test-funds.ts';
 import { addressToBech32, messages } from '../../sdk/client.ts';
+import { shortenBech32 } from '../../web/text/format.ts';
 import type { Story } from './story.ts';
 
 const BROADCASTS = '**/v1/client/broadcast_tx_*';
@@ -31,7 +32,8 @@ export const PAYING = {
     assert.doesNotMatch(await loaded(), /assets\/wallet-/);
     await holder.start('Connect wallet');
     assert.match(await loaded(), /assets\/wallet-/);
-    await holder.sees('No wallet was found');
+    await holder.dialog.getByRole('link', { name: 'MetaMask' }).waitFor();
+    await holder.picture('no-wallet');
     await extension.install();
     await page.reload();
   },
@@ -72,10 +74,11 @@ export const PAYING = {
       Base58: extension.accounts[1]!.address,
       'another network': addressToBech32(second),
       'that of referenda': bech32(messages.REFERENDUM_ADDRESS),
-      'This would fail': bech32(second),
+      shortened: shortenBech32(bech32(second)),
+      'The balance is 1,000 ACME, but 5,000.01 ACME are needed': bech32(second),
     };
     for (const [error, Recipient] of Object.entries(mistakes)) {
-      await holder.review({ Recipient, Amount: '5000' });
+      await holder.review({ Recipient, Amount: '5,000' });
       await holder.sees(error);
     }
     await holder.inspect('pay');
@@ -117,9 +120,11 @@ export const PAYING = {
     await holder.sees(bech32(second));
     await holder.sees(/^1\.5 ACME/);
     assert.match(extension.prompts.at(-1)!, /wallet test/);
+    const asked = extension.prompts.length;
     await extension.select(0);
     await holder.press('Connect MetaMask');
     await holder.sees(bech32(own));
+    assert.equal(extension.prompts.length, asked, 'an account is tested once');
   },
 
   async 'reloads before and after the node has a payment pay it once'({ holder, extension, client, second }: Story) {
@@ -142,7 +147,7 @@ export const PAYING = {
     await holder.sees(/^Succeeded$/);
     await holder.inspect('succeeded');
     assert.deepEqual([await client.balance(second), extension.prompts.length], [3_500_000n, asked + 1]);
-    await holder.press('Done', 'Connect MetaMask');
+    await holder.press('Done');
     await holder.sees('996.48 ACME');
   },
 };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { collect } from '../../sdk/client/testing/collect.ts';
-import { messages } from '../../sdk/client.ts';
+import { addressToBech32, messages } from '../../sdk/client.ts';
 import { region } from '../page/browser.ts';
 import { commit } from '../page/examples.ts';
 import type { Story } from './story.ts';
@@ -12,9 +12,13 @@ export const STAKING = {
     const { holder, network, client, own } = story;
     await holder.visit(`validator/${network.node(1).address}`);
     await holder.start('Delegate');
+    await holder.review({ Amount: '0.5' });
+    await holder.sees('The minimum delegation is 1 ACME, and the validator would get only 0.5 ACME.');
     await holder.press('All');
     await holder.inspect('delegate');
     await holder.review();
+    await holder.sees('the chain halts whenever it is down');
+    await holder.picture('review-delegation');
     await holder.send();
     const kept = await client.balance(own);
     assert.ok(kept > 0n && kept < 1_000_000n, `${kept} is left for fees`);
@@ -25,6 +29,24 @@ export const STAKING = {
       .filter({ hasText: /Rewards less slashes0\.\d+ ACME/ })
       .waitFor();
     await holder.inspect('account');
+  },
+
+  async 'the wallet stays connected, and a payment does not strand the delegation'(story: Story) {
+    const { holder, extension, client, own, second } = story;
+    await holder.reload(extension);
+    await holder.page
+      .getByRole('region', { name: 'Rewards' })
+      .getByText(/^0\.\d+ ACME/)
+      .waitFor();
+    await holder.sees(/^You$/);
+    const Recipient = addressToBech32(second, 'acme');
+    await holder.press('Pay');
+    await holder.review({ Recipient, Amount: `${(await client.balance(own)) - 10_000n}uacme` });
+    await holder.sees('This leaves 0 ACME, and the fees to undelegate and withdraw are 0.02 ACME');
+    assert.ok(await holder.dialog.getByRole('button', { name: 'Sign and send' }).isDisabled());
+    await holder.picture('stranding');
+    await holder.press('Back', 'All', 'Review');
+    await holder.sees(/^Nothing is left after 0\.\d+ ACME for fees/);
   },
 
   async 'the holder votes'(story: Story) {
@@ -60,15 +82,21 @@ export const STAKING = {
     const { holder, network, client, own } = story;
     await holder.start('Your wallet');
     await holder.press('Redelegate', 'All');
-    await holder.dialog.getByLabel('New validator').selectOption(network.node(2).address);
+    await holder.choose('Node 2');
+    await holder.sees(/^Commission 10 %$/);
+    await holder.inspect('redelegate');
     await holder.review();
+    await holder.sees(/will redelegate 94\d\.\d+ ACME .* leaving 49\.\d+ ACME to unbond/);
+    await holder.picture('review-redelegation');
     await holder.send();
     await holder.sees('Node 2');
     await holder.inspect('wallet');
-    await holder.press('Undelegate', 'All', 'Review');
-    await holder.send();
+    await holder.undelegateAsShown();
     for (const { entries } of await positionsOf(story)) await network.advanceTo(Number(entries[0]!.releaseHeight));
+    await holder.dialog.getByRole('button', { name: 'Withdraw' }).nth(1).waitFor();
+    assert.doesNotMatch((await holder.dialog.textContent())!, /Unbonding/, 'released tokens are listed once');
     await holder.press('Withdraw', 'Review');
+    await holder.sees(/will withdraw \d/);
     await holder.send();
     await holder.visit(`account/${own}`);
     await holder.start(/^Withdraw from/);
