@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
+import { withoutWithdrawable } from '../../data/positions.ts';
 import { toHref } from '../../data/route.ts';
 import { command } from '../../text/commands.ts';
 import { shortenBech32, UNKNOWN } from '../../text/format.ts';
@@ -43,6 +44,8 @@ const COLUMNS: readonly Column<Delegation>[] = [
   },
 ];
 
+export const DELEGATOR_COLUMNS: readonly Column<Delegation>[] = [DELEGATOR, ...COLUMNS];
+
 /** The delegations in which an address has this side. It shows nothing if there are none. */
 export function Delegations({ address, side }: { address: string; side: 'delegator' | 'validator' }) {
   const [cursor, setCursor] = useState<string>();
@@ -52,7 +55,7 @@ export function Delegations({ address, side }: { address: string; side: 'delegat
     refreshCount.value,
   );
   if (value === undefined && error !== undefined) return <Failure error={error} />;
-  const rows = value?.delegations ?? [];
+  const rows = value?.delegations.map((one) => withoutWithdrawable(one, value.height)) ?? [];
   if (rows.length === 0 && (cursor ?? value?.next_cursor) === undefined) return null;
   return (
     <section>
@@ -63,7 +66,7 @@ export function Delegations({ address, side }: { address: string; side: 'delegat
       <Table
         rows={rows}
         keyOf={(row) => row.delegator + row.validator}
-        columns={[side === 'delegator' ? VALIDATOR : DELEGATOR, ...COLUMNS]}
+        columns={side === 'delegator' ? [VALIDATOR, ...COLUMNS] : DELEGATOR_COLUMNS}
       />
       {side === 'delegator' && <Commands actions={rows.map(toWithdrawal)} />}
     </section>
