@@ -68,7 +68,7 @@ const transaction = z
   .meta({ title: 'TransactionEvent' });
 
 const balanceChange = z
-  .object({ event: z.literal('balance_change'), ...balanceEntry.shape })
+  .object({ event: z.literal('balance_change'), ...balanceEntry.omit({ balance: true }).shape })
   .describe('A block changed a balance. The fields are those of /v1/query/balance_changes.')
   .meta({ title: 'BalanceChangeEvent' });
 
