@@ -74,7 +74,7 @@ export class Holder {
     const hint = this.dialog.getByText(/^Delegated: \d/);
     const shown = (await hint.textContent())!.replace('Delegated: ', '');
     await hint.filter({ hasNotText: shown }).waitFor();
-    await this.sees(/locked until about .*\(block /);
+    await this.sees(/locked until about .*\(block\s/);
     await this.review({ Amount: shown });
     await this.sees('so this takes all of it');
     await this.sees(/will undelegate all \d/);

@@ -68,13 +68,19 @@ export const STAKING = {
       'Blocks have room.',
     );
     await commit(network, owner, ({ address: signer }) => messages.voteOnReferendum({ signer, id: 1n, option: 'yes' }));
+    await commit(network, network.home(1).validatorKey, ({ address: signer }) =>
+      messages.voteOnReferendum({ signer, validator: signer, id: 1n, option: 'yes' }),
+    );
     await holder.visit('referendum/1');
+    await holder.page.getByText(/^Your validator Node 1 votes yes for you, with 996\.\d+ ACME/).waitFor();
+    await holder.picture('inherited-vote');
     await holder.start('Vote no');
     await holder.review();
     await holder.send();
     assert.ok((await client.referendum(1))!.tally.no > 990_000_000n);
     await holder.press('Close');
     await region(holder.page, 'All votes').getByText('no', { exact: true }).waitFor();
+    await holder.page.getByText(/^You voted no with 996\.\d+ ACME/).waitFor();
     await holder.inspect('referendum');
   },
 
@@ -104,5 +110,9 @@ export const STAKING = {
     await holder.send();
     assert.deepEqual(await positionsOf(story), []);
     assert.ok((await client.balance(own)) > 996_000_000n);
+    await holder.press('Pay', 'All');
+    await holder.review({ Recipient: addressToBech32(story.second, 'acme') });
+    await holder.sees(/^Balance after0 ACME$/);
+    assert.equal(await holder.dialog.locator('.notice').count(), 0, 'without delegations, nothing is kept back');
   },
 };

@@ -22,7 +22,7 @@ export function Deadline(props: Props) {
 }
 
 function formatHeight({ height, isDateFirst }: Props): string {
-  return `${isDateFirst ? 'block ' : ''}${formatNumber(height)}`;
+  return `${isDateFirst ? 'block\u00a0' : ''}${formatNumber(height)}`;
 }
 
 function Estimate(props: Props) {

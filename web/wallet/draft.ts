@@ -27,6 +27,8 @@ export interface Draft {
   readonly doubt?: string | undefined;
   /** What the holder should know, but need not accept. */
   readonly notes?: readonly string[];
+  /** A risk to the network, of which the command warns too. */
+  readonly caution?: string | undefined;
 }
 
 interface Context {
@@ -81,7 +83,7 @@ async function draftPayment(context: Context, typed: string, asked: Asked): Prom
 async function draftDelegation(context: Context, validator: string, asked: Asked): Promise<Draft> {
   const build = (amount: bigint): Message => messages.delegateStake({ signer: context.signer, validator, amount });
   const { amount, notes } = await resolveSpending(context, asked, max(1n, minimumDelegationOf(context.params)), build);
-  return { message: build(amount), notes: [...notes, ...(await describePower(context, validator, amount, amount))] };
+  return { message: build(amount), notes, caution: await describePower(context, validator, amount, amount) };
 }
 
 async function draftRedelegation(context: Context, from: string, to: string, asked: Asked): Promise<Draft> {
@@ -95,7 +97,8 @@ async function draftRedelegation(context: Context, from: string, to: string, ask
   return {
     message,
     moved: { ...moved, arrived: String(arrived) },
-    notes: [...notes, ...(await describePower(context, to, arrived, arrived - amount))],
+    notes,
+    caution: await describePower(context, to, arrived, arrived - amount),
   };
 }
 
@@ -143,17 +146,20 @@ async function readPosition(delegator: string, validator: string): Promise<Deleg
 }
 
 /** @param gain the uPOKT that the validator gains @param added those that all validators together gain */
-async function describePower({ params }: Context, validator: string, gain: bigint, added: bigint): Promise<string[]> {
-  if (params.get(VOTE_WEIGHT) !== 'stake') return [];
+async function describePower(
+  { params }: Context,
+  validator: string,
+  gain: bigint,
+  added: bigint,
+): Promise<string | undefined> {
+  if (params.get(VOTE_WEIGHT) !== 'stake') return undefined;
   const active = (await readValidators()).validators.filter((one) => one.paused_height < 0 && one.unstaking_height < 0);
   const stakes = new Map(
     active.map((one) => [one.address, BigInt(one.staked_amount) + BigInt(one.delegated_tokens ?? 0)]),
   );
   const before = stakes.get(validator);
   const total = [...stakes.values()].reduce((sum, stake) => sum + stake, added);
-  if (before === undefined || 3n * (before + gain) < total) return [];
+  if (before === undefined || 3n * (before + gain) < total) return undefined;
   const share = formatPercent(Number(before + gain) / Number(total));
-  return [
-    `This validator would have ${share} of the voting power. With a third or more, the chain halts whenever it is down.`,
-  ];
+  return `This validator would have ${share} of the voting power. With a third or more, the chain halts whenever it is down.`;
 }

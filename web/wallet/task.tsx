@@ -18,5 +18,5 @@ export function useTask() {
       <ChainText value={explain(error)} />
     </p>
   );
-  return { isBusy, failure, run };
+  return { isBusy, failure, run, clearFailure: () => setError('') };
 }

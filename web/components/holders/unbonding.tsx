@@ -4,7 +4,7 @@ import { Amount } from '../values.tsx';
 
 export function Unbonding({ amount, at_risk, slashed, release_height }: Delegation['entries'][number]) {
   return (
-    <div>
+    <div class="unbonding">
       <Amount value={slashed ? String(BigInt(amount) - BigInt(at_risk)) : amount} />{' '}
       <span class="soft">
         until <Deadline height={release_height} isDateFirst />

@@ -18,14 +18,14 @@ interface FieldProps {
 }
 
 export function Form({ address, intent, onPlan, onBack }: FieldProps & { onPlan(plan: Plan): void; onBack(): void }) {
-  const { isBusy, failure, run } = useTask();
+  const { isBusy, failure, run, clearFailure } = useTask();
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     const answers = Object.fromEntries(new FormData(event.currentTarget as HTMLFormElement)) as Answers;
     void run(async () => onPlan(await planTransaction(address, intent, answers)));
   };
   return (
-    <form onSubmit={onSubmit} autocomplete="off">
+    <form onSubmit={onSubmit} onInput={clearFailure} autocomplete="off">
       {'validator' in intent && intent.validator && <Address value={intent.validator} isWhole />}
       <Fields address={address} intent={intent} />
       {failure}
@@ -116,6 +116,7 @@ function AmountField({ address, intent }: FieldProps) {
   const held = source ? funds?.delegations.find(({ validator }) => validator === source)?.value : funds?.balance;
   const takeAll = (): void => {
     input.current!.value = 'all';
+    input.current!.dispatchEvent(new Event('input', { bubbles: true }));
   };
   return (
     <div class="amount-field">

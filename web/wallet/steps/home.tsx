@@ -29,7 +29,7 @@ export function Home({ address, onIntent }: Starting & { address: string }) {
   const { isBusy, failure, run } = useTask();
   return (
     <>
-      <div>
+      <div class="own-address">
         <Address value={address} isWhole />
         <p class="soft">Receive tokens at this address, not at the Solana address in your wallet.</p>
       </div>

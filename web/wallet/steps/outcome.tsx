@@ -69,7 +69,7 @@ function Subject({ delivery }: { delivery: Delivery }) {
   return (
     <>
       <p class="summary">
-        <Sentence message={json} tense={isDone ? 'done' : isSettled(delivery) ? 'failed' : 'planned'} isWhole />
+        <Sentence message={json} tense={isDone ? 'done' : isSettled(delivery) ? 'failed' : 'planned'} />
       </p>
       <Properties
         entries={[

@@ -13,7 +13,7 @@ import { useTask } from '../task.tsx';
 
 /** The dry run, and the only place that asks for a transaction's signature. */
 export function Review({ signer, plan, onBack }: { signer: WalletSigner; plan: Plan; onBack(): void }) {
-  const { message, moved, memo, maxFee, dryRun, warnings, notes = [], prompt } = plan;
+  const { message, moved, memo, maxFee, dryRun, warnings, notes = [], caution, prompt } = plan;
   const { isBusy, failure, run } = useTask();
   const [isAccepted, setAccepted] = useState(warnings.length === 0);
   const section = useRef<HTMLElement>(null);
@@ -30,7 +30,7 @@ export function Review({ signer, plan, onBack }: { signer: WalletSigner; plan: P
   return (
     <section ref={section} tabIndex={-1} aria-label="Review">
       <p class="summary">
-        <Sentence message={json} tense="planned" moved={[moved]} isWhole />
+        <Sentence message={json} tense="planned" moved={[moved]} />
       </p>
       <Properties
         entries={[
@@ -44,6 +44,7 @@ export function Review({ signer, plan, onBack }: { signer: WalletSigner; plan: P
           {note}
         </p>
       ))}
+      {caution && <p class="notice warn">{caution}</p>}
       {warnings.length > 0 && (
         <div class="notice warn">
           {warnings.map((warning) => (
