@@ -56,8 +56,9 @@ export async function holdInGerman({ holder, extension, network, client, second 
   await network.advanceTo(Number((await positions())[0]!.entries[0]!.releaseHeight));
   assert.equal((await positions())[0]!.validator, validator);
   await holder.press('Withdraw', 'Review');
-  await holder.sees(/^1\.000,\d+ ACME$/);
-  await holder.send();
+  await holder.sees(/will withdraw 1\.000,\d+ ACME/);
+  await holder.press('Sign and send');
+  await holder.sees(/withdrew 1\.000,\d+ ACME/);
   assert.deepEqual(await positions(), []);
   await holder.page.unrouteAll({ behavior: 'wait' });
 }

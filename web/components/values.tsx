@@ -1,3 +1,4 @@
+import { explainLedgerError } from '../../actors/pocket/api/text/ledger-errors.ts';
 import { HEX_ADDRESS, toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { walletAddress } from '../data/connected.ts';
 import { nameOf, rolesOf } from '../data/labels.ts';
@@ -111,6 +112,11 @@ export function Height({ value }: { value: number | bigint }) {
 /** An amount within a sentence. */
 export function formatAmount(upokt: string | bigint): string {
   return `${formatPokt(upokt)} ${token.value}`;
+}
+
+/** An error of the ledger, in whole tokens and Bech32. */
+export function formatLedgerError(error: string): string {
+  return explainLedgerError(error, { amount: formatAmount, address: formatAddress });
 }
 
 /**

@@ -1,10 +1,13 @@
+import { getTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { messageJson, type TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { decodeTransaction } from '../../../sdk/client/transactions/sign.ts';
 import { Deadline } from '../../components/deadline.tsx';
 import { Properties } from '../../components/properties.tsx';
 import { Sentence } from '../../components/sentence.tsx';
 import { ChainText, Hex } from '../../components/values.tsx';
+import { useQuery } from '../../data/api.ts';
 import { connection } from '../../data/live.ts';
+import { outcomeOf } from '../../data/message.ts';
 import { formatNumber } from '../../text/format.ts';
 import { type Delivery, follow, isSettled } from '../delivery.ts';
 import { explain } from '../explain.ts';
@@ -61,15 +64,17 @@ function describe(delivery: Delivery): [tone: string, heading: string, text: str
 }
 
 function Subject({ delivery }: { delivery: Delivery }) {
+  const isDone = delivery.state === 'committed' && delivery.result.resultCode === 0;
+  const committed = useQuery(getTx, isDone ? { hash: delivery.stored.hash, with_effects: true } : null).value;
   const transaction = tryDecode(delivery.stored.bytes);
   if (transaction === null) return null;
   const { message, hash, validUntilHeight } = transaction;
   const json = { type: message.type, fields: messageJson(message) } as TypedMessageJson;
-  const isDone = delivery.state === 'committed' && delivery.result.resultCode === 0;
+  const tense = isDone ? 'done' : isSettled(delivery) ? 'failed' : 'planned';
   return (
     <>
       <p class="summary">
-        <Sentence message={json} tense={isDone ? 'done' : isSettled(delivery) ? 'failed' : 'planned'} />
+        <Sentence message={json} tense={tense} moved={committed && outcomeOf(committed).moved} />
       </p>
       <Properties
         entries={[
