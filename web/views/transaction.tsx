@@ -9,7 +9,7 @@ import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Sentence } from '../components/sentence.tsx';
 import { Result } from '../components/transactions.tsx';
-import { Amount, ChainText, formatAmount, Height, Hex, Time } from '../components/values.tsx';
+import { Amount, ChainText, formatAmount, formatLedgerError, Height, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
 import { hasRun, messageOf, outcomeOf, tokensOf } from '../data/message.ts';
@@ -99,7 +99,7 @@ function Failure({ message_type, error, result_code }: CommittedTx) {
   return (
     <>
       <p>
-        <ChainText value={error} /> (code {result_code})
+        <ChainText value={formatLedgerError(error)} /> (code {result_code})
       </p>
       {failed !== undefined && <p>Errors count messages from 0, so this is number {Number(failed) + 1} below.</p>}
     </>
