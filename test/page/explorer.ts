@@ -145,7 +145,7 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
       assert.match((await page.locator('main time').textContent())!, new RegExp(`${tokyo} GMT\\+9`));
       for (const view of [`account/${network.accounts[3]}`, `block/${height}`]) {
         await page.goto(`${url}#/${view}`);
-        const row = page.locator('tr', { has: page.locator(`a[title="${hash}"]`) });
+        const row = page.locator('.transactions tr', { has: page.locator(`a[title="${hash}"]`) });
         await row.waitFor();
         assert.deepEqual(await row.locator('.result').allTextContents(), result === 'failed' ? [result] : [], view);
       }

@@ -47,7 +47,7 @@ export async function testTransactions(suite: TestContext, { network, url, open 
 
   await suite.test('a failed transaction moved only its fee', async (t) => {
     const page = await open(t, `#/transaction/${results.failed.hash}`, ON_PHONE);
-    await page.getByText(/failed to begin to unstake the application, and paid only the fee of 0\.01 POKT/).waitFor();
+    await page.getByText(/failed to unstake the application, and paid only the fee of 0\.01 POKT/).waitFor();
     assert.match((await region(page, 'Balance changes').locator('tbody').textContent())!, /^poto1\S+Fee -0\.01 POKT$/);
   });
 

@@ -33,16 +33,12 @@ function renderPart(part: Part, isWhole: boolean) {
         </strong>
       );
     case 'text':
-      return (
-        <span class="quoted">
-          <ChainText value={part.text} />
-        </span>
-      );
+      return <ChainText value={part.text} />;
     case 'referendum':
       return <a href={toHref('referendum', part.id)}>referendum {part.id}</a>;
     case 'parameter':
       return (
-        <strong class="quoted">
+        <strong>
           <ParameterValue name={part.name} value={part.value} intervalMs={undefined} />
         </strong>
       );

@@ -56,7 +56,7 @@ const WHEN: readonly Column<CommittedTx>[] = [
 
 export function Transactions({ transactions, of, hasHeights = true }: TransactionsProps) {
   const cost: Column<CommittedTx> = {
-    name: of === undefined ? 'Fee' : 'Change',
+    name: of === undefined ? 'Cost' : 'Change',
     class: 'end sum',
     hasLabel: false,
     cell: (row) => {

@@ -63,7 +63,13 @@ export function fieldName(field: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
-/** A `block_reward` is a share of fees or of the treasury. Elsewhere, that term means newly minted tokens. */
+const REASONS: Readonly<Record<string, string>> = {
+  // It is a share of fees or of the treasury. Elsewhere, "block reward" means newly minted tokens.
+  block_reward: 'Validator reward',
+  // The tokens arrive when they are withdrawn.
+  undelegation: 'Withdrawal',
+};
+
 export function reasonName(reason: string): string {
-  return reason === 'block_reward' ? 'Validator reward' : fieldName(reason);
+  return REASONS[reason] ?? fieldName(reason);
 }

@@ -8,6 +8,7 @@ export function Reason({ reason, detail }: Pick<BalanceEntry, 'reason' | 'detail
       {reasonName(reason)}{' '}
       {detail && (
         <span class="soft">
+          {reason.startsWith('deposit') && 'referendum '}
           <ChainText value={detail} />
         </span>
       )}

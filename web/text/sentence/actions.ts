@@ -63,7 +63,7 @@ const ACTIONS: { readonly [T in PlainMessage['type']]: Describe<T> } = {
     moved === undefined
       ? ['edit', phrase`${actor(fields)}, with a stake of ${tokens(fields)}`]
       : ['raise', phrase`the stake of ${actor(fields)} by ${tokens(moved)} to ${tokens(fields)}`],
-  'utility.MessageUnstake': (fields) => ['begin', phrase`to unstake ${actor(fields)}`],
+  'utility.MessageUnstake': (fields) => ['unstake', actor(fields)],
   'utility.MessagePause': (fields) => ['pause', actor(fields)],
   'utility.MessageUnpause': (fields) => ['unpause', actor(fields)],
 

@@ -69,7 +69,7 @@ const CASES: [string, object, string, Moved?][] = [
     { amount: '4' },
   ],
   ['EditStake', { ...actor, ...upokt(9) }, 'Ann edited the servicer Srv, with a stake of 9 upokt.'],
-  ['Unstake', actor, 'Ann began to unstake the servicer Srv.'],
+  ['Unstake', actor, 'Ann unstaked the servicer Srv.'],
   ['Pause', { ...actor, address: signer }, 'Ann paused the servicer.'],
   ['Unpause', actor, 'Ann unpaused the servicer Srv.'],
   [

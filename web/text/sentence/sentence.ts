@@ -28,7 +28,6 @@ export interface Outcome {
 
 /** Other verbs take -ed. */
 const PAST: Readonly<Record<string, string>> = {
-  begin: 'began',
   cancel: 'cancelled',
   make: 'made',
   pay: 'paid',
@@ -61,7 +60,7 @@ export function runsMessages(message: TypedMessageJson, created: Outcome['create
 type MemberMessage = Extract<TypedMessageJson, { fields: { message_type: string } }>;
 
 function isMemberMessage(message: TypedMessageJson): message is MemberMessage {
-  return 'message_type' in message.fields;
+  return /^utility\.MessageGroup(Propose|Approve|Revoke|Execute)$/.test(message.type);
 }
 
 function clauseOf(message: TypedMessageJson, outcome: Outcome): [subject: string, actions: Action[]] {
@@ -72,7 +71,7 @@ function clauseOf(message: TypedMessageJson, outcome: Outcome): [subject: string
 
 function memberClause(message: MemberMessage, outcome: Outcome): [string, Action[]] {
   const { type, fields } = message;
-  const id = 'proposal' in fields ? fields.proposal : createdId(outcome.created, 'proposal');
+  const id = type === 'utility.MessageGroupPropose' ? createdId(outcome.created, 'proposal') : fields.proposal;
   const proposal = id === undefined ? 'a proposal' : `proposal ${id}`;
   const actions = actionsOf(message, outcome);
   if (runsMessages(message, outcome.created)) {
