@@ -132,7 +132,8 @@ function stateRequests({ validator }: Chain): Record<string, Variants> {
 function historyRequests({ latest, past, blockHash, timeMs, txHash, signer }: Chain): Record<string, Variants> {
   const oldestFirst = { sort: 'asc', allow_pruned: true };
   return {
-    ...each('query', 'txs unconfirmed_txs', { '': {} }),
+    'query/unconfirmed_txs': { '': {} },
+    'query/txs': { '': {}, 'with effects': { with_effects: true } },
     ...each('query', 'account_txs balances', {
       '': { address: signer },
       'of a holder': { address: HOLDER },
@@ -140,7 +141,11 @@ function historyRequests({ latest, past, blockHash, timeMs, txHash, signer }: Ch
     }),
     ...each('query', 'blocks block_txs', { '': {}, ascending: { sort: 'asc' } }),
     'query/block': { '': {}, 'by hash': { hash: blockHash } },
-    'query/tx': { '': { hash: txHash }, absent: { hash: UNKNOWN_HASH } },
+    'query/tx': {
+      '': { hash: txHash },
+      absent: { hash: UNKNOWN_HASH },
+      'with effects': { hash: txHash, with_effects: true },
+    },
     'query/tx_hashes': { '': { from: past, to: latest } },
     'query/activity': { '': {}, 'of a month': { minutes: 43_200 } },
     'query/balance_changes': {
@@ -149,6 +154,8 @@ function historyRequests({ latest, past, blockHash, timeMs, txHash, signer }: Ch
       'of a signer': { address: signer, direction: 'out' },
       'of a holder': { ...oldestFirst, address: HOLDER },
       'opening balances': { ...oldestFirst, reason: 'opening_balance' },
+      folded: { fold_rewards: true },
+      'folded, of a holder': { address: HOLDER, fold_rewards: true, with_balances: true },
       'by type and time': { type: 'MessageSend', to_time_ms: timeMs },
     },
     subscribe: { '': { events: 'block,transaction,balance_change,validators', from: past } },
