@@ -1,4 +1,6 @@
+import { explainLedgerError } from '../../actors/pocket/api/text/ledger-errors.ts';
 import { HEX_ADDRESS, toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
+import { walletAddress } from '../data/connected.ts';
 import { nameOf, rolesOf } from '../data/labels.ts';
 import { addressPrefix, nowMs, token } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
@@ -63,6 +65,7 @@ export function Address({ value, isWhole = false, name }: AddressProps) {
   return (
     <span class="named">
       <span class={isWhole || name ? 'labels' : 'labels brief'}>
+        {value === walletAddress.value && <span class="tag you">You</span>}
         {roles.map((role) => (
           <span key={role} class="tag">
             {role}
@@ -109,6 +112,11 @@ export function Height({ value }: { value: number | bigint }) {
 /** An amount within a sentence. */
 export function formatAmount(upokt: string | bigint): string {
   return `${formatPokt(upokt)} ${token.value}`;
+}
+
+/** An error of the ledger, in whole tokens and Bech32. */
+export function formatLedgerError(error: string): string {
+  return explainLedgerError(error, { amount: formatAmount, address: formatAddress });
 }
 
 /**
