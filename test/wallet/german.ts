@@ -52,7 +52,7 @@ export async function holdInGerman({ holder, extension, network, client, second 
   await holder.press('Done');
   await holder.sees('Your vote: abstain');
 
-  await holder.undelegateAsShown();
+  await holder.undelegateAsShown(network);
   await network.advanceTo(Number((await positions())[0]!.entries[0]!.releaseHeight));
   assert.equal((await positions())[0]!.validator, validator);
   await holder.press('Withdraw', 'Review');

@@ -4,6 +4,7 @@ import type { Locator, Page } from 'playwright-core';
 import { findCutContent } from '../page/browser.ts';
 import { PHONE } from '../page/site.ts';
 import { findAccessibilityViolations } from '../page/views.ts';
+import type { TestNetwork } from '../support/networks/test-network.ts';
 import type { Extension } from './extension.ts';
 
 const screenshots = process.env.POTOROO_PICTURES ?? '';
@@ -69,11 +70,11 @@ export class Holder {
   }
 
   /** Copies the amount from the form, and takes so long that a reward arrives. */
-  async undelegateAsShown(): Promise<void> {
+  async undelegateAsShown(network: TestNetwork): Promise<void> {
     await this.press('Undelegate');
     const hint = this.dialog.getByText(/^Delegated: \d/);
     const shown = (await hint.textContent())!.replace('Delegated: ', '');
-    await hint.filter({ hasNotText: shown }).waitFor();
+    await network.advanceDuring(hint.filter({ hasNotText: shown }).waitFor());
     await this.sees(/locked until about .*\(block\s/);
     await this.review({ Amount: shown });
     await this.sees('so this takes all of it');

@@ -97,7 +97,7 @@ export const STAKING = {
     await holder.send();
     await holder.sees('Node 2');
     await holder.inspect('wallet');
-    await holder.undelegateAsShown();
+    await holder.undelegateAsShown(network);
     for (const { entries } of await positionsOf(story)) await network.advanceTo(Number(entries[0]!.releaseHeight));
     await holder.dialog.getByRole('button', { name: 'Withdraw' }).nth(1).waitFor();
     assert.doesNotMatch((await holder.dialog.textContent())!, /Unbonding/, 'released tokens are listed once');
