@@ -38,7 +38,7 @@ export function countStepsToLeave(positions: readonly Position[], planned: reado
       case 'utility.MessageStakeUndelegate':
       case 'utility.MessageStakeRedelegate':
         if (message.amount === 'all') steps.set(toHex(message.validator), UNBONDING);
-        if ('destination' in message) steps.set(toHex(message.destination), BONDED);
+        if (message.type === 'utility.MessageStakeRedelegate') steps.set(toHex(message.destination), BONDED);
         break;
       case 'utility.MessageStakeWithdraw':
         if (toHex(message.delegator) === toHex(message.signer) && steps.get(toHex(message.validator)) === UNBONDING)
