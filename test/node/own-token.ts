@@ -28,7 +28,7 @@ const CASES: readonly Case[] = [
   ['account send alice bob 1 --max-fee 1pokt', 2, WRONG_UNIT],
   ['account send alice bob 1.5', 2, /write 1\.5acme/],
   ['account send alice bob 5 ACME', 2, /as in 5acme/],
-  ['account send alice bob 0', 2, /uACME/],
+  ['account send alice bob 0', 2, /from 0\.000001 ACME to/],
   ['account send alice bob 1 --denom uatom', 2, /Expected uacme/],
   ['account send alice bob 1 --max-fee 0', 2, /uACME/],
   ['account send alice bob 1 --max-fee 1', 1, /ACME/],

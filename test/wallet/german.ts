@@ -4,11 +4,9 @@ import { collect } from '../../sdk/client/testing/collect.ts';
 import { addressToBech32 } from '../../sdk/client.ts';
 import type { Story } from './story.ts';
 
-/** A holder's whole way in a browser that writes `1.000,5`. It runs beside the steps of `STAKING`, on their referendum. */
-export async function holdInGerman({ holder, extension, network, client, second }: Story): Promise<void> {
+/** A holder in a browser that writes `1.000,5`. It runs beside the steps of `STAKING`, on their referendum. */
+export async function stakeInGerman({ holder, extension, network, client }: Story): Promise<void> {
   const payee = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
-  const validator = network.node(2).address;
-  const positions = () => collect(client.delegations({ delegator: second }));
   await extension.install();
   await extension.select(1);
   await holder.page.reload();
@@ -51,10 +49,13 @@ export async function holdInGerman({ holder, extension, network, client, second 
   await holder.sees(/^Succeeded$/);
   await holder.press('Done');
   await holder.sees('Your vote: abstain');
+}
 
+export async function leaveInGerman({ holder, network, client, second }: Story): Promise<void> {
+  const positions = () => collect(client.delegations({ delegator: second }));
   await holder.undelegateAsShown(network);
   await network.advanceTo(Number((await positions())[0]!.entries[0]!.releaseHeight));
-  assert.equal((await positions())[0]!.validator, validator);
+  assert.equal((await positions())[0]!.validator, network.node(2).address);
   await holder.press('Withdraw', 'Review');
   await holder.sees(/will withdraw 1\.000,\d+ ACME/);
   await holder.press('Sign and send');

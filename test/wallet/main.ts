@@ -16,10 +16,10 @@ import { potorooJson } from '../support/command.ts';
 import { TestNetwork } from '../support/networks/test-network.ts';
 import { EXPLORING } from './exploring.ts';
 import { Extension } from './extension.ts';
-import { holdInGerman } from './german.ts';
+import { leaveInGerman, stakeInGerman } from './german.ts';
 import { Holder } from './holder.ts';
 import { PAYING } from './paying.ts';
-import { STAKING } from './staking.ts';
+import { LEAVING, STAKING } from './staking.ts';
 import type { Story } from './story.ts';
 
 const directory = temporaryDirectory();
@@ -72,8 +72,10 @@ test('a wallet in the browser', { skip }, async (t) => {
     };
     const english = await storyIn('en-GB');
     await play(english, PAYING);
-    const german = storyIn('de-DE').then((story) => play(story, { 'a holder in German': holdInGerman }));
-    await Promise.all([play(english, STAKING), german]);
+    const german = await storyIn('de-DE');
+    await Promise.all([play(english, STAKING), play(german, { 'a holder in German stakes': stakeInGerman })]);
+    // The blocks that unbonding takes would end the referendum, so both have voted by now.
+    await Promise.all([play(english, LEAVING), play(german, { 'a holder in German leaves': leaveInGerman })]);
     await play(english, EXPLORING);
   });
 });

@@ -83,7 +83,9 @@ export const STAKING = {
     await holder.page.getByText(/^You voted no with 996\.\d+ ACME/).waitFor();
     await holder.inspect('referendum');
   },
+};
 
+export const LEAVING = {
   async 'the holder redelegates, undelegates and withdraws, on the fees that were kept back'(story: Story) {
     const { holder, network, client, own } = story;
     await holder.start('Your wallet');

@@ -43,6 +43,7 @@ const SENTENCES: readonly Rewrite[] = [
     pattern('the fee was paid, but the remaining balance does not cover the amount'),
     () => 'After the fee, the balance does not cover the amount',
   ],
+  [pattern(`from (\\d+) to (\\d+)${UNIT}`), (least, most) => `from ${least} to ${most}`],
   [pattern('its max_fee is (\\d+)'), (most) => `its maximum fee is ${most}`],
   [pattern('but max_deposit is (\\d+)'), (most) => `but the maximum deposit is ${most}`],
   [pattern('including (\\d+) for the'), (part) => `including ${part} for the`],
