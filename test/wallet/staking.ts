@@ -68,6 +68,8 @@ export const STAKING = {
       'Blocks have room.',
     );
     await commit(network, owner, ({ address: signer }) => messages.voteOnReferendum({ signer, id: 1n, option: 'yes' }));
+    const to = network.node(1).address;
+    await commit(network, 0, ({ address: from }) => messages.send({ from, to, amount: 1_000_000n }));
     await commit(network, network.home(1).validatorKey, ({ address: signer }) =>
       messages.voteOnReferendum({ signer, validator: signer, id: 1n, option: 'yes' }),
     );
