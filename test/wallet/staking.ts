@@ -68,6 +68,8 @@ export const STAKING = {
       'Blocks have room.',
     );
     await commit(network, owner, ({ address: signer }) => messages.voteOnReferendum({ signer, id: 1n, option: 'yes' }));
+    const to = network.node(1).address;
+    await commit(network, 0, ({ address: from }) => messages.send({ from, to, amount: 1_000_000n }));
     await commit(network, network.home(1).validatorKey, ({ address: signer }) =>
       messages.voteOnReferendum({ signer, validator: signer, id: 1n, option: 'yes' }),
     );
@@ -83,7 +85,9 @@ export const STAKING = {
     await holder.page.getByText(/^You voted no with 996\.\d+ ACME/).waitFor();
     await holder.inspect('referendum');
   },
+};
 
+export const LEAVING = {
   async 'the holder redelegates, undelegates and withdraws, on the fees that were kept back'(story: Story) {
     const { holder, network, client, own } = story;
     await holder.start('Your wallet');
@@ -97,7 +101,7 @@ export const STAKING = {
     await holder.send();
     await holder.sees('Node 2');
     await holder.inspect('wallet');
-    await holder.undelegateAsShown();
+    await holder.undelegateAsShown(network);
     for (const { entries } of await positionsOf(story)) await network.advanceTo(Number(entries[0]!.releaseHeight));
     await holder.dialog.getByRole('button', { name: 'Withdraw' }).nth(1).waitFor();
     assert.doesNotMatch((await holder.dialog.textContent())!, /Unbonding/, 'released tokens are listed once');
