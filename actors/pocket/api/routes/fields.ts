@@ -62,6 +62,23 @@ export const pageFields = {
 };
 export const sortField = z.enum(['asc', 'desc']).default('desc').describe('Sort order.').meta({ title: 'SortOrder' });
 
+/** The effects of a batch take up to a few hundred rows, so a page with them is shorter. */
+const MAX_WITH_EFFECTS = 100;
+/** Generated clients share the named requests between routes, so lists of other things accept it too. */
+export const effectsField = {
+  with_effects: z
+    .boolean()
+    .optional()
+    .describe(
+      'Adds `effects` to each transaction, if the route returns any: the amounts that really moved. Extension of V1.',
+    ),
+};
+/** The rule for a list's request that has `effectsField`. */
+export const shortWithEffects = z.refine<{ per_page: number; with_effects?: boolean | undefined }>(
+  ({ per_page, with_effects }) => !with_effects || per_page <= MAX_WITH_EFFECTS,
+  { error: `must be at most ${MAX_WITH_EFFECTS} if with_effects is set`, path: ['per_page'] },
+);
+
 export const heightRequest = z.strictObject({ height: heightField }).meta({ title: 'HeightRequest' });
 export const addressHeightRequest = z
   .strictObject({
@@ -70,7 +87,10 @@ export const addressHeightRequest = z
   })
   .meta({ title: 'AddressHeightRequest' });
 export const listRequest = heightRequest.extend(pageFields).meta({ title: 'ListRequest' });
-export const sortedListRequest = listRequest.extend({ sort: sortField }).meta({ title: 'SortedListRequest' });
+export const sortedListRequest = listRequest
+  .extend({ sort: sortField, ...effectsField })
+  .check(shortWithEffects)
+  .meta({ title: 'SortedListRequest' });
 
 /** Clients treat a cursor as opaque. It depends only on the chain, so it is valid on every node. */
 const cursorField = z
@@ -86,7 +106,8 @@ export const latestRequest = z.strictObject({
     .describe('Always newest first.'),
 });
 export const historyRequest = latestRequest
-  .extend({ address: addressField('Address of the account.'), cursor: cursorField.optional() })
+  .extend({ address: addressField('Address of the account.'), cursor: cursorField.optional(), ...effectsField })
+  .check(shortWithEffects)
   .refine(({ page, cursor }) => page === 1 || cursor === undefined, {
     error: 'set either page or cursor, not both',
     path: ['cursor'],

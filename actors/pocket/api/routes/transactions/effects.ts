@@ -2,9 +2,6 @@ import * as z from 'zod';
 import { hex, integer } from '../fields.ts';
 import { balanceEntry } from '../holders/balance-changes.ts';
 
-/** The effects of a batch take up to a few hundred rows, so a page with them is shorter. */
-const MAX_WITH_EFFECTS = 100;
-
 const unbonding = z
   .object({
     message: z.int().describe('Index of its message in the batch. 0 without a batch.'),
@@ -47,13 +44,3 @@ export const effects = z
   })
   .meta({ title: 'TxEffects' });
 export type Effects = z.infer<typeof effects>;
-
-export const effectsField = {
-  with_effects: z.boolean().optional().describe('Adds `effects`: the amounts that really moved. Extension of V1.'),
-};
-
-/** The rule for a list's request that has `effectsField`. */
-export const shortWithEffects = z.refine<{ per_page: number; with_effects?: boolean | undefined }>(
-  ({ per_page, with_effects }) => !with_effects || per_page <= MAX_WITH_EFFECTS,
-  { error: `must be at most ${MAX_WITH_EFFECTS} if with_effects is set`, path: ['per_page'] },
-);

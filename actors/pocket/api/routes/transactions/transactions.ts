@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import {
   coin,
+  effectsField,
   errorResponse,
   hashField,
   hex,
@@ -13,11 +14,12 @@ import {
   prunedBelow,
   recentField,
   searchedHeights,
+  shortWithEffects,
   sortedListRequest,
 } from '../fields.ts';
 import { defineRoute } from '../route.ts';
 import { cost } from './cost.ts';
-import { effects, effectsField, shortWithEffects } from './effects.ts';
+import { effects } from './effects.ts';
 import { txMessage } from './messages.ts';
 import { paymentFields } from './payments.ts';
 
@@ -103,7 +105,7 @@ export const listBlockTxs = defineRoute({
   method: 'POST',
   path: '/v1/query/block_txs',
   summary: 'List the transactions of a block.',
-  request: sortedListRequest.extend(effectsField).check(shortWithEffects),
+  request: sortedListRequest,
   response: z
     .object({ transactions: z.array(committedTx), total_txs: z.int(), ...paged })
     .describe('Transactions of a block.'),
@@ -134,7 +136,7 @@ export const listAccountTxs = defineRoute({
   method: 'POST',
   path: '/v1/query/account_txs',
   summary: 'List the transactions that an account sent or received, newest first.',
-  request: historyRequest.safeExtend(effectsField).check(shortWithEffects),
+  request: historyRequest,
   response: history,
 });
 
