@@ -3,6 +3,7 @@ import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
 import { type AdminTarget, serveAdmin } from '../../actors/nodes/admin.ts';
 import { tellParent } from '../../actors/nodes/parent.ts';
 import type { NodeConfig } from '../../config/schema.ts';
+import { compactAfterStart } from '../../runtime/actor/vitals/collector.ts';
 import { type CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import type { ControlServer } from '../../runtime/io/control-socket.ts';
 import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
@@ -131,6 +132,7 @@ async function supervise<Config, Node extends RunningNode<Config>>(
   writeNodeFile(layout, endpoints, admin?.path ?? null);
   note(options.forwarder === undefined ? `node ${layout.home}: ${endpoints.line}` : textOf(layout, endpoints));
   await tellParent({ kind: 'ready' });
+  compactAfterStart();
   const failure = await Promise.race([stopping.requested, node.failed]);
   admin?.close();
   await awaitStop(node.stop(), node, options.log).catch((error: unknown) => {

@@ -12,7 +12,7 @@ import type { Notice, WorkerControl, WorkerStart } from './control.ts';
 import { isWorkerIdle } from './dispatch/hang-probes.ts';
 import { allowTermination } from './http-termination.ts';
 import { createControl, type Load, type Thread } from './serve-control.ts';
-import { Collector } from './vitals/collector.ts';
+import { Collector, compactAfterStart } from './vitals/collector.ts';
 import { countWasmMemories } from './vitals/external-memory.ts';
 import { FlightRecorder } from './vitals/flight-recorder.ts';
 import { recordFlushes } from './vitals/flushes.ts';
@@ -47,7 +47,10 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
     delay: new LoopDelay(),
     clock: systemClock,
     load,
-    started,
+    started() {
+      started();
+      compactAfterStart();
+    },
     notify,
     crash,
     isIdle: isWorkerIdle,

@@ -5,12 +5,38 @@ import { test } from 'node:test';
 
 /** Runs statements in a process with a heap of its own, and returns what they print. */
 function run(statements: string): unknown {
-  const program = `import { Collector } from ${JSON.stringify(import.meta.resolve('./collector.js'))};
+  const program = `import { getHeapStatistics } from 'node:v8';
+import { Collector, compactAfterStart } from ${JSON.stringify(import.meta.resolve('./collector.js'))};
 import { createRecorderMemory, FlightRecorder, readThreadStats } from ${JSON.stringify(import.meta.resolve('./flight-recorder.js'))};
 const hold = (mb) => { globalThis.held = Array.from({ length: mb }, () => new Array(2 ** 17).fill(0)); };
 ${statements}`;
   return JSON.parse(String(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '-e', program])));
 }
+
+test('the garbage of a large start is collected', () => {
+  const isSmall = run(`hold(100);
+gc();
+hold(0);
+globalThis.setTimeout = (task) => (task(), { unref() {} });
+compactAfterStart();
+console.log(getHeapStatistics().used_heap_size < 32e6);`);
+  assert.equal(isSmall, true);
+});
+
+test('a process under load is compacted only once it is quiet', () => {
+  const areSmall = run(`hold(40);
+gc();
+hold(0);
+const timers = [];
+globalThis.setTimeout = (task) => (timers.push(task), { unref() {} });
+compactAfterStart();
+console.log(JSON.stringify([5e6, 5e6, 5e6, 1e6].map((user) => {
+  process.cpuUsage = () => ({ user, system: 0 });
+  timers.shift()();
+  return getHeapStatistics().used_heap_size < 32e6;
+})));`);
+  assert.deepEqual(areSmall, [false, false, false, true]);
+});
 
 test('far below its limit, a heap is collected only after it has grown, and at most every two minutes', () => {
   const collections = run(`const memory = createRecorderMemory();

@@ -14,6 +14,12 @@ const REFRESH_GROWTH_BYTES = 8 * 2 ** 20;
 const MIN_AGE_MS = 120_000;
 /** Collecting this much blocks the thread for some tens of milliseconds. A larger heap waits for V8's own collections. */
 const QUICK_BYTES = 64 * 2 ** 20;
+/** Up to this size, a heap may be mostly the garbage of its start, such as a parsed genesis file. */
+const MAX_STARTED_BYTES = 4 * QUICK_BYTES;
+/** By then, a thread that has started or restarted has caught up with its work. */
+const SETTLED_MS = 20_000;
+/** A process that uses more cores than this is under load. */
+const QUIET_CORES = 0.2;
 
 /**
  * Records the live heap of this thread: its size after a full garbage collection. The size in use says little, because
@@ -90,7 +96,34 @@ export class Collector {
   }
 }
 
-type Gc = () => void;
+/**
+ * Returns the memory that this thread needed only to start. An ordinary collection neither compacts the heap nor
+ * shrinks the young generation. This one takes about three times as long, so it runs once. It also discards
+ * optimized code, so it waits until the process is quiet.
+ */
+export function compactAfterStart(): void {
+  const compact = async (): Promise<void> => {
+    const isBelow = (bytes: number): boolean => getHeapStatistics().used_heap_size < bytes;
+    if (!isBelow(MAX_STARTED_BYTES)) return;
+    const gc = findExposedGc();
+    if (gc === undefined) return isBelow(QUICK_BYTES) ? collectWithoutFlag() : undefined;
+    // With options, Node.js 20 collects only the young generation.
+    if (!isBelow(QUICK_BYTES) || process.version.startsWith('v20.')) gc();
+    if (isBelow(QUICK_BYTES)) gc({ type: 'major', flavor: 'last-resort' });
+  };
+  setTimeout(() => whenQuiet(compact), SETTLED_MS / 2).unref();
+}
+
+function whenQuiet(task: () => Promise<void>): void {
+  const [before, windowMs] = [process.cpuUsage(), SETTLED_MS / 2];
+  setTimeout(() => {
+    const { user, system } = process.cpuUsage(before);
+    if ((user + system) / 1_000 < QUIET_CORES * windowMs) void task();
+    else whenQuiet(task);
+  }, windowMs).unref();
+}
+
+type Gc = (options?: object) => void;
 
 let exposedGc: Gc | undefined;
 let session: Session | undefined;
