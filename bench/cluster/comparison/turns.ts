@@ -26,7 +26,7 @@ export interface Contender {
   index: IndexState;
 }
 
-/** Starts a new chain for each system. They all run until the first round. */
+/** Starts a new chain for each system. Each is frozen while the later ones start, so that all are equally old. */
 export function withContenders<T>(
   [first, ...others]: readonly (readonly [name: string, system: System])[],
   plan: Omit<NetworkPlan, 'system'>,
@@ -36,7 +36,11 @@ export function withContenders<T>(
   const [name, system] = first;
   return withNetwork({ ...plan, system }, (network) => {
     const contender = { system: name, network, index: { unindexed: 0, segments: null } };
-    return withContenders(others, plan, (rest) => use([contender, ...rest]));
+    freeze(network.processes);
+    return withContenders(others, plan, (rest) => {
+      thaw(network.processes);
+      return use([contender, ...rest]);
+    });
   });
 }
 
