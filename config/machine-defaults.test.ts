@@ -18,7 +18,7 @@ test('signatures get the cores beyond four, as far as memory and address space a
 });
 
 test('heaps grow further only where memory is ample', () => {
-  const growth = [512, 4_095, 4_096, 65_536].map((memory_mb) => heapGrowthPercent({ ...LARGE_MACHINE, memory_mb }));
+  const growth = [512, 4_096, 6_144, 65_536].map((memory_mb) => heapGrowthPercent({ ...LARGE_MACHINE, memory_mb }));
   assert.deepEqual(growth, [150, 150, 400, 400]);
 });
 

@@ -23,9 +23,9 @@ export function verifyThreads({ cores, memory_mb, address_space_gb }: Machine): 
   return Math.max(0, Math.min(MAX_VERIFY_THREADS, Math.floor(fitting)));
 }
 
-/** From here on, a node has memory to spare at full load. */
-const AMPLE_MEMORY_MB = 4_096;
-/** At full load, this saves CPU time and takes a fifth more memory (bench/results/block-path.md). */
+/** A full state needs 4 GiB, so only a larger machine has memory to spare. */
+const AMPLE_MEMORY_MB = 6_144;
+/** At full load, this saves about 7 % of the CPU time, and takes a quarter more memory (bench/results/cluster.md). */
 const AMPLE_HEAP_GROWTH_PERCENT = 400;
 
 /** How far the heaps of a Pocket node grow between collections. */
