@@ -200,7 +200,8 @@ for (const election of ELECTIONS) {
 
 test('COMMIT votes reach the leader after an upgrade from version 3, whose tips do not show who is absent', () => {
   const keys = modelKeys(8, { powerOf: (index) => (index === 0 ? 3n : 1n) });
-  const world = network(keys, 'round_robin', { upgrade: { from: 3, height: 34n } });
+  // The votes are counted while the leader waits for the interval.
+  const world = new World(keys, 3, { earlyBlocks: false }, { upgrade: { from: 3, height: 34n } }).addValidators();
   const running = world.nodes.filter(({ index }) => keys.all[index]!.power === 1n);
   extend(world, startUnderLoad(running), 34);
   world.run(150);
