@@ -20,10 +20,13 @@ export async function testTransactions(suite: TestContext, { network, url, open 
     const left = await commit(network, 2, () => messages.undelegateStake({ signer, validator, amount: 'all' }));
     const [entry] = (await client.delegations({ delegator: signer }).next()).value!.entries;
     await network.advanceTo(Number(entry!.releaseHeight));
+    const page = await open(t, `#/account/${validator}`, ON_PHONE);
+    const released = region(page, 'Delegators').locator(`tr:has(${linkTo(signer)})`);
+    assert.doesNotMatch((await released.textContent())!, /until/, 'released tokens are listed once');
     const paid = await commit(network, 2, () => messages.withdrawStake({ signer, validator }));
     const amount = `${(Number(entry!.amount) / 1e6).toLocaleString('en-GB', { maximumFractionDigits: 6 })} POKT`;
 
-    const page = await open(t, `#/transaction/${paid.hash}`, ON_PHONE);
+    await page.goto(`${url}#/transaction/${paid.hash}`);
     await page.locator('.headline', { hasText: `withdrew ${amount} from` }).waitFor();
     await region(page, 'Balance changes').getByText(`+${amount}`).waitFor();
     assert.equal(await page.getByText('Nonce').isVisible(), false);

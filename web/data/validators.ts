@@ -2,6 +2,7 @@ import { listValidators, type StakedActor } from '../../actors/pocket/api/routes
 import { MAX_PER_PAGE } from '../../actors/pocket/api/routes/fields.ts';
 import { type Delegation, listDelegations } from '../../actors/pocket/api/routes/holders/delegations.ts';
 import { api, useLoaded } from './api.ts';
+import { withoutWithdrawable } from './positions.ts';
 import type { QueryState } from './query.ts';
 import { type RankedValidator, rankValidators, sortRows } from './ranking.ts';
 
@@ -33,7 +34,7 @@ export async function readDelegators(validator: string): Promise<Delegation[] | 
   let position = {};
   for (let page = 1; page <= MAX_DELEGATOR_PAGES; page++) {
     const found = await api.call(listDelegations, { validator, per_page: MAX_PER_PAGE, ...position });
-    all.push(...found.delegations);
+    all.push(...found.delegations.map((one) => withoutWithdrawable(one, found.height)));
     if (found.next_cursor === undefined) return sortRows(all, ({ value }) => BigInt(value), true);
     position = { height: found.height, cursor: found.next_cursor };
   }
