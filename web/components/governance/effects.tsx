@@ -1,5 +1,5 @@
 import type { Referendum } from '../../../actors/pocket/api/routes/governance/referenda.ts';
-import type { TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { unnest } from '../../text/sentence/actions.ts';
 import { messageName } from '../../text/message.ts';
 import { Deadline } from '../deadline.tsx';
 import { NestedMessage } from '../field.tsx';
@@ -21,7 +21,7 @@ export function Effects({ messages }: Pick<Referendum, 'messages'>) {
 }
 
 function Effect({ message_type, message }: Referendum['messages'][number]) {
-  const typed = { type: message_type, fields: message } as TypedMessageJson;
+  const typed = unnest({ message_type, message });
   switch (typed.type) {
     case 'utility.MessageChangeParameter':
       return <ParameterEffect name={typed.fields.parameter_name} value={typed.fields.parameter_value} />;

@@ -1,7 +1,8 @@
 import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
-import { usePerformance, Yield } from '../../components/holders/performance.tsx';
+import { type PerformanceQuery, usePerformance, Yield } from '../../components/holders/performance.tsx';
 import { ChainText, formatAddress } from '../../components/values.tsx';
 import { powerShareOf } from '../../data/labels.ts';
+import { stakeOf } from '../../data/ranking.ts';
 import { acceptsDelegations, useValidators } from '../../data/validators.ts';
 import {
   escapeInvisible,
@@ -40,16 +41,12 @@ export function ValidatorField({ label, except }: { label: string; except?: stri
   );
 }
 
-function stakeOf({ staked_amount, delegated_tokens = '0' }: StakedActor): bigint {
-  return BigInt(staked_amount) + BigInt(delegated_tokens);
-}
-
 function Choice({
   validator,
   performance,
 }: {
   validator: StakedActor;
-  performance: ReturnType<typeof usePerformance>;
+  performance: PerformanceQuery;
 }) {
   const { address, name = '', commission = 0, pending_commission: next, paused_height } = validator;
   const share = powerShareOf(address);

@@ -1,4 +1,5 @@
 import type { ChainIdentity } from '../../api/chain-identity.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 
 /** How the web page presents its chain. Everything here comes from the operator, and stays text or a bitmap. */
 
@@ -13,7 +14,7 @@ const SIGNATURES: Readonly<Record<LogoFormat, RegExp>> = {
 const SIGNATURE_BYTES = 12;
 
 export function findLogoFormat(bytes: Uint8Array): LogoFormat | undefined {
-  const start = Array.from(bytes.subarray(0, SIGNATURE_BYTES), (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const start = toHex(bytes.subarray(0, SIGNATURE_BYTES));
   return (Object.keys(SIGNATURES) as LogoFormat[]).find((format) => SIGNATURES[format].test(start));
 }
 
