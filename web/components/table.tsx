@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { SortValue } from '../data/ranking.ts';
+import type { SortValue } from '../data/holders/ranking.ts';
 import { Empty } from './results/query-result.tsx';
 
 export interface Column<Row> {

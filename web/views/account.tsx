@@ -21,7 +21,7 @@ import { Loading, QueryResult } from '../components/results/query-result.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, Amount, ChainText, Hex } from '../components/values.tsx';
 import { useLoaded, useQuery } from '../data/api.ts';
-import { followChanges } from '../data/change-rows.ts';
+import { followChanges } from '../data/changes/change-rows.ts';
 import { isPayee } from '../data/labels.ts';
 import { networkId, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';

@@ -6,8 +6,8 @@ import { CursorResult } from '../components/results/paged-result.tsx';
 import { Empty, Loading } from '../components/results/query-result.tsx';
 import { Address } from '../components/values.tsx';
 import { useLoaded } from '../data/api.ts';
-import { loadChanges } from '../data/change-rows.ts';
-import { type ChangeRequest, toChangeRequest } from '../data/changes.ts';
+import { loadChanges } from '../data/changes/change-rows.ts';
+import { type ChangeRequest, toChangeRequest } from '../data/changes/changes.ts';
 import { blocks } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 

@@ -8,9 +8,9 @@ import { QueryResult } from '../components/results/query-result.tsx';
 import { Address, Amount } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { getSignedShare } from '../data/blocks.ts';
+import { rankValidators } from '../data/holders/ranking.ts';
 import { powerShareOf } from '../data/labels.ts';
 import { blocks, refreshCount } from '../data/live.ts';
-import { rankValidators } from '../data/ranking.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { formatCount, formatNumber, formatPercent, formatShare, orUnknown, UNKNOWN } from '../text/format.ts';
 

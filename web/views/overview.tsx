@@ -16,12 +16,12 @@ import { Tile } from '../components/tile.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Amount, formatAmount } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
+import { medianOf } from '../data/holders/yield.ts';
 import { powerShareOf, validatorCount } from '../data/labels.ts';
 import { blocks, refreshCount, summaryCount } from '../data/live.ts';
 import { useBlockIntervalMs } from '../data/pace.ts';
 import { toHref } from '../data/route.ts';
 import { isUsed } from '../data/usage.ts';
-import { medianOf } from '../data/yield.ts';
 import { formatCount, formatDuration, formatNumber, formatShare, orUnknown, UNKNOWN } from '../text/format.ts';
 
 const PREVIEW_ROWS = 8;

@@ -6,9 +6,9 @@ import { QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { useLoaded, useQuery } from '../data/api.ts';
+import { readTopHolders } from '../data/holders/top-holders.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { readTopHolders } from '../data/top-holders.ts';
 import { Validators } from './validators.tsx';
 
 const PER_PAGE = 50;

@@ -12,10 +12,10 @@ import { Properties } from '../components/properties.tsx';
 import { Tile } from '../components/tile.tsx';
 import { Address, Amount, ChainText, formatAmount, Hex } from '../components/values.tsx';
 import { getSignedShare } from '../data/blocks.ts';
+import { acceptsDelegations } from '../data/holders/validators.ts';
 import { powerShareOf } from '../data/labels.ts';
 import { blocks } from '../data/live.ts';
 import { isUsed } from '../data/usage.ts';
-import { acceptsDelegations } from '../data/validators.ts';
 import { command } from '../text/commands.ts';
 import {
   escapeInvisible,

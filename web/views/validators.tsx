@@ -5,10 +5,10 @@ import { Pager } from '../components/results/paged-result.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { type Sorting, Table } from '../components/table.tsx';
 import { useLoaded } from '../data/api.ts';
+import { type RankedValidator, sortRows } from '../data/holders/ranking.ts';
+import { readValidators } from '../data/holders/validators.ts';
 import { summaryCount } from '../data/live.ts';
-import { type RankedValidator, sortRows } from '../data/ranking.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { readValidators } from '../data/validators.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
 
 const PER_PAGE = 50;

@@ -6,8 +6,8 @@ import type { Delegation } from '../../sdk/client/queries/types.ts';
 import { isNearlyAll, minimumDelegationOf, readFeesToLeave } from '../../sdk/client/transactions/leaving.ts';
 import * as messages from '../../sdk/client/transactions/messages.ts';
 import { formatAmount } from '../components/values.tsx';
-import { stakeOf } from '../data/ranking.ts';
-import { readValidators } from '../data/validators.ts';
+import { stakeOf } from '../data/holders/ranking.ts';
+import { readValidators } from '../data/holders/validators.ts';
 import { formatPercent } from '../text/format.ts';
 import type { Moved } from '../text/sentence/sentence.ts';
 import { parseAmountField } from './amount.ts';
@@ -155,9 +155,7 @@ async function describePower(
 ): Promise<string | undefined> {
   if (params.get(VOTE_WEIGHT) !== 'stake') return undefined;
   const active = (await readValidators()).validators.filter((one) => one.paused_height < 0 && one.unstaking_height < 0);
-  const stakes = new Map(
-    active.map((one) => [one.address, stakeOf(one)]),
-  );
+  const stakes = new Map(active.map((one) => [one.address, stakeOf(one)]));
   const before = stakes.get(validator);
   const total = [...stakes.values()].reduce((sum, stake) => sum + stake, added);
   if (before === undefined || 3n * (before + gain) < total) return undefined;

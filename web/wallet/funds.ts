@@ -1,8 +1,8 @@
 import { listDelegations } from '../../actors/pocket/api/routes/holders/delegations.ts';
 import { MAX_POSITIONS } from '../../actors/pocket/chain/state/delegation/delegator.ts';
 import { useLoaded } from '../data/api.ts';
+import { withoutWithdrawable } from '../data/holders/positions.ts';
 import { refreshCount } from '../data/live.ts';
-import { withoutWithdrawable } from '../data/positions.ts';
 import { client } from './client.ts';
 
 /** An account's balance and all its delegations, at the latest block. */

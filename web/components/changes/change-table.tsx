@@ -1,7 +1,7 @@
 import { listBalanceChanges, type RewardDay } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
 import { api } from '../../data/api.ts';
-import { type ChangePage, type ChangeRow, dayOf, isRewardDay } from '../../data/change-rows.ts';
-import type { ChangeRequest } from '../../data/changes.ts';
+import { type ChangePage, type ChangeRow, dayOf, isRewardDay } from '../../data/changes/change-rows.ts';
+import type { ChangeRequest } from '../../data/changes/changes.ts';
 import { toHref } from '../../data/route.ts';
 import { formatCount, formatNumber } from '../../text/format.ts';
 import { type Column, Table } from '../table.tsx';

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
 import { api } from '../../data/api.ts';
-import { type ChangeRequest, collectCsv } from '../../data/changes.ts';
+import { type ChangeRequest, collectCsv } from '../../data/changes/changes.ts';
 import { formatCount } from '../../text/format.ts';
 import { formatAddress } from '../values.tsx';
 

@@ -1,6 +1,6 @@
 import type { Referendum } from '../../../actors/pocket/api/routes/governance/referenda.ts';
-import { unnest } from '../../text/sentence/actions.ts';
 import { messageName } from '../../text/message.ts';
+import { unnest } from '../../text/sentence/actions.ts';
 import { Deadline } from '../deadline.tsx';
 import { NestedMessage } from '../field.tsx';
 import { Address, Amount, ChainText } from '../values.tsx';

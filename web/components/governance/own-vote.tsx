@@ -1,9 +1,9 @@
 import type { Referendum } from '../../../actors/pocket/api/routes/governance/referenda.ts';
 import { useLoaded } from '../../data/api.ts';
 import { walletAddress } from '../../data/connected.ts';
+import { readOwnVotes, type StakeVote } from '../../data/holders/own-votes.ts';
+import { useValidators } from '../../data/holders/validators.ts';
 import { refreshCount } from '../../data/live.ts';
-import { readOwnVotes, type StakeVote } from '../../data/own-votes.ts';
-import { useValidators } from '../../data/validators.ts';
 import { shortenBech32 } from '../../text/format.ts';
 import { ChainText, formatAddress, formatAmount } from '../values.tsx';
 

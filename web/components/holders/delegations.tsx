@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
 import { useQuery } from '../../data/api.ts';
+import { withoutWithdrawable } from '../../data/holders/positions.ts';
 import { refreshCount } from '../../data/live.ts';
-import { withoutWithdrawable } from '../../data/positions.ts';
 import { toHref } from '../../data/route.ts';
 import { command } from '../../text/commands.ts';
 import { shortenBech32, UNKNOWN } from '../../text/format.ts';

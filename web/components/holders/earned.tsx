@@ -3,8 +3,8 @@ import { getHolding, type Rewards } from '../../../actors/pocket/api/routes/hold
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import type { CodedError } from '../../../runtime/errors.ts';
 import { api } from '../../data/api.ts';
+import { addEarlierRewards, dailyRate } from '../../data/holders/rewards.ts';
 import { blocks } from '../../data/live.ts';
-import { addEarlierRewards, dailyRate } from '../../data/rewards.ts';
 import { formatMinute, formatNumber } from '../../text/format.ts';
 import { Amount, formatAmount } from '../values.tsx';
 

@@ -6,9 +6,9 @@ import {
 } from '../../../actors/pocket/api/routes/holders/explorer.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
+import { isYieldRising } from '../../data/holders/yield.ts';
 import { summaryCount } from '../../data/live.ts';
 import type { QueryState } from '../../data/query.ts';
-import { isYieldRising } from '../../data/yield.ts';
 import {
   formatDuration,
   formatEstimatedUptime,

@@ -1,6 +1,6 @@
+import { type RankedValidator, stakeOf } from '../../data/holders/ranking.ts';
+import { acceptsDelegations, useValidators } from '../../data/holders/validators.ts';
 import { acceptsWallets } from '../../data/live.ts';
-import { type RankedValidator, stakeOf } from '../../data/ranking.ts';
-import { acceptsDelegations, useValidators } from '../../data/validators.ts';
 import { openWallet } from '../../data/wallet.ts';
 import { formatNumber, formatShare, orUnknown } from '../../text/format.ts';
 import { type Column, Table } from '../table.tsx';

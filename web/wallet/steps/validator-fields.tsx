@@ -1,9 +1,9 @@
 import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { type PerformanceQuery, usePerformance, Yield } from '../../components/holders/performance.tsx';
 import { ChainText, formatAddress } from '../../components/values.tsx';
+import { stakeOf } from '../../data/holders/ranking.ts';
+import { acceptsDelegations, useValidators } from '../../data/holders/validators.ts';
 import { powerShareOf } from '../../data/labels.ts';
-import { stakeOf } from '../../data/ranking.ts';
-import { acceptsDelegations, useValidators } from '../../data/validators.ts';
 import {
   escapeInvisible,
   formatBasisPoints,
@@ -41,13 +41,7 @@ export function ValidatorField({ label, except }: { label: string; except?: stri
   );
 }
 
-function Choice({
-  validator,
-  performance,
-}: {
-  validator: StakedActor;
-  performance: PerformanceQuery;
-}) {
+function Choice({ validator, performance }: { validator: StakedActor; performance: PerformanceQuery }) {
   const { address, name = '', commission = 0, pending_commission: next, paused_height } = validator;
   const share = powerShareOf(address);
   return (

@@ -1,30 +1,30 @@
-import { getGovernance } from '../../actors/pocket/api/routes/governance/governance.ts';
+import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import {
   type Referendum as Found,
   getReferendum,
   listReferenda,
-} from '../../actors/pocket/api/routes/governance/referenda.ts';
-import { listBalanceChanges } from '../../actors/pocket/api/routes/holders/balance-changes.ts';
-import { earliestTimeMs } from '../../actors/pocket/api/text/height-dates.ts';
-import { type Action, Commands } from '../components/commands.tsx';
-import { Deadline } from '../components/deadline.tsx';
-import { NestedMessages } from '../components/field.tsx';
-import { Title } from '../components/frame/title.tsx';
-import { Effects } from '../components/governance/effects.tsx';
-import { OwnVote } from '../components/governance/own-vote.tsx';
-import { SettledHeight } from '../components/governance/parameter.tsx';
-import { ReferendumTable, Status } from '../components/governance/referendum-table.tsx';
-import { Tally } from '../components/governance/tally.tsx';
-import { AllVotes, ValidatorVotes } from '../components/governance/votes.tsx';
-import { Properties } from '../components/properties.tsx';
-import { PagedResult } from '../components/results/paged-result.tsx';
-import { QueryResult } from '../components/results/query-result.tsx';
-import { Address, Amount, ChainText, Height } from '../components/values.tsx';
-import { useQuery } from '../data/api.ts';
-import { blocks, refreshCount } from '../data/live.ts';
-import type { Route } from '../data/route.ts';
-import { command } from '../text/commands.ts';
-import { escapeInvisible, formatMinute, formatNumber } from '../text/format.ts';
+} from '../../../actors/pocket/api/routes/governance/referenda.ts';
+import { listBalanceChanges } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
+import { earliestTimeMs } from '../../../actors/pocket/api/text/height-dates.ts';
+import { type Action, Commands } from '../../components/commands.tsx';
+import { Deadline } from '../../components/deadline.tsx';
+import { NestedMessages } from '../../components/field.tsx';
+import { Title } from '../../components/frame/title.tsx';
+import { Effects } from '../../components/governance/effects.tsx';
+import { OwnVote } from '../../components/governance/own-vote.tsx';
+import { SettledHeight } from '../../components/governance/parameter.tsx';
+import { ReferendumTable, Status } from '../../components/governance/referendum-table.tsx';
+import { Tally } from '../../components/governance/tally.tsx';
+import { AllVotes, ValidatorVotes } from '../../components/governance/votes.tsx';
+import { Properties } from '../../components/properties.tsx';
+import { PagedResult } from '../../components/results/paged-result.tsx';
+import { QueryResult } from '../../components/results/query-result.tsx';
+import { Address, Amount, ChainText, Height } from '../../components/values.tsx';
+import { useQuery } from '../../data/api.ts';
+import { blocks, refreshCount } from '../../data/live.ts';
+import type { Route } from '../../data/route.ts';
+import { command } from '../../text/commands.ts';
+import { escapeInvisible, formatMinute, formatNumber } from '../../text/format.ts';
 
 const PER_PAGE = 25;
 

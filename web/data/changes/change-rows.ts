@@ -2,9 +2,9 @@ import type {
   BalanceEntry,
   listBalanceChanges,
   RewardDay,
-} from '../../actors/pocket/api/routes/holders/balance-changes.ts';
-import { endOfBlock, toCursor } from '../../actors/pocket/api/routes/holders/change-position.ts';
-import type { ResponseOf } from '../../actors/pocket/api/routes/route.ts';
+} from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
+import { endOfBlock, toCursor } from '../../../actors/pocket/api/routes/holders/change-position.ts';
+import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import type { ChangeRequest } from './changes.ts';
 import { type CursorPage, fillPage } from './fill-page.ts';
 

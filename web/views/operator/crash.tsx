@@ -1,13 +1,13 @@
-import { getCrash } from '../../actors/pocket/api/routes/diagnostics.ts';
-import type { CrashReport } from '../../runtime/supervision/records/crash-report.ts';
-import { Title } from '../components/frame/title.tsx';
-import { Properties } from '../components/properties.tsx';
-import { QueryResult } from '../components/results/query-result.tsx';
-import { type Column, Table } from '../components/table.tsx';
-import { Time } from '../components/values.tsx';
-import { useQuery } from '../data/api.ts';
-import type { Route } from '../data/route.ts';
-import { formatBytes, formatDecimal, formatDuration, formatNumber, formatTime } from '../text/format.ts';
+import { getCrash } from '../../../actors/pocket/api/routes/diagnostics.ts';
+import type { CrashReport } from '../../../runtime/supervision/records/crash-report.ts';
+import { Title } from '../../components/frame/title.tsx';
+import { Properties } from '../../components/properties.tsx';
+import { QueryResult } from '../../components/results/query-result.tsx';
+import { type Column, Table } from '../../components/table.tsx';
+import { Time } from '../../components/values.tsx';
+import { useQuery } from '../../data/api.ts';
+import type { Route } from '../../data/route.ts';
+import { formatBytes, formatDecimal, formatDuration, formatNumber, formatTime } from '../../text/format.ts';
 
 const MESSAGE_COLUMNS: readonly Column<CrashReport['messages'][number]>[] = [
   { name: 'Time', cell: ({ at }) => formatTime(Date.parse(at)) },

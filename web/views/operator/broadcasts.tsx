@@ -3,17 +3,17 @@ import {
   listTreeBroadcasts,
   type TreeBroadcast,
   type TreeBroadcasts,
-} from '../../actors/pocket/api/routes/diagnostics.ts';
-import { BroadcastTree } from '../components/charts/broadcast-tree.tsx';
-import { Legend } from '../components/charts/legend.tsx';
-import { Title } from '../components/frame/title.tsx';
-import { Properties } from '../components/properties.tsx';
-import { Empty, QueryResult } from '../components/results/query-result.tsx';
-import { type Column, Table } from '../components/table.tsx';
-import { Address, Height, Time } from '../components/values.tsx';
-import { useQuery } from '../data/api.ts';
-import { refreshCount } from '../data/live.ts';
-import { type Route, toHref } from '../data/route.ts';
+} from '../../../actors/pocket/api/routes/diagnostics.ts';
+import { BroadcastTree } from '../../components/charts/broadcast-tree.tsx';
+import { Legend } from '../../components/charts/legend.tsx';
+import { Title } from '../../components/frame/title.tsx';
+import { Properties } from '../../components/properties.tsx';
+import { Empty, QueryResult } from '../../components/results/query-result.tsx';
+import { type Column, Table } from '../../components/table.tsx';
+import { Address, Height, Time } from '../../components/values.tsx';
+import { useQuery } from '../../data/api.ts';
+import { refreshCount } from '../../data/live.ts';
+import { type Route, toHref } from '../../data/route.ts';
 import {
   formatBytes,
   formatCount,
@@ -22,7 +22,7 @@ import {
   orUnknown,
   shortenHex,
   UNKNOWN,
-} from '../text/format.ts';
+} from '../../text/format.ts';
 
 /** How large consensus messages reached this node. Without an id, the view follows the latest one. */
 export function Broadcasts({ id }: Route) {

@@ -1,13 +1,13 @@
-import { type GroupSummary, listGroupSummaries } from '../../actors/pocket/api/routes/holders/explorer.ts';
-import { Deadline } from '../components/deadline.tsx';
-import { Title } from '../components/frame/title.tsx';
-import { CursorResult } from '../components/results/paged-result.tsx';
-import { type Column, Table } from '../components/table.tsx';
-import { Address, Amount } from '../components/values.tsx';
-import { api, useLoaded } from '../data/api.ts';
-import { fillPage } from '../data/fill-page.ts';
-import { type Route, toHref } from '../data/route.ts';
-import { messageName } from '../text/message.ts';
+import { type GroupSummary, listGroupSummaries } from '../../../actors/pocket/api/routes/holders/explorer.ts';
+import { Deadline } from '../../components/deadline.tsx';
+import { Title } from '../../components/frame/title.tsx';
+import { CursorResult } from '../../components/results/paged-result.tsx';
+import { type Column, Table } from '../../components/table.tsx';
+import { Address, Amount } from '../../components/values.tsx';
+import { api, useLoaded } from '../../data/api.ts';
+import { fillPage } from '../../data/changes/fill-page.ts';
+import { type Route, toHref } from '../../data/route.ts';
+import { messageName } from '../../text/message.ts';
 
 const PER_PAGE = 25;
 

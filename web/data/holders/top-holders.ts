@@ -1,9 +1,9 @@
-import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { MAX_PER_PAGE } from '../../actors/pocket/api/routes/fields.ts';
-import { getAccountBalances, MAX_BALANCE_ADDRESSES } from '../../actors/pocket/api/routes/holders/accounts.ts';
-import { type Delegation, listDelegations } from '../../actors/pocket/api/routes/holders/delegations.ts';
-import { listTopAccounts, TOP_ACCOUNTS } from '../../actors/pocket/api/routes/holders/explorer.ts';
-import { api } from './api.ts';
+import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
+import { getAccountBalances, MAX_BALANCE_ADDRESSES } from '../../../actors/pocket/api/routes/holders/accounts.ts';
+import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import { listTopAccounts, TOP_ACCOUNTS } from '../../../actors/pocket/api/routes/holders/explorer.ts';
+import { api } from '../api.ts';
 import { readValidators } from './validators.ts';
 
 /** The most pages of delegations that one visit reads. */

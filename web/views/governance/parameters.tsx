@@ -1,20 +1,20 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Governance, getGovernance } from '../../actors/pocket/api/routes/governance/governance.ts';
-import type { ParamTopic } from '../../actors/pocket/chain/governance/param-spec.ts';
-import { PARAM_SPECS } from '../../actors/pocket/chain/governance/parameters.ts';
-import { Copy } from '../components/copy.tsx';
-import { Deadline } from '../components/deadline.tsx';
-import { Title } from '../components/frame/title.tsx';
-import { describeParameter, ParameterValue } from '../components/governance/parameter.tsx';
-import { type Entry, Properties } from '../components/properties.tsx';
-import { QueryResult } from '../components/results/query-result.tsx';
-import { Address, ChainText, Height } from '../components/values.tsx';
-import { useQuery } from '../data/api.ts';
-import { refreshCount, token } from '../data/live.ts';
-import { sortRows } from '../data/ranking.ts';
-import type { Route } from '../data/route.ts';
-import { type Feature, isUsed, usedFeatures } from '../data/usage.ts';
-import { formatNumber } from '../text/format.ts';
+import { type Governance, getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
+import type { ParamTopic } from '../../../actors/pocket/chain/governance/param-spec.ts';
+import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
+import { Copy } from '../../components/copy.tsx';
+import { Deadline } from '../../components/deadline.tsx';
+import { Title } from '../../components/frame/title.tsx';
+import { describeParameter, ParameterValue } from '../../components/governance/parameter.tsx';
+import { type Entry, Properties } from '../../components/properties.tsx';
+import { QueryResult } from '../../components/results/query-result.tsx';
+import { Address, ChainText, Height } from '../../components/values.tsx';
+import { useQuery } from '../../data/api.ts';
+import { sortRows } from '../../data/holders/ranking.ts';
+import { refreshCount, token } from '../../data/live.ts';
+import type { Route } from '../../data/route.ts';
+import { type Feature, isUsed, usedFeatures } from '../../data/usage.ts';
+import { formatNumber } from '../../text/format.ts';
 
 /** @param id the name of the parameter to scroll to */
 export function Parameters({ id }: Route) {

@@ -1,13 +1,13 @@
-import { type ActorStats, listCrashes } from '../../actors/pocket/api/routes/diagnostics.ts';
-import type { NodeEvent } from '../../actors/pocket/api/routes/events.ts';
-import { Title } from '../components/frame/title.tsx';
-import { Empty, Loading, QueryResult } from '../components/results/query-result.tsx';
-import { Time } from '../components/values.tsx';
-import { useQuery } from '../data/api.ts';
-import { node, nowMs, outages, samples } from '../data/live.ts';
-import { toHref } from '../data/route.ts';
-import { SPAN_MS, toPoints } from '../data/samples.ts';
-import { cpuPath } from '../data/timeline.ts';
+import { type ActorStats, listCrashes } from '../../../actors/pocket/api/routes/diagnostics.ts';
+import type { NodeEvent } from '../../../actors/pocket/api/routes/events.ts';
+import { Title } from '../../components/frame/title.tsx';
+import { Empty, Loading, QueryResult } from '../../components/results/query-result.tsx';
+import { Time } from '../../components/values.tsx';
+import { useQuery } from '../../data/api.ts';
+import { node, nowMs, outages, samples } from '../../data/live.ts';
+import { toHref } from '../../data/route.ts';
+import { SPAN_MS, toPoints } from '../../data/samples.ts';
+import { cpuPath } from '../../data/timeline.ts';
 import {
   formatAge,
   formatBytes,
@@ -17,7 +17,7 @@ import {
   formatPercent,
   orUnknown,
   UNKNOWN,
-} from '../text/format.ts';
+} from '../../text/format.ts';
 
 /** What happens when the actors of a group crash repeatedly. */
 const GROUP_POLICIES: Readonly<Record<string, string>> = {

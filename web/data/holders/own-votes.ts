@@ -1,12 +1,12 @@
-import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { MAX_PER_PAGE } from '../../actors/pocket/api/routes/fields.ts';
+import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
 import {
   getReferendum,
   listReferendumVotes,
   type ValidatorVote,
-} from '../../actors/pocket/api/routes/governance/referenda.ts';
-import { listDelegations } from '../../actors/pocket/api/routes/holders/delegations.ts';
-import { api } from './api.ts';
+} from '../../../actors/pocket/api/routes/governance/referenda.ts';
+import { listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import { api } from '../api.ts';
 import { isBonded } from './positions.ts';
 
 type Option = ValidatorVote['option'];
