@@ -30,7 +30,7 @@ const SUBDIRECTORIES = {
   'actors/pocket/chain/state': 'referenda delegation groups',
   'actors/pocket/gateway': 'subscriptions filters events cache routing tracker io accounts transport core',
   'actors/pocket/p2p/io': 'wiring sentries gossip discovery consensus connections',
-  'actors/pocket/relay': 'chain status shared-log wire',
+  'actors/pocket/relay': 'backend chain status shared-log wire',
   'actors/pocket/rpc/io': 'routes live holders explorer queries',
   'actors/pocket/utility/core':
     'referenda mempool growth groups governance relays ibc delegation batch checkpoints overlays',

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { BackendClient } from '../../relay/backend/backend-client.ts';
+import type { BackendConfig } from '../../relay/backend/config.ts';
 import { getBackendAdvice } from '../../relay/status/core/backend-advice.ts';
-import type { BackendConfig } from '../config.ts';
 import { BackendHealth } from '../core/backend-health.ts';
-import type { BackendClient } from './backend-client.ts';
 import type { ResponseFilter } from './response-filter.ts';
 
 /** The interval between checks of a backend that is up, and of one that is not. */

@@ -6,9 +6,9 @@ import type { BackendUrl } from '../../../../runtime/io/http/upstream/backend-ur
 import { Redactor } from '../../../../runtime/io/http/upstream/redactor.ts';
 import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/io/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
+import type { BackendConfig } from '../../relay/backend/config.ts';
 import { BYTE_HEADER, filterResponseHeaders, LINK_HEADER, rewriteLinks } from '../../relay/wire/http-policy.ts';
 import { splitBatch } from '../../relay/wire/json-rpc.ts';
-import type { BackendConfig } from '../config.ts';
 
 const EMPTY = new Uint8Array();
 

@@ -10,8 +10,8 @@ import { decodeBody, decodeStream } from '../../../../runtime/io/http/content-co
 import { createAgent } from '../../../../runtime/io/http/proxy/tunnel.ts';
 import { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
-import { filterRequestHeaders, normalizeHeaderName } from '../../relay/wire/http-policy.ts';
-import { type BackendConfig, DEFAULT_TIMEOUT_MS } from '../config.ts';
+import { filterRequestHeaders, normalizeHeaderName } from '../wire/http-policy.ts';
+import { type BackendConfig, DEFAULT_TIMEOUT_MS } from './config.ts';
 import { RequestSlots } from './request-slots.ts';
 import { awaitHandshake, type Handshake } from './socket-handshake.ts';
 
