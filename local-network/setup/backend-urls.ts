@@ -1,4 +1,5 @@
 import { CodedError } from '../../runtime/errors.ts';
+import { isSameUrl } from '../../runtime/formats/url-text.ts';
 
 /** Each URL needs a servicer in the genesis file, and a seat in every session. */
 export const MAX_BACKENDS = 16;
@@ -43,14 +44,4 @@ function parseBackends(service: string, urls: readonly string[]): BackendUrls[] 
     backends.push({ ...earlier, url: text });
   }
   return backends;
-}
-
-export function isSameUrl(one: string, other: string): boolean {
-  return new URL(one).href === new URL(other).href;
-}
-
-/** Makes a URL safe to display. Providers put API keys into the login, the path, the query or a long subdomain. */
-export function maskUrl(text: string): string {
-  const { origin, href } = new URL(text);
-  return `${origin.replaceAll(/(?=[\w-]*\d)[\w-]{16,}/g, '…')}${href === `${origin}/` ? '' : '/…'}`;
 }

@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts
 import { editConfig, setConfig } from '../../test/support/edit-config.ts';
 import { localnetLayout } from '../files.ts';
 import { chooseAdditionalPorts } from '../ports.ts';
-import { MAX_BACKENDS, maskUrl } from './backend-urls.ts';
+import { MAX_BACKENDS } from './backend-urls.ts';
 import { listSeats } from './backends.ts';
 import { type NetworkOptions, prepareNetwork } from './network.ts';
 
@@ -117,11 +117,4 @@ test('a URL that would not be used is refused before anything is created, and is
     await assert.rejects(start(...urls), { code: 'USAGE', message });
   }
   assert.ok(!existsSync(layout.status));
-});
-
-test('a displayed URL has no API key', () => {
-  for (const url of ['https://me:KEY@a.example', 'https://a.example/v2/KEY', 'https://a.example?key=KEY']) {
-    assert.equal(maskUrl(url), 'https://a.example/…');
-  }
-  assert.equal(maskUrl('wss://0123456789abcdef.a.example:8546'), 'wss://….a.example:8546');
 });

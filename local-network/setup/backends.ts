@@ -1,8 +1,9 @@
 import { homeLayout } from '../../actors/home-layout.ts';
 import { writeConfig } from '../../config/home.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
+import { isSameUrl, maskUrl } from '../../runtime/formats/url-text.ts';
 import type { LocalnetStatus, LocalRelays } from '../files.ts';
-import { type BackendUrls, isSameUrl, maskUrl, type ServiceBackends } from './backend-urls.ts';
+import type { BackendUrls, ServiceBackends } from './backend-urls.ts';
 import { readWrittenConfig } from './written-config.ts';
 
 type ServiceEntry<Role extends 'servicer' | 'gateway'> = NonNullable<

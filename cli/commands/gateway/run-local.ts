@@ -8,10 +8,10 @@ import { type LocalnetStatus, localnetLayout } from '../../../local-network/file
 import { STEP_MS } from '../../../local-network/goal.ts';
 import type { Localnet } from '../../../local-network/localnet.ts';
 import { withLocalnet } from '../../../local-network/open.ts';
-import { maskUrl } from '../../../local-network/setup/backend-urls.ts';
 import { listSeats } from '../../../local-network/setup/backends.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { shellWord } from '../../../runtime/formats/shell.ts';
+import { maskUrl } from '../../../runtime/formats/url-text.ts';
 import { watchInterrupt } from '../../process/signals.ts';
 import { SCRIPT } from '../../script.ts';
 import { displayPath, print, programName, usageError } from '../../terminal/terminal.ts';

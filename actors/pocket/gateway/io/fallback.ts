@@ -1,6 +1,7 @@
 import { finished, type Readable } from 'node:stream';
 import type { Logger } from 'pino';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { maskUrl } from '../../../../runtime/formats/url-text.ts';
 import { mapBody } from '../../../../runtime/io/http/body-stream.ts';
 import { type HttpCallResult, HttpClient } from '../../../../runtime/io/http/client.ts';
 import { decodeBody, decodeStream } from '../../../../runtime/io/http/content-coding.ts';
@@ -77,14 +78,14 @@ class Endpoint {
         ...streamPolicyFor({ method, body }),
       });
       this.#isDown = false;
-      return await this.#toOutcome(result, path);
+      return await this.#toOutcome(result, path, body);
     } catch (error) {
       result?.stream?.destroy();
       const { code, data } = toErrorRecord(error);
       if (code === 'HTTP_TOO_LARGE') return { reason: 'RELAY_ANSWER_TOO_LARGE', mayBeDone: true };
       if (code !== 'HTTP_ABORTED' && !this.#isDown) {
         this.#isDown = true;
-        this.#log.warn({ origin: this.#url.origin, code, cause: data.cause }, 'a fallback URL failed');
+        this.#log.warn({ origin: maskUrl(this.#url.origin), code, cause: data.cause }, 'a fallback URL failed');
       }
       return { reason: code, mayBeDone: code !== 'HTTP_UNREACHABLE' };
     }
@@ -94,10 +95,11 @@ class Endpoint {
     return this.#http.close();
   }
 
-  async #toOutcome(result: HttpCallResult, path: string): Promise<RelayOutcome> {
+  async #toOutcome(result: HttpCallResult, path: string, request: Uint8Array): Promise<RelayOutcome> {
     const { status, headers: received, body: raw, stream } = result;
     const coding = String(received['content-encoding'] ?? '');
-    const body = this.#masks.body(status, await decodeBody(raw.length === 0 ? '' : coding, raw, this.#maxBytes));
+    const decoded = await decodeBody(raw.length === 0 ? '' : coding, raw, this.#maxBytes);
+    const body = this.#masks.body(status, decoded, request);
     const headers = Object.entries(received).flatMap(([name, values]): HttpHeader[] =>
       [values ?? []].flat().flatMap((text) => {
         const value = LINK_HEADERS.has(name) ? this.#url.toClientLink(text, path) : text;

@@ -2,6 +2,7 @@ import type { Readable } from 'node:stream';
 import type { Logger } from 'pino';
 import type { WebSocket } from 'ws';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { maskUrl } from '../../../../runtime/formats/url-text.ts';
 import type { CancelSignal } from '../../../../runtime/io/http/cancellation.ts';
 import type { HttpCallResult } from '../../../../runtime/io/http/client.ts';
 import { ANSWER, encodeHttpResponse, type HttpRequest } from '../../chain/relays/relay.ts';
@@ -58,7 +59,7 @@ export class Backend {
   /** @throws BACKEND_CA_UNREADABLE */
   constructor(config: BackendConfig, observers: BackendObservers) {
     const client = new BackendClient(config);
-    const log = observers.log.child({ backend: client.url.origin });
+    const log = observers.log.child({ backend: maskUrl(config.url) });
     this.config = config;
     this.#client = client;
     this.#methods = new MethodPolicy(config);

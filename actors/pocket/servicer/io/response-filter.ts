@@ -25,10 +25,11 @@ export class ResponseFilter {
     this.#credentials = new Redactor([...secrets.credentials, ...secrets.shortCredentials]);
   }
 
-  response({ method, path }: Pick<HttpRequest, 'method' | 'path'>, result: HttpCallResult): HttpResponse {
+  response(request: Omit<HttpRequest, 'headers'>, result: HttpCallResult): HttpResponse {
+    const { method, path } = request;
     const { status } = result;
     const hasNoBody = method === 'HEAD' || status === 204 || status === 304;
-    const body = hasNoBody ? EMPTY : this.#masks.body(status, result.body);
+    const body = hasNoBody ? EMPTY : this.#masks.body(status, result.body, request.body);
     const isDecoded = result.headers['content-encoding'] !== undefined;
     const isChanged = isDecoded || (!hasNoBody && body !== result.body);
     const headers: HttpHeader[] = [];
@@ -47,7 +48,7 @@ export class ResponseFilter {
 
   /** The response to a WebSocket handshake. The subprotocol is one that the client has offered, and is not masked. */
   handshake(path: string, result: HttpCallResult, protocol = ''): HttpResponse {
-    const response = this.response({ method: 'GET', path }, result);
+    const response = this.response({ method: 'GET', path, body: EMPTY }, result);
     const headers = response.headers.filter(({ name }) => !name.startsWith('sec-websocket-'));
     if (protocol !== '') headers.push({ name: 'sec-websocket-protocol', value: protocol });
     return { ...response, headers };

@@ -3,8 +3,10 @@ import { Redactor } from './redactor.ts';
 
 /** These name the backend's machines by addresses that the configuration does not contain. */
 export const UPSTREAM_HEADER = /^(?:via|x-served-by|x-(?:backend|upstream|forwarded)(?:-.*)?|x-real-ip|forwarded)$/;
-/** The `error` member of a JSON-RPC response follows only its version and id. */
-const ERROR_START_BYTES = 96;
+/** The `result` or `error` of a JSON-RPC response follows only its version and id, which is usually short. */
+const START_BYTES = 96;
+/** A client chooses the id, so an id that contains `"result"` must not match. Bitcoin's errors have a null result. */
+const RESULT_START = /^\s*\{(?:\s*"(?:jsonrpc|id)"\s*:\s*(?:[\w.+-]+|"[^"\\]*")\s*,)*\s*"result"\s*:\s*[^\sn]/;
 const BATCH_START = /^\s*\[\s*\{/;
 
 /** Chooses how strictly each part of a backend's response is masked. */
@@ -13,22 +15,27 @@ export class ResponseMasks {
   readonly strict: Redactor;
   /** For results, in which a short credential may be a coincidence. */
   readonly results: Redactor;
-  readonly #splitBatch: (text: string) => string[];
+  readonly #splitJson: (text: string) => string[];
 
-  /** @param splitBatch returns the source text of each element of a JSON array */
-  constructor(secrets: BackendSecrets, splitBatch: (text: string) => string[], masksResults = true) {
+  /** @param splitJson returns the source text of a JSON array's elements, or of an object's keys and values in turn */
+  constructor(secrets: BackendSecrets, splitJson: (text: string) => string[], masksResults = true) {
     const { credentials, shortCredentials, addresses, loopbackAddresses } = secrets;
     this.strict = new Redactor([...credentials, ...shortCredentials, ...addresses, ...loopbackAddresses]);
     this.results = new Redactor(masksResults ? [...credentials, ...addresses] : []);
-    this.#splitBatch = splitBatch;
+    this.#splitJson = splitJson;
   }
 
-  /** Returns the same object if it contains no secret. */
-  body(status: number, body: Uint8Array): Uint8Array {
+  /** Returns the same object if it contains no secret. @param request the body of the request, if there was one */
+  body(status: number, body: Uint8Array, request?: Uint8Array): Uint8Array {
     if (status >= 300) return this.strict.bytes(body);
-    const start = Buffer.from(body.subarray(0, ERROR_START_BYTES)).toString('latin1');
-    if (BATCH_START.test(start)) return this.#maskBatch(body);
-    return (isRpcError(start) ? this.strict : this.results).bytes(body);
+    const start = toText(body.subarray(0, START_BYTES));
+    if (RESULT_START.test(start)) return this.results.bytes(body);
+    const asError = this.strict.bytes(body);
+    if (asError === body) return body;
+    // Only a body that contains a secret is taken apart.
+    const isRpcCall = request !== undefined && toText(request).includes('"jsonrpc"');
+    if (BATCH_START.test(start)) return this.#maskBatch(body, asError, isRpcCall);
+    return this.#isError(toText(body), isRpcCall) ? asError : this.results.bytes(body);
   }
 
   /** Like `Redactor.stream`. A JSON error that is slow enough to become a stream is still masked as an error. */
@@ -38,32 +45,42 @@ export class ResponseMasks {
     let isError = false;
     return (chunk) => {
       if (isError) return asError(chunk);
-      if (chunk === null || start.length === ERROR_START_BYTES) return asResult(chunk);
-      start = (start + Buffer.from(chunk.subarray(0, ERROR_START_BYTES)).toString('latin1'))
-        .trimStart()
-        .slice(0, ERROR_START_BYTES);
-      isError = /^[[{]/.test(start) && isRpcError(start);
+      if (chunk === null || start.length === START_BYTES) return asResult(chunk);
+      start = (start + toText(chunk.subarray(0, START_BYTES))).trimStart().slice(0, START_BYTES);
+      isError = mayBeginError(start);
       return isError ? asError(Buffer.concat([asResult(null), chunk])) : asResult(chunk);
     };
   }
 
-  /** A batch can mix results and errors. It is split only if it contains a secret. */
-  #maskBatch(body: Uint8Array): Uint8Array {
-    const asErrors = this.strict.bytes(body);
-    if (asErrors === body) return body;
+  /** A batch can mix results and errors. */
+  #maskBatch(body: Uint8Array, asErrors: Uint8Array, isRpcCall: boolean): Uint8Array {
     const masked = Buffer.from(this.results.bytes(body));
-    const text = Buffer.from(body).toString('latin1');
+    const text = toText(body);
     let end = 0;
-    for (const response of this.#splitBatch(text.trimStart())) {
+    for (const response of this.#splitJson(text.trimStart())) {
       const start = text.indexOf(response, end);
       end = start + response.length;
-      if (isRpcError(response.slice(0, ERROR_START_BYTES))) masked.set(asErrors.subarray(start, end), start);
+      if (this.#isError(response, isRpcCall)) masked.set(asErrors.subarray(start, end), start);
     }
     return masked.equals(body) ? body : masked;
   }
+
+  /** JSON-RPC sends its errors with status 200. So do some proxies, in any format. */
+  #isError(response: string, isRpcCall: boolean): boolean {
+    const text = response.trimStart();
+    const members = text.startsWith('{') ? this.#splitJson(text) : [];
+    const findMember = (name: string) => members.find((_, i) => i % 2 === 1 && members[i - 1] === `"${name}"`);
+    return (findMember('error') ?? 'null') !== 'null' || (isRpcCall && findMember('result') === undefined);
+  }
 }
 
-/** JSON-RPC sends its errors with status 200. */
-function isRpcError(start: string): boolean {
-  return start.includes('"error"') && !start.includes('"result"');
+/** True if a stream begins with an error, or with a JSON-RPC response whose long id hides what follows. */
+function mayBeginError(start: string): boolean {
+  if (!/^[[{]/.test(start) || RESULT_START.test(start.replace(/^\[/, ''))) return false;
+  const isUndecided = start.length === START_BYTES && start.includes('"jsonrpc"');
+  return isUndecided || /[{,]\s*"error"\s*:\s*[^\sn]/.test(start);
+}
+
+function toText(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }

@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { maskUrl } from '../../../../runtime/formats/url-text.ts';
+import { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
+import { backendSchema } from '../../relay/backend/config.ts';
+import { ResponseFilter } from './response-filter.ts';
+
+const CALL = { method: 'POST', path: '/', body: Buffer.from('{"jsonrpc":"2.0","id":1,"method":"m"}') };
+
+/** Keys that no result contains by chance, and then those that look like a name. */
+const DISTINCT_KEYS = ['k3yOfTheProvider0123', 'zXqTwLmPbRsD', '4815162342108', 'correct-horse-battery', 'a1b2c3d4'];
+const KEYS = [...DISTINCT_KEYS, 'swordfish', 'Hunter2', 'x7Qp', '918273'];
+const PLACES: readonly ((key: string) => string)[] = [
+  (key) => `https://rpc.example.com/${key}`,
+  (key) => `https://rpc.example.com/v2/${key}/eth`,
+  (key) => `https://rpc.example.com/v2/project:${key};v=1`,
+  (key) => `https://rpc.example.com/?id=${key}`,
+  (key) => `https://rpc.example.com/?chain=eth&${key}`,
+  (key) => `https://${key}:pw@rpc.example.com`,
+  (key) => `https://me:${key}@rpc.example.com`,
+  (key) => `https://${key.toLowerCase()}.rpc.example.com`,
+];
+
+function createFilter(url: string) {
+  const filter = new ResponseFilter(backendSchema.parse({ url }), new BackendUrl(url));
+  const pass = (status: number, text: string, headers = {}): string => {
+    const response = filter.response(CALL, { status, headers, body: Buffer.from(text) });
+    return response.headers.map(({ value }) => value).join() + Buffer.from(response.body);
+  };
+  return { filter, pass };
+}
+
+function listErrors(message: string): [status: number, body: string][] {
+  const error = { code: -32_000, message };
+  const bodies = [
+    ...[1, 'result', 'x'.repeat(200), { result: 1 }].map((id) => ({ jsonrpc: '2.0', id, error })),
+    { result: null, error, id: 1 },
+    { message },
+    [
+      { id: 1, result: '0x1' },
+      { id: 'x'.repeat(200), error },
+    ],
+  ];
+  return [[401, message], [200, message], ...bodies.map((body): [number, string] => [200, JSON.stringify(body)])];
+}
+
+test('no key reaches a client or a log, whatever it looks like, wherever it stands and however it is quoted', () => {
+  for (const key of KEYS) {
+    for (const url of PLACES.map((place) => place(key))) {
+      const { filter, pass } = createFilter(url);
+      const shown = [maskUrl(url)];
+      for (const quoted of [url, `key '${url.includes(key) ? key : key.toLowerCase()}' is wrong`, key.toUpperCase()]) {
+        shown.push(...listErrors(quoted).map(([status, body]) => pass(status, body)));
+        shown.push(pass(200, '{"result":1}', { 'x-reason': quoted }), filter.logText(quoted));
+        shown.push(String(filter.message(Buffer.from(JSON.stringify({ id: 1, error: quoted })), false)));
+      }
+      if (DISTINCT_KEYS.includes(key)) shown.push(pass(200, JSON.stringify({ id: 1, result: url })));
+      for (const text of shown) assert.ok(!text.toLowerCase().includes(key.toLowerCase()), `${url}: ${text}`);
+    }
+  }
+});
+
+test('a key is also masked as a backend decodes or escapes it', () => {
+  const { pass } = createFilter('https://rpc.example.com/?id=my+s%C3%A9same%26co');
+  for (const quoted of ['my sésame&co', 'my+sésame&amp;co', 'my s\\u00e9same&co', 'my%20s%c3%a9same%26co'])
+    assert.doesNotMatch(pass(403, quoted), /same/, quoted);
+});
+
+test('the names in a URL change no result, and its common words no error', () => {
+  const urls = {
+    'https://11155111.rpc.example.com/main/evm/11155111': '11155111',
+    'https://rpc.example.com/injective-1': 'injective-1',
+    'http://127.0.0.1:8332/wallet/savings': 'savings',
+    'http://127.0.0.1:8000/v1/chat/completions?stream=true': 'POST /v1/chat/completions is true',
+  };
+  for (const [url, result] of Object.entries(urls)) {
+    for (const body of [{ id: 1, result }, { result, error: null }, [{ id: 'x'.repeat(200), result }]])
+      assert.equal(createFilter(url).pass(200, JSON.stringify(body)), JSON.stringify(body));
+  }
+  const error = '{"jsonrpc":"2.0","id":1,"error":{"code":3,"message":"archive state of block 1 is pruned"}}';
+  assert.equal(createFilter('https://archive.example.com/jsonrpc/1/archive?v=2').pass(200, error), error);
+});
