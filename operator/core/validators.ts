@@ -1,3 +1,4 @@
+import { hasReason } from '../../actors/pocket/api/health-reason.ts';
 import { podName, validatorName } from './names.ts';
 import type { ChainState, NodeHealth, Observation, Stake, ValidatorObjects } from './observation.ts';
 import type { Member } from './resource.ts';
@@ -74,7 +75,7 @@ function findUnready(
   if (pod.problem !== undefined) return `pod ${name} has the status ${pod.problem}`;
   if (node === undefined) return `pod ${name} does not answer health requests`;
   // A node whose signer refuses to sign still passes its readiness probe.
-  const cannotSign = node.reasons.some((reason) => reason.startsWith('signer:'));
+  const cannotSign = hasReason(node.reasons, { part: 'signer' });
   if (!node.isReady || cannotSign) return `pod ${name} reports ${node.reasons.join(', ') || 'that it is not ready'}`;
   if (node.height + MAX_LAG_BLOCKS < tip) return `pod ${name} is behind the chain`;
   return pod.isReady ? undefined : `pod ${name} has not passed its readiness probe`;

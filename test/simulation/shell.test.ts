@@ -60,7 +60,7 @@ test('the actor reports a transaction that waits with a quorum, long before the 
     await validator.host.advance(durationMs);
     const { halt, stalledSeconds } = await validator.state();
     assert.equal(stalledSeconds, 0);
-    return halt;
+    return halt === null ? '' : `${halt.code} ${halt.detail}`;
   };
   await validator.reportMempool(1);
   assert.equal(await haltAfter(65_000), '', 'without a quorum');

@@ -1,4 +1,5 @@
 import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
+import type { HealthCause } from '../api/health-reason.ts';
 import type { SignerCapabilities } from '../signer/protocol.ts';
 
 export interface ConsensusState {
@@ -15,8 +16,8 @@ export interface ConsensusState {
   /** True if more than two thirds of the validators, including this one, are reachable. Always true on a full node. */
   quorum: boolean;
   sync: SyncStatus;
-  /** The error code and message if the signer is unreachable or refuses all requests. Empty otherwise. */
-  signer: string;
+  /** The error of a signer that is unreachable or refuses all requests. */
+  signer: HealthCause | null;
   /** Seconds since the last commit if the chain is stalled, otherwise 0. */
   stalledSeconds: number;
   /** Seconds without an authenticated peer, if that has lasted too long and this node needs peers. Otherwise 0. */
@@ -25,8 +26,8 @@ export interface ConsensusState {
   clockErrorMs: number;
   /** Why sync cannot continue, if no peer serves the next block. Empty otherwise. */
   missingBlock: string;
-  /** Why a stalled chain, or one with overdue transactions, decides no block: a code and its details. Empty otherwise. */
-  halt: string;
+  /** Why a stalled chain, or one with overdue transactions, decides no block. */
+  halt: HealthCause | null;
 }
 
 /** The progress of catching up with the network. */

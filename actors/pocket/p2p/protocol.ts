@@ -1,4 +1,5 @@
 import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
+import type { HealthCause } from '../api/health-reason.ts';
 import type { ByteList } from '../chain/encoding/byte-list.ts';
 import type { Announcement } from '../chain/sync/announcement.ts';
 import type { PeerChange, PeerChangeResult, PeerList } from './core/peer-control.ts';
@@ -127,7 +128,7 @@ export const p2pProtocol = defineProtocol('p2p', {
      */
     checkpointVotes: request<{ height: bigint }, { peerId: string; votes: Uint8Array[] }>('normal', 65_000),
     /** Private peers are empty entries. `problems` says what keeps a validator's messages from the others. */
-    peers: request<object, { self: PeerInfo; peers: PeerInfo[]; problems: string[] }>('bulk', 5_000),
+    peers: request<object, { self: PeerInfo; peers: PeerInfo[]; problems: HealthCause[] }>('bulk', 5_000),
     /** The last 64 tree broadcasts that this node took part in, oldest first. `self` is its hex address. */
     broadcasts: request<object, { self: string; mode: TreeMode; broadcasts: BroadcastRecord[] }>('bulk', 5_000),
     /** The tree of one of those broadcasts, or null if it is no longer recorded. */

@@ -9,7 +9,6 @@ import { OutputMonitor } from '../relay/chain/output-monitor.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
 import type { RpcStart } from './config.ts';
 import { cached } from './core/cached.ts';
-import { canServeQueries } from './core/health/health.ts';
 import { NodePosition } from './core/node-position.ts';
 import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';
@@ -78,8 +77,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     tell: {},
     ask: {
       async ready({ service }) {
-        const health = await state.health();
-        return { isReady: service === 'queries' ? canServeQueries(health) : health.ready };
+        return { isReady: service === 'queries' ? await state.canServeQueries() : (await state.health()).ready };
       },
     },
     on: {

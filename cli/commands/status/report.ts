@@ -1,13 +1,14 @@
+import { hasReason, parseReason } from '../../../actors/pocket/api/health-reason.ts';
 import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
 import type { StandbyStatus } from '../../../actors/pocket/api/routes/node.ts';
 import type { RelayStatus } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
 import { tokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import {
-  type Advice,
-  findRootCauses,
   GENESIS_CHANGED,
   getAdvice,
+  listProblems,
   NOT_RUNNING,
+  type Problem,
 } from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { known } from '../../../local-network/node-observer.ts';
 import { formatDuration } from '../../../runtime/logging/duration.ts';
@@ -32,10 +33,9 @@ type NodeState =
   | 'voting'
   | 'following';
 
-interface Problem extends Advice {
-  /** The reason as /v1/health reports it. */
-  readonly reason: string;
-}
+/** A node with a reason that has one of these codes, or one of these parts, commits no blocks. */
+const STALLED_CODES = ['NO_BLOCK_FOR', 'SYNC_BLOCKS_PRUNED', 'NO_PEERS_FOR', 'NO_QUORUM', 'TRANSACTIONS_WAITING'];
+const STALLED_PARTS = ['database', 'persistence'];
 
 /** The status of a home. `--json` prints it, so the field names are stable. */
 export interface StatusReport extends RelayStatus {
@@ -118,7 +118,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
 
 /** An outdated signer is a problem only once a version that it lacks is scheduled, which can be seconds before it begins. */
 function warningsOf({ health, isSignerOutdated }: NodeProbe): Pick<StatusReport, 'warnings'> {
-  const isProblem = health?.reasons.some((reason) => reason.includes('SIGNER_OUTDATED'));
+  const isProblem = hasReason(health?.reasons ?? [], { code: 'SIGNER_OUTDATED' });
   const warnings = [...(health?.warnings ?? []), ...(isSignerOutdated && !isProblem ? [OUTDATED_SIGNER] : [])];
   return warnings.length > 0 ? { warnings } : {};
 }
@@ -134,19 +134,19 @@ function stateOf({ pid, startedMs, health }: NodeProbe): NodeState {
   if (pid === null) return 'stopped';
   if (startedMs === null) return 'starting';
   if (health === null) return 'silent';
-  const has = (pattern: RegExp): boolean => health.reasons.some((reason) => pattern.test(reason));
-  if (has(/NO_BLOCK_FOR|SYNC_BLOCKS_PRUNED|NO_PEERS_FOR|NO_QUORUM|^(database|persistence): /)) return 'standing_still';
-  if (has(/^halt: TRANSACTIONS_WAITING/)) return 'standing_still';
-  if (has(/^consensus: SYNCING/)) return 'syncing';
-  if (has(/^signer: |CONSENSUS_STARTING: /)) return 'signing_nothing';
+  const reasons = health.reasons.map(parseReason);
+  if (reasons.some(({ part, code }) => STALLED_PARTS.includes(part) || STALLED_CODES.includes(code)))
+    return 'standing_still';
+  if (reasons.some(({ code }) => code === 'SYNCING')) return 'syncing';
+  if (reasons.some(({ part, code }) => part === 'signer' || code === 'CONSENSUS_STARTING')) return 'signing_nothing';
   return health.sync_state === 'synced' ? 'following' : 'voting';
 }
 
 function problemsOf({ health, silence, launchProblem }: NodeProbe, state: NodeState): Problem[] {
   if (launchProblem) return [{ reason: `it does not run: ${launchProblem}`, ...GENESIS_CHANGED }];
   if (state === 'stopped') return [{ reason: 'it does not run', ...NOT_RUNNING }];
-  if (state === 'silent') return [{ reason: `rpc: ${silence}`, ...getAdvice(`rpc: ${silence}`) }];
-  return findRootCauses(health?.reasons ?? []).map((reason) => ({ reason, ...getAdvice(reason) }));
+  if (state === 'silent') return [{ reason: `rpc: ${silence}`, ...getAdvice(parseReason(`rpc: ${silence}`)) }];
+  return listProblems(health?.reasons ?? []);
 }
 
 function lastDeath(actors: readonly ActorSummary[], nowMs: number): StatusReport['last_death'] {

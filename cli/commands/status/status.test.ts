@@ -135,5 +135,5 @@ test('scripts can distinguish a healthy node from one that is not ready yet and 
 });
 
 test('every reason has advice', () => {
-  assert.match(getAdvice('utility: MAILBOX_FULL').page, /#an-actor-does-not-respond$/);
+  assert.match(getAdvice({ part: 'utility', code: 'MAILBOX_FULL', detail: '' }).page, /#an-actor-does-not-respond$/);
 });

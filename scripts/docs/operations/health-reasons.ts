@@ -6,7 +6,9 @@ export const HEALTH_REASONS: Readonly<Record<string, Readonly<Record<string, str
     'consensus: SYNCING': 'The node is catching up. It is not ready, but not degraded',
     'consensus: SYNC_BLOCKS_PRUNED': 'No peer has the next block, and the node has no snapshot that it may use',
     'consensus: NO_BLOCK_FOR': 'No block was committed [for a minute](#when-a-reason-appears)',
-    ...Object.fromEntries(Object.entries(HALT_CAUSES).map(([reason, { meaning }]) => [reason, meaning])),
+    ...Object.fromEntries(
+      Object.entries(HALT_CAUSES).map(([reason, { meaning }]) => [reason.replace('*', 'CODE'), meaning]),
+    ),
     'protocol: UPGRADE_NEEDED': 'The network has scheduled a version or feature that this release lacks',
     'protocol: SIGNER_OUTDATED': 'The remote signer lacks a version that is scheduled or in force',
     'clock: AHEAD_BY':

@@ -1,3 +1,4 @@
+import { parseReason } from '../../../actors/pocket/api/health-reason.ts';
 import { BACKEND_ADVICE } from '../../../actors/pocket/relay/status/core/backend-advice.ts';
 import { listRelayProblems } from '../../../actors/pocket/relay/status/core/problems.ts';
 import { getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/health/advice.ts';
@@ -54,7 +55,7 @@ ${markdownTable(['the cause contains', 'to do'], backendRows)}
 
 function nodeSection(title: string, reasons: Readonly<Record<string, string>>): string {
   const rows = Object.entries(reasons).map(([reason, meaning]) => {
-    const { todo, page } = getAdvice(reason);
+    const { todo, page } = getAdvice(parseReason(reason));
     return [`\`${reason}\``, meaning, todo, linkToPage(page)];
   });
   return `## ${title}\n\n${markdownTable(['reason', 'meaning', 'to do', 'more'], rows)}\n`;

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { posix } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { ADVICE } from '../../../actors/pocket/rpc/core/health/advice.ts';
+import { parseReason } from '../../../actors/pocket/api/health-reason.ts';
+import { ADVICE, getAdvice } from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { pages, ROOT, readPage } from '../../../test/support/pages.ts';
 import { FileSet } from '../testing/links.ts';
 import { chartReference } from './chart.ts';
@@ -11,9 +12,9 @@ import { HEALTH_REASONS } from './health-reasons.ts';
 
 test('the health reference has a reason for every fix', () => {
   const reasons = Object.values(HEALTH_REASONS).flatMap(Object.keys);
-  const listed = reasons.map((reason) => ADVICE.find(([pattern]) => pattern.test(reason)));
+  const listed = reasons.map((reason) => getAdvice(parseReason(reason)).todo);
   assert.deepEqual(
-    ADVICE.filter((row) => !listed.includes(row)),
+    Object.values(ADVICE).filter(({ todo }) => !listed.includes(todo)),
     [],
   );
 });
@@ -22,7 +23,7 @@ test('the health reference has a reason for every fix', () => {
 test('every fix that status prints names a section that exists', () => {
   const guides = new FileSet(ROOT, pages());
   const links = [...healthReference().matchAll(/\]\((\.\.\/[^)]+)\)/g)].map(([, link]) => link!);
-  assert.ok(links.length > ADVICE.length);
+  assert.ok(links.length > Object.keys(ADVICE).length);
   assert.deepEqual(
     links.filter((link) => !guides.has(posix.join('docs/reference', link))),
     [],

@@ -1,5 +1,6 @@
 import { sleep } from '../../../actors/pocket/api/client/abort.ts';
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import { hasReason } from '../../../actors/pocket/api/health-reason.ts';
 import { getConsensusState } from '../../../actors/pocket/api/routes/node.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { errorWithFix } from '../errors.ts';
@@ -57,7 +58,7 @@ export async function waitUntilReady(node: QueryClient, options: ReadinessOption
 async function describeProgress(node: QueryClient, health: Health | null, options: RequestOptions): Promise<string> {
   if (health === null) return `No response from ${node.url} yet.`;
   const { reasons, height } = health;
-  if (!reasons.includes('consensus: SYNCING')) return `${node.url} is not ready (${reasons.join('; ')}).`;
+  if (!hasReason(reasons, { code: 'SYNCING' })) return `${node.url} is not ready (${reasons.join('; ')}).`;
   const sync = (await node.call(getConsensusState, undefined, { ...options, retries: 0 }).catch(() => null))?.sync;
   const target = sync?.state === 'sync_mode' ? ` of ${sync.target}` : ', and has not found a peer with more blocks';
   return `${node.url} is still syncing, at height ${height}${sync === undefined ? '' : target}.`;

@@ -107,5 +107,5 @@ function strike({ kind, victim, isRemote = false, clockErrorMs = 0 }: Incident):
 function expectCauses({ kind, victim }: Incident, host: Host): HaltCause[] {
   // A validator knows of a wrong clock only once it has rejected a proposal.
   if (kind === 'clock') return ['halt: CLOCKS_DIFFER', 'halt: ROUNDS_FAIL'];
-  return kind === 'signer' && host === victim ? ['signer:'] : ['halt: VALIDATORS_SILENT', 'validators: NO_QUORUM'];
+  return kind === 'signer' && host === victim ? ['signer: *'] : ['halt: VALIDATORS_SILENT', 'validators: NO_QUORUM'];
 }

@@ -1,3 +1,4 @@
+import { type HealthReason, renderReason } from '../../../actors/pocket/api/health-reason.ts';
 import { describeHalt, describeWait } from '../../../actors/pocket/consensus/core/halt.ts';
 import type { State } from '../../../actors/pocket/consensus/core/state.ts';
 import { getSyncStatus, isSyncing } from '../../../actors/pocket/consensus/core/sync/sync.ts';
@@ -18,14 +19,14 @@ function isStalled({ nowMs, blockMs, settings }: TopologyWorld): boolean {
 }
 
 /** The problems that `potoroo status` shows on a running node of a stalled chain. */
-function listProblems(world: TopologyWorld, { node, peers, reachability }: Host, state: State): string[] {
+function listProblems(world: TopologyWorld, { node, peers, reachability }: Host, state: State): HealthReason[] {
   const seconds = Math.floor((world.nowMs - world.blockMs) / 1_000);
   const quorum = !state.isValidator || reachability.hasQuorum(state.validators, state.settings.self);
   const consensus = {
     syncing: isSyncing(state),
     quorum,
     sync: getSyncStatus(state),
-    signer: node.refusal,
+    signer: node.refusal === '' ? null : { code: node.refusal, detail: '' },
     stalledSeconds: isStalled(world) ? seconds : 0,
     aloneSeconds: peers.length === 0 ? seconds : 0,
     halt: isStalled(world) ? describeHalt(state) : describeWait(state, quorum ? seconds : 0),
@@ -34,7 +35,7 @@ function listProblems(world: TopologyWorld, { node, peers, reachability }: Host,
     database: { answer: state.tip },
     consensus: { answer: consensus },
     p2p: { answer: { peers: peers.map(() => ({ connected: true })) } },
-    persistence: { fault: '' },
+    persistence: { fault: null },
     supervisor: { answer: { actors: [] } },
     validator: null,
     params: null,
@@ -54,18 +55,23 @@ export function checkStatus(world: TopologyWorld, expectedAt: (validator: Host) 
     if (!state || isPaused) return [];
     const problems = listProblems(world, host, state);
     const named = (Object.keys(HALT_CAUSES) as HaltCause[]).filter((cause) =>
-      problems.some((reason) => reason.startsWith(cause) && getAdvice(reason).todo === HALT_CAUSES[cause].todo),
+      problems.some(
+        (reason) =>
+          [`${reason.part}: ${reason.code}`, `${reason.part}: *`].includes(cause) &&
+          getAdvice(reason).todo === HALT_CAUSES[cause].todo,
+      ),
     );
     const connected: readonly HaltCause[] = state.isValidator ? expectedAt(host) : ['halt: PEERS_STALLED'];
     const expected: readonly HaltCause[] = host.peers.length === 0 ? ['p2p: NO_PEERS_FOR'] : connected;
     if (named.some((cause) => expected.includes(cause))) return named;
     // The report of waiting transactions goes on with the cause.
-    const details = problems.map((reason) => reason.replace(/TRANSACTIONS_WAITING for \d+ s: /, ''));
+    const texts = problems.map(renderReason);
+    const details = texts.map((reason) => reason.replace(/TRANSACTIONS_WAITING for \d+ s: /, ''));
     const isDetailed = expected.some((cause) => details.some((reason) => reason.startsWith(cause)));
     if (named.includes('halt: TRANSACTIONS_WAITING') && isDetailed) return named;
     throw new Violation(
       'status',
-      `${host.role} ${name} reports "${problems.join('; ')}" instead of ${expected.join(' or ')}`,
+      `${host.role} ${name} reports "${texts.join('; ')}" instead of ${expected.join(' or ')}`,
     );
   });
 }

@@ -1,4 +1,4 @@
-import { findRootCauses } from '../../../actors/pocket/rpc/core/health/advice.ts';
+import { listProblems } from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { CHAIN } from '../../data/chain.ts';
 import { acceptsWallets, connection, hasDiagnostics, health, networkId } from '../../data/live.ts';
 import { HOME, toHref } from '../../data/route.ts';
@@ -54,7 +54,7 @@ function State() {
   if (degraded && hasDiagnostics.value) {
     return (
       <a class="state down" href={toHref('node')}>
-        {formatCount(findRootCauses(reasons).length, 'problem')}
+        {formatCount(listProblems(reasons).length, 'problem')}
       </a>
     );
   }

@@ -1,4 +1,4 @@
-import { type Advice, findRootCauses, getAdvice } from '../../../actors/pocket/rpc/core/health/advice.ts';
+import { listProblems, type Problem } from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { connection, health, refusal } from '../../data/live.ts';
 import { fieldName } from '../../text/message.ts';
 
@@ -6,13 +6,7 @@ import { fieldName } from '../../text/message.ts';
 export function Problems({ isForOperator }: { isForOperator: boolean }) {
   if (connection.value === 'disconnected') return <Disconnected reason={refusal.value} />;
   const { reasons = [], ready = true } = health.value ?? {};
-  if (isForOperator)
-    return (
-      <ProblemList
-        label="Problems"
-        problems={findRootCauses(reasons).map((reason) => ({ reason, ...getAdvice(reason) }))}
-      />
-    );
+  if (isForOperator) return <ProblemList label="Problems" problems={listProblems(reasons)} />;
   if (ready) return null;
   return (
     <p class="notice warn" role="status">
@@ -20,8 +14,6 @@ export function Problems({ isForOperator }: { isForOperator: boolean }) {
     </p>
   );
 }
-
-type Problem = Advice & { readonly reason: string };
 
 export function ProblemList({ label, problems }: { label: string; problems: readonly Problem[] }) {
   if (problems.length === 0) return null;

@@ -87,7 +87,7 @@ export class HealthMonitor {
       quorum,
       sync: getSyncStatus(state),
       // A full node never requests a signature, so it would not notice that the signer has recovered.
-      signer: isValidator ? this.#reporter.refusal : '',
+      signer: isValidator ? this.#reporter.signerFault : null,
       stalledSeconds,
       aloneSeconds: isOwnQuorum ? 0 : this.#reporter.aloneSeconds,
       missingBlock: describeMissingBlock(findMissingBlock(state)),

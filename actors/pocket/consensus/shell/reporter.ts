@@ -2,6 +2,7 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
 import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
+import type { HealthCause } from '../../api/health-reason.ts';
 import type { CoreEvent, SyncPhase } from '../core/effect.ts';
 import { CONSENSUS_ERRORS } from '../errors.ts';
 import type { ConsensusMetrics } from '../metrics.ts';
@@ -86,7 +87,12 @@ export class Reporter {
     metrics.signs.set(1);
   }
 
-  /** Why the signer cannot sign, as text for the operator. Empty if it can. */
+  /** Why the signer cannot sign. Null if it can. */
+  get signerFault(): HealthCause | null {
+    return this.#refusal && { code: this.#refusal.code, detail: this.#refusal.message };
+  }
+
+  /** The same as text, for logs and errors. Empty if it can sign. */
   get refusal(): string {
     return this.#refusal ? `${this.#refusal.code}: ${this.#refusal.message}` : '';
   }

@@ -1,5 +1,6 @@
 import type { Stream } from '@libp2p/interface';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
+import type { HealthCause } from '../../api/health-reason.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
 import { maxMessageBytesFor } from '../core/send-queue.ts';
@@ -123,12 +124,12 @@ export class ConsensusRouter {
     this.#client.stop();
   }
 
-  /** What keeps this node's messages from the other validators, or endangers them: codes, each followed by details. */
-  listProblems(): string[] {
+  /** What keeps this node's messages from the other validators, or endangers them. */
+  listProblems(): HealthCause[] {
     const { isHidden, listSentries, clock } = this.#options;
     if (isHidden) return this.#client.listProblems(listSentries(), this.#needsValidators());
     const isolatedMs = clock.monotonicMs() - (this.#isolatedSinceMs ?? Number.POSITIVE_INFINITY);
-    return isolatedMs >= ISOLATION_GRACE_MS ? ['ONLY_FULL_NODES'] : [];
+    return isolatedMs >= ISOLATION_GRACE_MS ? [{ code: 'ONLY_FULL_NODES', detail: '' }] : [];
   }
 
   #needsValidators(): boolean {

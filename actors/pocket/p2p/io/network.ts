@@ -1,3 +1,4 @@
+import type { HealthCause } from '../../api/health-reason.ts';
 import '../../../../runtime/util/promise-with-resolvers.ts';
 import type { Connection, Stream, StreamHandlerOptions } from '@libp2p/interface';
 import type { Registry } from 'prom-client';
@@ -219,7 +220,7 @@ export class Network {
   }
 
   /** What the public API shows. A private peer is an empty entry. */
-  peers(): { self: PeerInfo; peers: PeerInfo[]; problems: string[] } {
+  peers(): { self: PeerInfo; peers: PeerInfo[]; problems: HealthCause[] } {
     const { address } = this.#base.certificates;
     const { addresses } = this;
     const multiaddr = addresses[0] ?? '';

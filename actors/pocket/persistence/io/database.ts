@@ -5,6 +5,7 @@ import { searchPath } from '../../../../runtime/io/postgres/session.ts';
 import { withoutPassword } from '../../../../runtime/logging/secrets.ts';
 import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
+import type { HealthCause } from '../../api/health-reason.ts';
 import { type ChainPool, createPool, type Sql } from './pool.ts';
 import { describeFault, isConnectionError, isLostConnection, toDatabaseError } from './server/database-errors.ts';
 
@@ -57,7 +58,7 @@ export class Database {
   /** The time of the server's last response. */
   #lastResponseMs = Number.NEGATIVE_INFINITY;
   #closed = false;
-  #fault = '';
+  #fault: HealthCause | null = null;
 
   /** @throws DATABASE_URL_INVALID */
   constructor(options: DatabaseOptions) {
@@ -113,11 +114,8 @@ export class Database {
     return this.#queueWrite(deadlineMs, () => this.#watchSilence(() => this.#writer.use(ATTEMPT_TIMEOUT_MS, work)));
   }
 
-  /**
-   * Why the server cannot write, as `CODE: advice`. Set when an operation fails, and cleared when a transaction
-   * succeeds.
-   */
-  get fault(): string {
+  /** Why the server cannot write. Set when an operation fails, and cleared when a transaction succeeds. */
+  get fault(): HealthCause | null {
     return this.#fault;
   }
 
@@ -129,7 +127,7 @@ export class Database {
   #queueWrite<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
     return this.#writes.run(async () => {
       const result = await this.#repeat(deadlineMs, attempt);
-      this.#fault = '';
+      this.#fault = null;
       return result;
     });
   }
@@ -156,10 +154,10 @@ export class Database {
 
   #failed(error: unknown): unknown {
     const fault = describeFault(error);
-    if (fault !== '' && fault !== this.#fault) {
-      this.#options.log.error({ database: this.address }, `the database cannot write: ${fault}`);
+    if (fault !== null && fault.code !== this.#fault?.code) {
+      this.#options.log.error({ database: this.address }, `the database cannot write: ${fault.code}: ${fault.detail}`);
     }
-    this.#fault = fault || this.#fault;
+    this.#fault = fault ?? this.#fault;
     return toDatabaseError(error, this.address);
   }
 

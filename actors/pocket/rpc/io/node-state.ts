@@ -1,4 +1,5 @@
 import { DEFAULT_TIMING } from '../../api/client/lifetime.ts';
+import { renderReason } from '../../api/health-reason.ts';
 import type { Health } from '../../api/routes/node.ts';
 import { DEFAULT_TOKEN, renameToken } from '../../chain/encoding/token-name.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
@@ -6,7 +7,7 @@ import type { ConsensusState } from '../../consensus/protocol.ts';
 import { isForeignOutput } from '../../relay/chain/output-monitor.ts';
 import type { DeliveryStatus } from '../../utility/protocol.ts';
 import { cached } from '../core/cached.ts';
-import { computeHealth } from '../core/health/health.ts';
+import { canServeQueries, computeHealth, type NodeHealth } from '../core/health/health.ts';
 import { probe, toProbeResult } from '../core/health/probe.ts';
 import type { OwnValidator } from '../core/health/validator-status.ts';
 import { networkWarnings } from '../core/health/warnings.ts';
@@ -28,6 +29,7 @@ const WARNINGS_CACHE_MS = 5_000;
 /** The state that other actors report, cached for all callers. */
 export interface NodeState {
   health(): Promise<Serializable<Health>>;
+  canServeQueries(): Promise<boolean>;
   consensus(): Promise<ConsensusState>;
 }
 
@@ -39,24 +41,24 @@ export function createNodeState(context: ApiContext): NodeState {
   const inOwnToken = (text: string): string => renameToken(text, context.token);
   // The last that is known, because persistence may be too busy to answer.
   let version = 1;
+  const report = cached(clock, HEALTH_CACHE_MS, async () => {
+    const [health, found] = await Promise.all([askHealth(context, validator, delivery()), warnings().catch(() => [])]);
+    version = Number(health.protocol_version ?? version);
+    const response: Serializable<Health> = {
+      ...health,
+      reasons: health.reasons.map(renderReason).map(inOwnToken),
+      network_id: context.networkId,
+      address_prefix: context.addressPrefix,
+      ...(context.token !== DEFAULT_TOKEN && { token: context.token }),
+      ...(hasRule(version, 'announcedTiming') && unusualTiming(context)),
+      ...(!context.config.diagnostics && { diagnostics: false }),
+      ...(found.length > 0 && { warnings: found.map(inOwnToken) }),
+    };
+    return { response, servesQueries: canServeQueries(health) };
+  });
   return {
-    health: cached(clock, HEALTH_CACHE_MS, async () => {
-      const [health, found] = await Promise.all([
-        askHealth(context, validator, delivery()),
-        warnings().catch(() => []),
-      ]);
-      version = Number(health.protocol_version ?? version);
-      return {
-        ...health,
-        reasons: health.reasons.map(inOwnToken),
-        network_id: context.networkId,
-        address_prefix: context.addressPrefix,
-        ...(context.token !== DEFAULT_TOKEN && { token: context.token }),
-        ...(hasRule(version, 'announcedTiming') && unusualTiming(context)),
-        ...(!context.config.diagnostics && { diagnostics: false }),
-        ...(found.length > 0 && { warnings: found.map(inOwnToken) }),
-      };
-    }),
+    health: async () => (await report()).response,
+    canServeQueries: async () => (await report()).servesQueries,
     consensus: cached(clock, STATE_CACHE_MS, () => consensus.ask('state', {})),
   };
 }
@@ -111,7 +113,7 @@ async function askHealth(
   context: ApiContext,
   validator: ValidatorReader,
   delivery: Promise<DeliveryStatus | null>,
-): Promise<Serializable<Health>> {
+): Promise<NodeHealth> {
   const { clock, queries, consensus, p2p, persistence, supervisor } = context;
   const options = { timeoutMs: HEALTH_TIMEOUT_MS };
   const pending = {
@@ -120,7 +122,7 @@ async function askHealth(
     signer: consensus.ask('signerCapabilities', {}, options).catch(() => undefined),
     p2p: probe(clock, HEALTH_TIMEOUT_MS, (patient) => p2p.ask('peers', {}, patient)),
     // It may be slow during a large block. Only a reported fault counts; the supervisor covers liveness.
-    persistence: persistence.ask('health', {}, options).catch(() => ({ fault: '' })),
+    persistence: persistence.ask('health', {}, options).catch(() => ({ fault: null })),
     params: persistence.ask('params', { at: null }, options).then(
       ({ params, stateBytes }) => ({ params: new Map(params), stateBytes }),
       () => ({ params: null }),

@@ -101,17 +101,17 @@ export function healthyPeers(): Peers {
         syncing: false,
         quorum: true,
         sync: { state: 'pacemaker', target: 7n, rate_blocks_per_s: 0.5, eta_s: 0, peers: 1, snapshot: null },
-        signer: '',
+        signer: null,
         stalledSeconds: 0,
         aloneSeconds: 0,
         clockErrorMs: 0,
-        halt: '',
+        halt: null,
         missingBlock: '',
       }),
     },
     p2p: { peers: async () => ({ self, peers: [{ ...self, peerId: 'you' }] }) },
     persistence: {
-      health: async () => ({ fault: '' }),
+      health: async () => ({ fault: null }),
       sessions: async () => ({ height: 7n, sessions: [] }),
       prove: async () => {
         throw new CodedError('BLOCK_NOT_FOUND', 'a healthy node without a chain');

@@ -41,7 +41,8 @@ function startHidden(t: TestContext, index: number, sentries: TestNode[], option
   return start(t, { index, sentries: sentries.map(({ address }) => address), ...options });
 }
 
-const problemsOf = (node: TestNode): string[] => node.network.peers().problems;
+const problemsOf = (node: TestNode): string[] =>
+  node.network.peers().problems.map(({ code, detail }) => `${code} ${detail}`);
 const arrives = (node: TestNode, message: Uint8Array, copies = 1): Promise<void> =>
   until(() => node.copiesOf(message).length >= copies, `${copies} copies of the message`);
 

@@ -1,4 +1,5 @@
 import type { Connection } from '@libp2p/interface';
+import type { HealthCause } from '../../../api/health-reason.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
 import { type Envelope, encodeBroadcastDetail, encodeViewDetail, envelope } from '../../core/sentries/envelope.ts';
 import type { PersistentPeer } from '../connections/dialer.ts';
@@ -72,12 +73,12 @@ export class SentryClient implements ConsensusSender {
    * Describes each configured sentry that is of no use now.
    * @param needsPeers false if there is no other validator to reach
    */
-  listProblems(sentries: readonly PersistentPeer[], needsPeers: boolean): string[] {
+  listProblems(sentries: readonly PersistentPeer[], needsPeers: boolean): HealthCause[] {
     return sentries.flatMap(({ address, peerId }) => {
       const uplink = this.#uplinks.get(peerId);
-      if (uplink?.refusal) return [`SENTRY_REFUSED ${address} (${uplink.refusal})`];
-      if (!uplink?.isCarrying) return [`SENTRY_UNREACHABLE ${address}`];
-      return needsPeers && uplink.reachable.length === 0 ? [`SENTRY_ISOLATED ${address}`] : [];
+      if (uplink?.refusal) return [{ code: 'SENTRY_REFUSED', detail: `${address} (${uplink.refusal})` }];
+      if (!uplink?.isCarrying) return [{ code: 'SENTRY_UNREACHABLE', detail: address }];
+      return needsPeers && uplink.reachable.length === 0 ? [{ code: 'SENTRY_ISOLATED', detail: address }] : [];
     });
   }
 

@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { CodedError } from '../../../../../runtime/errors.ts';
+import type { HealthCause } from '../../../api/health-reason.ts';
 import { reserveGrowth } from '../../core/disk-space.ts';
 import { findDiskFault, growReserve, measureDisk, releaseReserve } from './disk-reserve.ts';
 
@@ -25,9 +26,9 @@ export class DiskGuard {
     this.#options = options;
   }
 
-  /** `CODE: advice` while the disk is full; else empty. */
-  get fault(): string {
-    return this.#fault === null ? '' : `${this.#fault.code}: ${this.#fault.message}`;
+  /** Null unless the disk is full. */
+  get fault(): HealthCause | null {
+    return this.#fault && { code: this.#fault.code, detail: this.#fault.message };
   }
 
   /** @throws DISK_FULL */

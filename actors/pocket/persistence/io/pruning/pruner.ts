@@ -73,7 +73,7 @@ export class Pruner {
     const { target, diskGuard, clock, log } = this.#options;
     const { signal } = this.#stopping;
     const [from, to] = [this.#emptiedHeight, this.#options.tip() - EXPIRED_BLOCKS];
-    if (to - from < EXPIRED_BLOCKS || diskGuard.fault !== '') return RETRY_MS;
+    if (to - from < EXPIRED_BLOCKS || diskGuard.fault !== null) return RETRY_MS;
     try {
       await withMaintenance({ settings: target.settings, clock, log, signal }, async ({ sql }) => {
         await sql`set enable_seqscan = off`;
@@ -92,7 +92,7 @@ export class Pruner {
     const { signal } = this.#stopping;
     const tip = this.#options.tip();
     // The tip does not advance on a full disk, so the pass cannot wait for its height.
-    const isUrgent = diskGuard.fault !== '' && tip !== this.#fullHeight;
+    const isUrgent = diskGuard.fault !== null && tip !== this.#fullHeight;
     if (tip <= keep || (tip < this.#nextHeight && !isUrgent)) return 0;
     const beganMs = clock.monotonicMs();
     try {

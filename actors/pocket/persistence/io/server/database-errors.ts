@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { errorCode, NO_SPACE, Refusal } from '../../../../../runtime/io/postgres/errors.ts';
+import type { HealthCause } from '../../../api/health-reason.ts';
 
 /** Codes of Node, postgres.js and the server for a connection that is gone or never existed. */
 const CONNECTION_CODES = new Set([
@@ -63,14 +64,14 @@ export function isLockTimeout(error: unknown): boolean {
   return errorCode(error) === LOCK_NOT_AVAILABLE;
 }
 
-/** Why a reachable server cannot be written to, as `CODE: advice`; empty for any other error. */
-export function describeFault(error: unknown): string {
-  if (error instanceof Refusal) return `${error.code}: the database ${error.message}`;
+/** Why a reachable server cannot be written to. Null for any other error. */
+export function describeFault(error: unknown): HealthCause | null {
+  if (error instanceof Refusal) return { code: error.code, detail: `the database ${error.message}` };
   const code = errorCode(error);
-  if (!/^[0-9A-Z]{5}$/.test(code) || !FAULT_CLASSES.has(code.slice(0, 2))) return '';
-  const advice =
+  if (!/^[0-9A-Z]{5}$/.test(code) || !FAULT_CLASSES.has(code.slice(0, 2))) return null;
+  const detail =
     code === NO_SPACE ? 'its disk is full: free some space, and the node resumes' : (error as Error).message;
-  return `${code}: ${advice}`;
+  return { code, detail };
 }
 
 /** Turns a connection error into a coded error that an operator can act on. Other errors are returned unchanged. */

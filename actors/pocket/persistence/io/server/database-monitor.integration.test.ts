@@ -47,7 +47,7 @@ test('an idle node reloads from a database that is ahead, and reports one that i
   await start(t, 'ahead');
   await queryValue(server.url, 'drop schema emptied cascade');
   await until('the actor reloads', () => idle.failures.some(isDiverged));
-  await until('the fault is reported', async () => (await emptied.ask.health({})).fault.startsWith('CHAIN_MISSING'));
+  await until('the fault is reported', async () => (await emptied.ask.health({})).fault?.code === 'CHAIN_MISSING');
   assert.deepEqual(emptied.failures, []);
 });
 

@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
+import type { HealthCause } from '../../../api/health-reason.ts';
 import type { ChainState } from '../../core/chain-state.ts';
 import type { SharedTip } from '../../shared-tip.ts';
 import type { Database } from '../database.ts';
@@ -32,7 +33,7 @@ export interface MonitorOptions extends StorageOptions {
 /** Notices when the database is no longer the one that the chain was loaded from. */
 export class DatabaseMonitor {
   readonly #options: MonitorOptions;
-  #fault = '';
+  #fault: HealthCause | null = null;
   /** The start time of the server at the last check. */
   #serverStart: string | null = null;
   #checkedMs = Number.NEGATIVE_INFINITY;
@@ -43,8 +44,8 @@ export class DatabaseMonitor {
     this.#options = options;
   }
 
-  /** `CODE: advice` while the database needs the operator; else empty. */
-  get fault(): string {
+  /** Null unless the database needs the operator. */
+  get fault(): HealthCause | null {
     return this.#fault;
   }
 
@@ -57,7 +58,7 @@ export class DatabaseMonitor {
   /** Postpones the next check: the commit has just found its parent at the stored tip. */
   onCommit(): void {
     const isFresh = this.#options.clock.monotonicMs() - this.#checkedMs < MAX_POSTPONED_MS;
-    if (isFresh && this.#fault === '') this.#schedule();
+    if (isFresh && this.#fault === null) this.#schedule();
   }
 
   #schedule(): void {
@@ -111,13 +112,13 @@ export class DatabaseMonitor {
       }
       this.#serverStart = serverStart;
       this.#checkedMs = clock.monotonicMs();
-      this.#fault = '';
+      this.#fault = null;
     } catch (error) {
       this.onError(error, chain);
       const { code, message } = toErrorRecord(hasCode(error, UNDEFINED_TABLE) ? chainMissing() : error);
       if (!FAULTS.includes(code)) return;
-      if (this.#fault === '') log.error({ code }, message);
-      this.#fault = `${code}: ${message}`;
+      if (this.#fault === null) log.error({ code }, message);
+      this.#fault = { code, detail: message };
     }
   }
 }

@@ -183,7 +183,7 @@ describe('a server over TCP that does not sync', () => {
     const actor = await startActor(`${url}/potoroo`, options);
     t.after(() => actor.stop());
     await advance(actor);
-    assert.deepEqual(await actor.ask.health({}), { fault: '' });
+    assert.deepEqual(await actor.ask.health({}), { fault: null });
     await queryValue(`${url}/potoroo`, "create database narrow encoding 'SQL_ASCII' template template0");
     await assert.rejects(startActor(`${url}/narrow`, options), { code: 'DATABASE_SETTING', message: /encoding/ });
   });

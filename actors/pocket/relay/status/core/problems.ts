@@ -1,3 +1,4 @@
+import { type HealthReason, renderReason } from '../../../api/health-reason.ts';
 import type {
   GatewayReadiness,
   RelayProblem,
@@ -41,64 +42,72 @@ const SERVICE_FIXES: Readonly<Record<string, string>> = {
   SESSION_EMPTY: 'stake a servicer for this service, or set fallback_url',
 };
 
-function problem(reason: string, todo: string, section: keyof typeof SECTIONS): RelayProblem {
-  return { reason, todo, page: `docs/operate/troubleshooting.md#${SECTIONS[section]}` };
+/** A suggested fix, and the section that explains it. */
+type Fix = readonly [todo: string, section: keyof typeof SECTIONS];
+
+/** The fixes that do not depend on a state or a cause. */
+const FIXES = {
+  silent: ['read its log; it is restarting, overloaded or cannot start', 'process'],
+  balance: ['send funds to this key, which pays the fees but does not receive the pay', 'balance'],
+  servicerNode: ['check servicer.node_url, and that the node is running and in sync', 'node'],
+  store: ['check that Valkey is running and has free memory', 'store'],
+  noServices: ['add a backend to servicer.services', 'backend'],
+  noBackend: ['add a backend for this staked service to servicer.services', 'backend'],
+  gatewayNode: ['check gateway.node_url, and that the node is running', 'node'],
+  noApplication: ['add an application to gateway.applications', 'service'],
+} as const satisfies Record<string, Fix>;
+
+function problem(reason: HealthReason, [todo, section]: Fix): RelayProblem {
+  return { reason: renderReason(reason), todo, page: `docs/operate/troubleshooting.md#${SECTIONS[section]}` };
 }
 
-/** The problems with one fix. Their reasons are patterns, which a report replaces. */
-const KNOWN = {
-  silent: problem('ROLE: NOT_RESPONDING', 'read its log; it is restarting, overloaded or cannot start', 'process'),
-  balance: problem(
-    'ROLE: LOW_BALANCE',
-    'send funds to this key, which pays the fees but does not receive the pay',
-    'balance',
-  ),
-  servicerNode: problem(
-    'servicer: NODE_…',
-    'check servicer.node_url, and that the node is running and in sync',
-    'node',
-  ),
-  store: problem('servicer: RELAY_STORE_…', 'check that Valkey is running and has free memory', 'store'),
-  noServices: problem('servicer: NO_SERVICES', 'add a backend to servicer.services', 'backend'),
-  noBackend: problem(
-    'servicer: BACKEND_MISSING',
-    'add a backend for this staked service to servicer.services',
-    'backend',
-  ),
-  gatewayNode: problem('gateway: NODE_UNREACHABLE', 'check gateway.node_url, and that the node is running', 'node'),
-  noApplication: problem('gateway: NO_APPLICATION', 'add an application to gateway.applications', 'service'),
-} as const;
+const reasonOf = (part: string, code: string, detail = ''): HealthReason => ({ part, code, detail });
+
+const NO_SERVICES = problem(reasonOf('servicer', 'NO_SERVICES'), FIXES.noServices);
+const NO_NODE = problem(reasonOf('gateway', 'NODE_UNREACHABLE'), FIXES.gatewayNode);
+const NO_APPLICATION = problem(reasonOf('gateway', 'NO_APPLICATION'), FIXES.noApplication);
 
 function notRunning(role: string): RelayProblem {
   const todo = `run \`potoroo ${role} start\`; if it exits again, the last line of its log gives the reason`;
-  return problem(`${role}: NOT_RUNNING`, todo, 'process');
+  return problem(reasonOf(role, 'NOT_RUNNING'), [todo, 'process']);
 }
 
 function keyProblem(state: string, todo: string, address: string): RelayProblem {
-  return problem(
-    `servicer: KEY_${state.toUpperCase()}: ${address}`,
-    todo,
-    state === 'foreign_output' ? 'output' : 'key',
-  );
+  const section = state === 'foreign_output' ? 'output' : 'key';
+  return problem(reasonOf('servicer', `KEY_${state.toUpperCase()}`, address), [todo, section]);
+}
+
+function applicationProblem(state: string, todo: string, detail = ''): RelayProblem {
+  return problem(reasonOf('gateway', `APPLICATION_${state.toUpperCase()}`, detail), [todo, 'service']);
+}
+
+function serviceProblem(code: string, detail: string): RelayProblem {
+  const todo = SERVICE_FIXES[code] ?? 'look the code up in docs/reference/errors.md';
+  return problem(reasonOf('gateway', code, detail), [todo, 'service']);
 }
 
 /** One problem of each kind, for the reference. The fixes for a failing backend are in `BACKEND_ADVICE`. */
 export function listRelayProblems(): RelayProblem[] {
   return [
     notRunning('ROLE'),
-    ...Object.values(KNOWN),
+    problem(reasonOf('ROLE', 'NOT_RESPONDING'), FIXES.silent),
+    problem(reasonOf('ROLE', 'LOW_BALANCE'), FIXES.balance),
+    problem(reasonOf('servicer', 'NODE_…'), FIXES.servicerNode),
+    problem(reasonOf('servicer', 'RELAY_STORE_…'), FIXES.store),
+    problem(reasonOf('servicer', 'BACKEND_MISSING'), FIXES.noBackend),
+    NO_SERVICES,
+    NO_NODE,
+    NO_APPLICATION,
     ...Object.entries(KEY_FIXES).map(([state, todo]) => keyProblem(state, todo, 'ADDRESS')),
-    ...Object.entries(APPLICATION_FIXES).map(([state, todo]) =>
-      problem(`gateway: APPLICATION_${state.toUpperCase()}`, todo, 'service'),
-    ),
-    ...Object.entries(SERVICE_FIXES).map(([cause, todo]) => problem(`gateway: ${cause}: service ID`, todo, 'service')),
+    ...Object.entries(APPLICATION_FIXES).map(([state, todo]) => applicationProblem(state, todo)),
+    ...Object.keys(SERVICE_FIXES).map((code) => serviceProblem(code, 'service ID')),
   ];
 }
 
 /** The problems of a role whose readiness is unknown. */
 export function findProcessProblems(role: Role, state: RoleState): RelayProblem[] {
   if (state === 'starting') return [];
-  return [state === 'stopped' ? notRunning(role) : { ...KNOWN.silent, reason: `${role}: NOT_RESPONDING` }];
+  return [state === 'stopped' ? notRunning(role) : problem(reasonOf(role, 'NOT_RESPONDING'), FIXES.silent)];
 }
 
 export function findServicerProblems({
@@ -110,21 +119,20 @@ export function findServicerProblems({
 }: ServicerReadiness): RelayProblem[] {
   const problems: RelayProblem[] = [];
   if (!node.ready) {
-    problems.push({
-      ...KNOWN.servicerNode,
-      reason: `servicer: ${node.height < 0 ? 'NODE_UNREACHABLE' : 'NODE_BEHIND'}`,
-    });
+    problems.push(
+      problem(reasonOf('servicer', node.height < 0 ? 'NODE_UNREACHABLE' : 'NODE_BEHIND'), FIXES.servicerNode),
+    );
   }
-  if (!store.ready) problems.push({ ...KNOWN.store, reason: `servicer: ${store.cause}` });
-  if (Object.keys(services).length === 0) problems.push(KNOWN.noServices);
+  if (!store.ready) problems.push(problem(reasonOf('servicer', store.cause), FIXES.store));
+  if (Object.keys(services).length === 0) problems.push(NO_SERVICES);
   for (const [id, { backend }] of Object.entries(services)) {
     const { state, cause } = backend;
     if (state === 'missing') {
-      problems.push({ ...KNOWN.noBackend, reason: `servicer: BACKEND_MISSING: service ${id}` });
+      problems.push(problem(reasonOf('servicer', 'BACKEND_MISSING', `service ${id}`), FIXES.noBackend));
     } else if (state === 'down' || state === 'failing') {
-      const reason = `servicer: BACKEND_${state.toUpperCase()}: service ${id}, ${cause}`;
+      const reason = reasonOf('servicer', `BACKEND_${state.toUpperCase()}`, `service ${id}, ${cause}`);
       const advice = getBackendAdvice(cause) ?? "Read the backend's log.";
-      problems.push(problem(reason, advice.charAt(0).toLowerCase() + advice.slice(1, -1), 'backend'));
+      problems.push(problem(reason, [advice.charAt(0).toLowerCase() + advice.slice(1, -1), 'backend']));
     }
   }
   for (const [address, { state }] of Object.entries(servicers)) {
@@ -135,23 +143,21 @@ export function findServicerProblems({
 }
 
 export function findBalanceProblems(role: Role, addresses: readonly string[]): RelayProblem[] {
-  return addresses.map((address) => ({ ...KNOWN.balance, reason: `${role}: LOW_BALANCE: ${address}` }));
+  return addresses.map((address) => problem(reasonOf(role, 'LOW_BALANCE', address), FIXES.balance));
 }
 
 export function findGatewayProblems({ node, services, applications }: GatewayReadiness): RelayProblem[] {
   // Without a node, no service has a session.
-  if (!node.ready) return [KNOWN.gatewayNode];
+  if (!node.ready) return [NO_NODE];
   const problems: RelayProblem[] = [];
   for (const [state, count] of Object.entries(applications)) {
     const todo = APPLICATION_FIXES[state];
-    const reason = `gateway: APPLICATION_${state.toUpperCase()}: ${count} of gateway.applications`;
-    if (todo !== undefined) problems.push(problem(reason, todo, 'service'));
+    if (todo !== undefined) problems.push(applicationProblem(state, todo, `${count} of gateway.applications`));
   }
-  if (Object.keys(applications).length === 0) problems.push(KNOWN.noApplication);
+  if (Object.keys(applications).length === 0) problems.push(NO_APPLICATION);
   for (const [id, { cause, has_fallback }] of Object.entries(services)) {
     if (cause === '') continue;
-    const reason = `gateway: ${cause}: service ${id}${has_fallback ? ', which now uses its fallback URL' : ''}`;
-    problems.push(problem(reason, SERVICE_FIXES[cause] ?? 'look the code up in docs/reference/errors.md', 'service'));
+    problems.push(serviceProblem(cause, `service ${id}${has_fallback ? ', which now uses its fallback URL' : ''}`));
   }
   return problems;
 }

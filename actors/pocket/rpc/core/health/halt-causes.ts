@@ -1,5 +1,5 @@
 /**
- * Why a chain stands still, by the start of the health reason. `potoroo status` and the browser page show `todo`, the
+ * Why a chain stands still, by the part and code of the health reason. `potoroo status` and the browser page show `todo`, the
  * health reference lists these rows, and the simulator produces each of them.
  */
 export const HALT_CAUSES = {
@@ -8,7 +8,7 @@ export const HALT_CAUSES = {
     todo: 'check p2p.peers, the firewall, and the clock of this machine',
     section: 'no-peers',
   },
-  'signer:': {
+  'signer: *': {
     meaning: "This validator's signer is unreachable, or refuses to sign",
     todo: 'run `potoroo signer status` to see why nothing is signed',
     section: 'the-validator-is-not-signing',

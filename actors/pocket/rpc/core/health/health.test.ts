@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ActorHealth } from '../../../../../runtime/supervision/main-protocol.ts';
-import { getAdvice } from './advice.ts';
+import { renderReason } from '../../../api/health-reason.ts';
+import { listProblems } from './advice.ts';
 import { canServeQueries, computeHealth, type ProbeResults } from './health.ts';
 
 const NAMES = ['signer', 'persistence', 'p2p', 'utility', 'consensus', 'rpc', 'telemetry'];
@@ -14,7 +15,7 @@ function actors(...changed: ActorHealth[]): ProbeResults['supervisor'] {
 
 /** The response of a validator's consensus that is in sync, with these changes. */
 function consensusWith(changes: object = {}): ProbeResults['consensus'] {
-  const inSync = { syncing: false, quorum: true, signer: '', stalledSeconds: 0, aloneSeconds: 0 };
+  const inSync = { syncing: false, quorum: true, signer: null, stalledSeconds: 0, aloneSeconds: 0 };
   return { answer: { ...inSync, sync: { state: 'pacemaker' }, ...changes } };
 }
 
@@ -22,7 +23,7 @@ const HEALTHY: ProbeResults = {
   database: { answer: { height: 7n, timestamp_ms: 1_700_000_000_123n } },
   consensus: consensusWith(),
   p2p: { answer: { peers: [{ connected: true }, { connected: false }] } },
-  persistence: { fault: '' },
+  persistence: { fault: null },
   supervisor: actors(),
   validator: null,
   params: null,
@@ -32,7 +33,7 @@ const HEALTHY: ProbeResults = {
 
 function statusWith(change: Partial<ProbeResults>) {
   const { ready, degraded, reasons } = computeHealth({ ...HEALTHY, ...change });
-  return { ready, degraded, reasons };
+  return { ready, degraded, reasons: reasons.map(renderReason) };
 }
 
 const withConsensus = (changes: object) => statusWith({ consensus: consensusWith(changes) });
@@ -51,17 +52,26 @@ test('a standby that stays unusable degrades the node, which remains ready', () 
 });
 
 test('a node serves queries during a halt, but not while it syncs, has a fault or has no blocks', () => {
-  const halt = { stalledSeconds: 90, aloneSeconds: 90, quorum: false, halt: 'PEERS_STALLED' };
+  const halt = { stalledSeconds: 90, aloneSeconds: 90, quorum: false, halt: { code: 'PEERS_STALLED', detail: '' } };
   const serves = (change: Partial<ProbeResults>) =>
     canServeQueries(computeHealth({ ...HEALTHY, consensus: consensusWith(halt), ...change }));
   assert.deepEqual([serves(HEALTHY), serves({}), withConsensus(halt).ready], [true, true, false]);
   const unable: Partial<ProbeResults>[] = [
     { consensus: consensusWith({ ...halt, syncing: true, sync: { state: 'sync_mode' } }) },
     { consensus: { code: 'ACTOR_RESTARTED' } },
-    { persistence: { fault: 'DISK_FULL' } },
+    { persistence: { fault: { code: 'DISK_FULL', detail: '' } } },
     { database: { answer: { height: 0n, timestamp_ms: 0n } } },
   ];
   assert.deepEqual(unable.filter(serves), []);
+});
+
+test('several problems of one part are one reason, with the code of the first', () => {
+  const problems = [
+    { code: 'SENTRY_REFUSED', detail: '/dns4/a/tcp/1 (it is a validator itself)' },
+    { code: 'SENTRY_UNREACHABLE', detail: '/dns4/b/tcp/1' },
+  ];
+  const reasons = ['route: SENTRY_REFUSED /dns4/a/tcp/1 (it is a validator itself), SENTRY_UNREACHABLE /dns4/b/tcp/1'];
+  assert.deepEqual(statusWith({ p2p: { answer: { peers: [], problems } } }), { ready: true, degraded: true, reasons });
 });
 
 test('a wrong clock degrades the node, which remains ready', () => {
@@ -98,9 +108,13 @@ test('without enough validators no block is decided, but the node still serves r
 });
 
 test('a validator whose signer is not signing is degraded, even though it follows the chain', () => {
-  const signer = 'SIGNER_RECORD_STALE: import the newer record';
+  const signer = { code: 'SIGNER_RECORD_STALE', detail: 'import the newer record' };
   const consensus = consensusWith({ signer });
-  assert.deepEqual(statusWith({ consensus }), { ready: true, degraded: true, reasons: [`signer: ${signer}`] });
+  assert.deepEqual(statusWith({ consensus }), {
+    ready: true,
+    degraded: true,
+    reasons: ['signer: SIGNER_RECORD_STALE: import the newer record'],
+  });
   const dead: ActorHealth = { name: 'signer', phase: 'waiting', reason: 'ACTOR_STALLED', restarts: 2 };
   assert.deepEqual(statusWith({ consensus, supervisor: actors(dead) }).reasons, ['signer: RESTARTING ACTOR_STALLED']);
 });
@@ -115,9 +129,10 @@ test('a node with no recent block is not ready, whatever its sync status; one th
 });
 
 test('transactions that wait for a block are reported with advice, and the node stays ready', () => {
-  const halt = 'TRANSACTIONS_WAITING for 61 s: PEERS_STALLED: no peer has block 8';
-  assert.deepEqual(withConsensus({ halt }), { ready: true, degraded: true, reasons: [`halt: ${halt}`] });
-  assert.match(getAdvice(`halt: ${halt}`).todo, /get the transactions$/);
+  const halt = { code: 'TRANSACTIONS_WAITING', detail: 'for 61 s: PEERS_STALLED: no peer has block 8' };
+  const reasons = ['halt: TRANSACTIONS_WAITING for 61 s: PEERS_STALLED: no peer has block 8'];
+  assert.deepEqual(withConsensus({ halt }), { ready: true, degraded: true, reasons });
+  assert.match(listProblems(reasons)[0]!.todo, /get the transactions$/);
 });
 
 test('an isolated node is not ready, even if blocks are infrequent', () => {
@@ -132,8 +147,8 @@ test('a node whose next block no peer has is not ready, and says so instead of o
 });
 
 test('a database that rejects writes is reported immediately, even if reads still work', () => {
-  const fault = '53100: its disk is full';
-  const reasons = [`persistence: ${fault}`];
+  const fault = { code: '53100', detail: 'its disk is full' };
+  const reasons = ['persistence: 53100: its disk is full'];
   assert.deepEqual(statusWith({ persistence: { fault } }), { ready: false, degraded: true, reasons });
 });
 
@@ -207,22 +222,25 @@ test('every unresponsive actor is listed as a reason; without the supervisor the
     p2p: { code: 'MAILBOX_FULL' },
     supervisor: { code: 'ACTOR_RESTARTED' },
   });
-  assert.deepEqual(away, {
-    live: true,
-    ready: false,
-    degraded: true,
-    reasons: [
-      'database: DATABASE_UNAVAILABLE',
-      'consensus: ACTOR_RESTARTED',
-      'p2p: MAILBOX_FULL',
-      'supervisor: ACTOR_RESTARTED',
-    ],
-    height: -1n,
-    block_time: '',
-    peers: -1,
-    syncing: true,
-    sync_state: 'unknown',
-  });
+  assert.deepEqual(
+    { ...away, reasons: away.reasons.map(renderReason) },
+    {
+      live: true,
+      ready: false,
+      degraded: true,
+      reasons: [
+        'database: DATABASE_UNAVAILABLE',
+        'consensus: ACTOR_RESTARTED',
+        'p2p: MAILBOX_FULL',
+        'supervisor: ACTOR_RESTARTED',
+      ],
+      height: -1n,
+      block_time: '',
+      peers: -1,
+      syncing: true,
+      sync_state: 'unknown',
+    },
+  );
 });
 
 test('a validator that misses blocks, is paused or is unstaking degrades a node that stays ready', () => {
@@ -232,6 +250,7 @@ test('a validator that misses blocks, is paused or is unstaking degrades a node 
   for (const [change, reason] of [
     [{ missedBlocks: 20n }, 'MISSED_BLOCKS 20 in a row: slashed and paused at 500'],
     [{ limits: { ...limits, maxMissedBlocks: 5n } }, 'MISSED_BLOCKS 3 in a row: slashed and paused at 5'],
+    [{ foreignOutput: 'ab12' }, 'FOREIGN_OUTPUT ab12: it is not in output_addresses'],
     [{ pausedHeight: 7n }, 'PAUSED since height 7: unstaked after height 57'],
     [
       { unstakingHeight: 1_007n, stake: 99n },

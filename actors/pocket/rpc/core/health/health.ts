@@ -1,4 +1,5 @@
 import type { ActorHealth } from '../../../../../runtime/supervision/main-protocol.ts';
+import type { HealthCause, HealthReason } from '../../../api/health-reason.ts';
 import type { Health, StandbyStatus } from '../../../api/routes/node.ts';
 import { describeUnsupported } from '../../../chain/activation/halt.ts';
 import { hashParams } from '../../../chain/governance/params-hash.ts';
@@ -24,8 +25,14 @@ const SELF = 'rpc';
 /** A standby that is unusable for less than this is no reason for concern: the primary answers meanwhile. */
 const STANDBY_GRACE_S = 10;
 
-/** The response of a probe, or its error code. */
-export type ProbeResult<T> = { readonly answer: T } | { readonly code: string };
+/** Every halt of the chain causes these. They do not keep a node from answering queries. */
+const HALT_CODES: ReadonlySet<string> = new Set(['NO_BLOCK_FOR', 'NO_PEERS_FOR']);
+
+/** The response of a probe, or its error. */
+export type ProbeResult<T> = { readonly answer: T } | { readonly code: string; readonly detail?: string };
+
+/** The response of `/v1/health` before its reasons are rendered. */
+export type NodeHealth = Omit<Serializable<Health>, 'reasons'> & { readonly reasons: readonly HealthReason[] };
 
 export interface LatestBlock {
   readonly height: bigint;
@@ -38,18 +45,18 @@ export interface ProbeResults {
     readonly syncing: boolean;
     readonly quorum: boolean;
     readonly sync: Pick<SyncStatus, 'state'>;
-    readonly signer: string;
+    readonly signer: HealthCause | null;
     readonly stalledSeconds: number;
     readonly aloneSeconds: number;
     readonly clockErrorMs?: number;
     readonly missingBlock?: string;
-    readonly halt?: string;
+    readonly halt?: HealthCause | null;
   }>;
   readonly p2p: ProbeResult<{
     readonly peers: readonly { readonly connected: boolean }[];
-    readonly problems?: readonly string[];
+    readonly problems?: readonly HealthCause[];
   }>;
-  readonly persistence: { readonly fault: string };
+  readonly persistence: { readonly fault: HealthCause | null };
   readonly supervisor: ProbeResult<{ readonly actors: readonly ActorHealth[] }>;
   /** The node's own validator; null if it is not staked, or not known yet. */
   readonly validator: OwnValidator | null;
@@ -69,12 +76,12 @@ const SILENT = {
   syncing: true,
   quorum: true,
   sync: { state: 'unknown' },
-  signer: '',
+  signer: null,
   stalledSeconds: 0,
   aloneSeconds: 0,
   clockErrorMs: 0,
   missingBlock: '',
-  halt: '',
+  halt: null,
 } as const;
 
 const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
@@ -85,55 +92,55 @@ const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
 };
 
 /** Computes node health from the probes and the supervisor's status. */
-export function computeHealth(results: ProbeResults): Serializable<Health> {
+export function computeHealth(results: ProbeResults): NodeHealth {
   const { validator, params, signer, stateBytes, skipUpgrades, standbys, delivery, ...probes } = results;
-  const causes = new Map<string, string>();
+  const causes = new Map<string, HealthCause>();
   // Keep the first reason for each part: it is the most actionable.
-  const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));
+  const add = (part: string, cause: HealthCause | null | undefined): void => {
+    if (cause && !causes.has(part)) causes.set(part, cause);
+  };
   const consensus = answered(probes.consensus) ?? SILENT;
   // The supervisor knows why an actor is down, which is more useful than the probe's error.
   for (const actor of answered(probes.supervisor)?.actors ?? []) {
     if (actor.phase !== 'running' && actor.name !== SELF) add(actor.name, causeOf(actor));
   }
   for (const [part, probe] of Object.entries(probes)) {
-    if ('code' in probe) add(part, probe.code);
+    if ('code' in probe) add(part, { code: probe.code, detail: probe.detail ?? '' });
   }
-  if (probes.persistence.fault !== '') add('persistence', probes.persistence.fault);
+  add('persistence', probes.persistence.fault);
   const { syncing, sync, stalledSeconds, aloneSeconds, clockErrorMs = 0, missingBlock } = consensus;
-  if (aloneSeconds > 0) add('p2p', `NO_PEERS_FOR ${aloneSeconds} s`);
-  if (missingBlock) add('consensus', `SYNC_BLOCKS_PRUNED: ${missingBlock}`);
+  if (aloneSeconds > 0) add('p2p', { code: 'NO_PEERS_FOR', detail: `${aloneSeconds} s` });
+  if (missingBlock) add('consensus', { code: 'SYNC_BLOCKS_PRUNED', detail: missingBlock });
   // Syncing is already reported as its own reason.
   if (stalledSeconds > 0 && !(syncing && sync.state === 'sync_mode'))
-    add('consensus', `NO_BLOCK_FOR ${stalledSeconds} s`);
+    add('consensus', { code: 'NO_BLOCK_FOR', detail: `${stalledSeconds} s` });
   const works = ![...causes.keys()].some((part) => NEEDED.has(part));
   // The node still follows the chain, and votes as long as one of its sentries works.
-  const routeProblems = answered(probes.p2p)?.problems ?? [];
-  if (routeProblems.length > 0) add('route', routeProblems.join(', '));
+  add('route', joinCauses(answered(probes.p2p)?.problems ?? []));
   // The node serves requests and accepts transactions, but decides nothing until a quorum is back.
-  if (!consensus.quorum) add('validators', 'NO_QUORUM');
-  if (consensus.halt) add('halt', consensus.halt);
+  if (!consensus.quorum) add('validators', { code: 'NO_QUORUM', detail: '' });
+  add('halt', consensus.halt);
   // The node follows the chain, but a validator that does not sign earns nothing and misses blocks.
-  if (consensus.signer !== '') add('signer', consensus.signer);
+  add('signer', consensus.signer);
   // While the node syncs, its state is history: a pause in it may have ended long ago.
-  const problem = validator === null || syncing ? null : validatorProblem(validator);
-  if (problem !== null) add('validator', problem);
+  if (validator !== null && !syncing) add('validator', validatorProblem(validator));
   const unsupported = params && findUnsupported(params, skipUpgrades);
-  if (unsupported !== null) add('protocol', `UPGRADE_NEEDED: ${describeUnsupported(unsupported)}`);
+  if (unsupported !== null) add('protocol', { code: 'UPGRADE_NEEDED', detail: describeUnsupported(unsupported) });
   const outdated = params && signer?.hasTwoPhases === false ? describeOutdatedSigner(params, skipUpgrades) : null;
-  if (outdated !== null) add('protocol', `SIGNER_OUTDATED: ${outdated}`);
+  if (outdated !== null) add('protocol', { code: 'SIGNER_OUTDATED', detail: outdated });
   const unusable = standbys.filter(({ state, lag_seconds }) => state === 'diverged' || lag_seconds >= STANDBY_GRACE_S);
-  if (unusable.length > 0)
-    add('standby', unusable.map(({ state, address }) => `${state.toUpperCase()} ${address}`).join(', '));
+  add('standby', joinCauses(unusable.map(({ state, address }) => ({ code: state.toUpperCase(), detail: address }))));
   if (clockErrorMs !== 0) add('clock', describeClockError(clockErrorMs));
   // Any client can cause these, so they never make the node unready.
   const undelivered = delivery === null ? [] : describeDelivery(delivery, syncing);
-  const reasons = [...[...causes].map(([part, cause]) => `${part}: ${cause}`), ...undelivered];
+  const reasons = [...[...causes].map(([part, cause]) => ({ part, ...cause })), ...undelivered];
   const latest = answered(probes.database);
   return {
     live: true,
     ready: !syncing && works,
     degraded: reasons.length > 0,
-    reasons: syncing && consensus !== SILENT ? [...reasons, 'consensus: SYNCING'] : reasons,
+    reasons:
+      syncing && consensus !== SILENT ? [...reasons, { part: 'consensus', code: 'SYNCING', detail: '' }] : reasons,
     height: latest?.height ?? -1n,
     block_time: latest ? new Date(Number(latest.timestamp_ms)).toISOString() : '',
     peers: answered(probes.p2p)?.peers.filter((peer) => peer.connected).length ?? -1,
@@ -146,9 +153,18 @@ export function computeHealth(results: ProbeResults): Serializable<Health> {
 }
 
 /** True if the node is ready, or has a chain and lacks only new blocks or peers, as every node does during a halt. */
-export function canServeQueries({ ready, reasons, height }: Serializable<Health>): boolean {
-  const obstacles = reasons.filter((reason) => NEEDED.has(reason.split(':')[0]!));
-  return ready || (height > 0n && obstacles.every((reason) => /^\w+: NO_(BLOCK|PEERS)_FOR /.test(reason)));
+export function canServeQueries({ ready, reasons, height }: NodeHealth): boolean {
+  const obstacles = reasons.filter(({ part }) => NEEDED.has(part));
+  return ready || (height > 0n && obstacles.every(({ code }) => HALT_CODES.has(code)));
+}
+
+/** A part has one reason. It has the code of the first cause, and its detail lists the others. */
+function joinCauses([first, ...others]: readonly HealthCause[]): HealthCause | null {
+  if (first === undefined) return null;
+  return {
+    code: first.code,
+    detail: [first.detail, ...others.map(({ code, detail }) => `${code} ${detail}`)].join(', '),
+  };
 }
 
 /** Null while no version that needs a newer signer is in force or scheduled. */
@@ -160,19 +176,20 @@ function describeOutdatedSigner(params: Params, skipUpgrades: readonly number[] 
   return hasRule(upgrade.version, 'twoPhases') ? `${lack}, which begins at block ${upgrade.height}` : null;
 }
 
-function describeClockError(errorMs: number): string {
-  return `${errorMs > 0 ? 'AHEAD' : 'BEHIND'}_BY ${(Math.abs(errorMs) / 1_000).toFixed(1)} s`;
+function describeClockError(errorMs: number): HealthCause {
+  return { code: errorMs > 0 ? 'AHEAD_BY' : 'BEHIND_BY', detail: `${(Math.abs(errorMs) / 1_000).toFixed(1)} s` };
 }
 
 /** A node that is syncing cannot know whether its transactions are committed. */
-function describeDelivery({ overdue, dropped }: DeliveryStatus, syncing: boolean): string[] {
-  const reasons: string[] = [];
+function describeDelivery({ overdue, dropped }: DeliveryStatus, syncing: boolean): HealthReason[] {
+  const part = 'transactions';
+  const reasons: HealthReason[] = [];
   if (overdue !== null && !syncing) {
     const { transactions, seconds, cause } = overdue;
-    reasons.push(`transactions: PENDING ${transactions} for over ${seconds} s: ${PENDING_CAUSES[cause]}`);
+    reasons.push({ part, code: 'PENDING', detail: `${transactions} for over ${seconds} s: ${PENDING_CAUSES[cause]}` });
   }
   if (dropped.length > 0)
-    reasons.push(`transactions: DROPPED ${dropped.map(([reason, count]) => `${count} ${reason}`).join(', ')}`);
+    reasons.push({ part, code: 'DROPPED', detail: dropped.map(([reason, count]) => `${count} ${reason}`).join(', ') });
   return reasons;
 }
 
@@ -181,8 +198,8 @@ function answered<T>(probe: ProbeResult<T>): T | undefined {
 }
 
 /** The state of an actor that is not running, with the code of its last crash. */
-function causeOf({ phase, reason, restarts }: ActorHealth): string {
+function causeOf({ phase, reason, restarts }: ActorHealth): HealthCause {
   const hasLived = restarts > 0 || reason !== '';
   const state = phase === 'resting' || phase === 'ended' ? phase.toUpperCase() : hasLived ? 'RESTARTING' : 'STARTING';
-  return reason === '' ? state : `${state} ${reason}`;
+  return { code: state, detail: reason };
 }

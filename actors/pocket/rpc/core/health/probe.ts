@@ -25,7 +25,7 @@ export function toProbeResult<T>(pending: Promise<T>): Promise<ProbeResult<T>> {
     (error: unknown) => {
       const { code, message } = toErrorRecord(error);
       // This state can last, and the message tells the operator what to fix.
-      return { code: code === 'CONSENSUS_STARTING' ? `${code}: ${message}` : code };
+      return code === 'CONSENSUS_STARTING' ? { code, detail: message } : { code };
     },
   );
 }

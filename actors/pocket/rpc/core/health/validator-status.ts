@@ -1,3 +1,5 @@
+import type { HealthCause } from '../../../api/health-reason.ts';
+
 /** The node's own validator in the latest committed state. Heights are -1 where they do not apply. */
 export interface OwnValidator {
   readonly stake: bigint;
@@ -33,15 +35,19 @@ export function validatorStatus(validator: OwnValidator | null): (typeof VALIDAT
 }
 
 /** The health reason for a validator that needs attention, or null. */
-export function validatorProblem(validator: OwnValidator): string | null {
+export function validatorProblem(validator: OwnValidator): HealthCause | null {
   const { missedBlocks, pausedHeight, unstakingHeight, limits } = validator;
-  if (unstakingHeight >= 0n) return `UNSTAKING until height ${unstakingHeight}: ${unstakingCause(validator)}`;
-  if (validator.foreignOutput) return `FOREIGN_OUTPUT ${validator.foreignOutput}: it is not in output_addresses`;
+  if (unstakingHeight >= 0n)
+    return { code: 'UNSTAKING', detail: `until height ${unstakingHeight}: ${unstakingCause(validator)}` };
+  if (validator.foreignOutput)
+    return { code: 'FOREIGN_OUTPUT', detail: `${validator.foreignOutput}: it is not in output_addresses` };
   if (pausedHeight >= 0n) {
-    return `PAUSED since height ${pausedHeight}: unstaked after height ${pausedHeight + limits.maxPauseBlocks}`;
+    const detail = `since height ${pausedHeight}: unstaked after height ${pausedHeight + limits.maxPauseBlocks}`;
+    return { code: 'PAUSED', detail };
   }
   const isMissing = missedBlocks >= TOLERATED_MISSED_BLOCKS || 2n * missedBlocks >= limits.maxMissedBlocks;
-  return isMissing ? `MISSED_BLOCKS ${missedBlocks} in a row: slashed and paused at ${limits.maxMissedBlocks}` : null;
+  if (!isMissing) return null;
+  return { code: 'MISSED_BLOCKS', detail: `${missedBlocks} in a row: slashed and paused at ${limits.maxMissedBlocks}` };
 }
 
 /** The chain does not record the cause, but the two forced ones can be told from the state. */
