@@ -46,6 +46,9 @@ export interface HomeLayout {
   readonly relays: string;
   /** What each API key of the gateway has used, in one file for each day. */
   readonly usage: string;
+  /** Only on a local network: which servicers the gateway uses, and the chain of the URLs of `gateway local`. */
+  readonly localServicers: string;
+  readonly urlChain: string;
   /** The cursors and files of a user's actor. */
   extension(name: string): string;
   readonly relaysAddress: string;
@@ -88,6 +91,8 @@ export function homeLayout(directory: string): HomeLayout {
     reports: join(home, 'reports'),
     relays: join(home, 'relays'),
     usage: join(home, 'usage'),
+    localServicers: join(home, 'local-servicers.json'),
+    urlChain: join(home, 'url-chain.json'),
     extension: (name) => join(home, 'extensions', name),
     relaysAddress: join(run, 'relays.url'),
     gatewayAddress: join(run, 'gateway.url'),

@@ -24,30 +24,45 @@ type Role = keyof typeof RELOADABLE;
 
 export interface RelayReloadOptions {
   readonly supervisor: Pick<Supervisor, 'reconfigure'>;
-  /** The configuration with which the role was started. */
+  /** The configuration with which the roles were started. */
   readonly config: NodeConfig;
-  /** Builds the start parameters of the role's actor. */
-  readonly toStart: (config: NodeConfig) => unknown;
+  /** Builds the start parameters of a role's actor. */
+  readonly toStart: (role: Role, config: NodeConfig) => unknown;
   readonly log: Logger;
 }
 
-/** Returns a function that applies a new configuration to a running role, and logs the outcome. It never rejects. */
+/** Returns a function that applies a new configuration to running roles in turn, and logs the outcome. It never rejects. */
 export function createRoleReloader(
-  role: Role,
-  { supervisor, config, toStart, log }: RelayReloadOptions,
+  roles: readonly Role[],
+  options: RelayReloadOptions,
 ): (next: NodeConfig) => Promise<void> {
-  const reloadable: readonly string[] = RELOADABLE[role];
+  // A gateway checks the backends that its servicer has accepted, so each role sees what the earlier ones run with.
+  let running = options.config;
   return async (next) => {
-    const changes = Object.entries(next[role]).filter(([key]) => reloadable.includes(key));
-    const section: Record<string, unknown> = { ...config[role], ...Object.fromEntries(changes) };
-    const ignored = Object.entries(next[role]).filter(([key, value]) => !isDeepStrictEqual(value, section[key]));
-    try {
-      await supervisor.reconfigure(role, toStart({ ...config, [role]: section }));
-      log.info(`reloaded the ${role} configuration`);
-    } catch (error) {
-      log.error({ error: toErrorRecord(error) }, `could not reload the ${role}; keeping the previous configuration`);
-    }
-    if (ignored.length === 0) return;
-    log.warn({ keys: ignored.map(([key]) => `${role}.${key}`) }, 'these settings take effect at the next start');
+    for (const role of roles) running = await reloadRole(role, running, next, options);
   };
+}
+
+/** Returns the configuration that is in effect afterwards. */
+async function reloadRole(
+  role: Role,
+  running: NodeConfig,
+  next: NodeConfig,
+  { supervisor, toStart, log }: RelayReloadOptions,
+): Promise<NodeConfig> {
+  const reloadable: readonly string[] = RELOADABLE[role];
+  const changes = Object.entries(next[role]).filter(([key]) => reloadable.includes(key));
+  const section: Record<string, unknown> = { ...running[role], ...Object.fromEntries(changes) };
+  const ignored = Object.entries(next[role]).filter(([key, value]) => !isDeepStrictEqual(value, section[key]));
+  let applied = { ...running, [role]: section };
+  try {
+    await supervisor.reconfigure(role, toStart(role, applied));
+    log.info(`reloaded the ${role} configuration`);
+  } catch (error) {
+    log.error({ error: toErrorRecord(error) }, `could not reload the ${role}; keeping the previous configuration`);
+    applied = running;
+  }
+  if (ignored.length > 0)
+    log.warn({ keys: ignored.map(([key]) => `${role}.${key}`) }, 'these settings take effect at the next start');
+  return applied;
 }

@@ -46,10 +46,7 @@ export function relayStopMs(config: NodeConfig, home: string): number {
 
 /** Returns a function that applies a new configuration to the relay roles of a node. */
 export function relayReloader(supervisor: Supervisor, options: RelayRoleOptions): (next: NodeConfig) => Promise<void> {
-  const reloaders = enabledRoles(options.config).map((role) => reloaderOf(role, true, supervisor, options));
-  return async (next) => {
-    for (const reload of reloaders) await reload(next);
-  };
+  return reloaderOf(enabledRoles(options.config), true, supervisor, options);
 }
 
 /** In start order. They stop in reverse, because each is a client of the one before it. */
@@ -58,14 +55,14 @@ export function enabledRoles(config: NodeConfig): RelayRole[] {
 }
 
 function reloaderOf(
-  role: RelayRole,
+  roles: readonly RelayRole[],
   isBesideNode: boolean,
   supervisor: Supervisor,
   { config, home, log }: RelayRoleOptions,
 ) {
-  const toStart = (next: NodeConfig): unknown =>
+  const toStart = (role: RelayRole, next: NodeConfig): unknown =>
     groupOf(role, isBesideNode, next, homeLayout(home)).children.find(({ name }) => name === role)?.config;
-  return createRoleReloader(role, { supervisor, config, toStart, log });
+  return createRoleReloader(roles, { supervisor, config, toStart, log });
 }
 
 function withDrainTime(spec: ChildSpec, { drain_timeout_ms }: { readonly drain_timeout_ms: number }): ChildSpec {
@@ -87,6 +84,9 @@ function groupOf(role: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
       keys: layout.gatewayKeys,
       usage: layout.usage,
       addressFile: layout.gatewayAddress,
+      localServicersFile: layout.localServicers,
+      chainFile: layout.urlChain,
+      backends: servicer.services,
     };
     return backoffGroup(config, role, [withDrainTime(childSpec(supervision, 'pocket/gateway', start), gateway)]);
   }
@@ -136,7 +136,7 @@ export async function startRelayRole(role: RelayRole, options: RelayRoleOptions)
   const groups = withMemoryNeeds([groupOf(role, false, config, layout), observation], config);
   const supervisor = createSupervisor(groups, config, options, served && withReadinessOf(served));
   await supervisor.start();
-  const reloadRole = reloaderOf(role, false, supervisor, options);
+  const reloadRole = reloaderOf([role], false, supervisor, options);
   return {
     failed: supervisor.failed,
     async reload(next) {

@@ -4,10 +4,12 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
 import { homeLayout } from '../../actors/home-layout.ts';
+import { readLocalServicers } from '../../actors/pocket/gateway/io/local-servicers.ts';
+import { listOwnUrls } from '../../actors/pocket/gateway/own-urls/core/url-list.ts';
 import { loadConfig } from '../../config/load.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { editConfig, setConfig } from '../../test/support/edit-config.ts';
-import { localnetLayout } from '../files.ts';
+import { localnetLayout, readStatus } from '../files.ts';
 import { chooseAdditionalPorts } from '../ports.ts';
 import { MAX_BACKENDS } from './backend-urls.ts';
 import { listSeats } from './backends.ts';
@@ -24,13 +26,18 @@ function createNetwork(options: NetworkOptions) {
   const start = async (...urls: string[]) => {
     const services = urls.length === 0 ? undefined : { '0021': urls };
     const { relays } = await prepareNetwork(layout, { ...options, services }, (text) => notes.push(text));
-    const { gateway } = loadConfig(layout.home(relays!.gateway.node));
+    const gatewayHome = homeLayout(layout.home(relays!.gateway.node));
+    const { gateway, servicer } = loadConfig(gatewayHome.home);
     const settings = gateway.services['0021'];
-    const seats = listSeats(relays!, '0021').filter(({ address }) => !settings?.denied_servicers.includes(address));
-    const backends = seats.map(({ node, name }) => {
-      const { servicer } = loadConfig(layout.home(node));
-      return servicer.services[name] ?? servicer.services['0021']!;
-    });
+    const { own, spare } = readLocalServicers(gatewayHome.localServicers);
+    const backends = own
+      ? listOwnUrls(own.service, own.servicers, servicer.services).flatMap((one) => (one.isSocket ? [] : one.backend))
+      : listSeats(relays!, '0021')
+          .filter(({ address }) => !spare['0021']!.includes(address))
+          .map(({ node, name }) => {
+            const { services } = loadConfig(layout.home(node)).servicer;
+            return services[name] ?? services['0021']!;
+          });
     return { gateway, backends, urls: backends.map(({ url }) => url), isTracked: settings?.track_chain ?? true };
   };
   return { layout, home: homeLayout(layout.home(1)), notes, start };
@@ -67,13 +74,13 @@ test('a stored network without track_chain keeps its tracking', async () => {
   for (const given of [[], [A], [B]]) assert.equal((await start(...given)).isTracked, true);
 });
 
-test("a URL has one servicer again after the service's settings were replaced", async () => {
-  const { start, home } = await createGateway();
+test('the spare servicers that an earlier release has denied are free for new URLs, and a denied URL stays so', async () => {
+  const { start, home, layout } = await createGateway();
   await start(A, B);
-  for (const given of [[], [A, B]]) {
-    setConfig(home, { gateway: { services: { '0021': { cache: true } } } });
-    assert.deepEqual((await start(...given)).urls, [A, B]);
-  }
+  const [first, , ...spare] = readStatus(layout).relays!.servicers.map(({ address }) => address);
+  setConfig(home, { gateway: { services: { '0021': { denied_servicers: [first!, ...spare] } } } });
+  const { gateway, urls } = await start(A, B, C);
+  assert.deepEqual([gateway.services['0021']!.denied_servicers, urls], [[first], [A, B, C]]);
 });
 
 test('edits survive a restart and follow their URL, whose credentials never reach another', async () => {

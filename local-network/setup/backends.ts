@@ -1,4 +1,5 @@
 import { homeLayout } from '../../actors/home-layout.ts';
+import { type LocalServicers, writeLocalServicers } from '../../actors/pocket/gateway/io/local-servicers.ts';
 import { writeConfig } from '../../config/home.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { isSameUrl, maskUrl } from '../../runtime/formats/url-text.ts';
@@ -53,14 +54,23 @@ export function fitToServicers(
 
 /** Gives the n-th backend of each service to the n-th servicer. Services that are not given keep theirs. */
 export function assignBackends(status: LocalnetStatus, services: ServiceBackends, assignment: Assignment): void {
-  for (const service of Object.keys(status.relays?.services ?? {})) {
+  const { relays, nodes, local_gateway } = status;
+  if (relays === undefined) return;
+  const spare: LocalServicers['spare'] = {};
+  for (const service of Object.keys(relays.services)) {
     const backends = services[service];
-    if (backends === undefined && !status.local_gateway) continue;
     const servicers = readServicers(status, service);
     const formerCount = servicers.former.length;
+    const count = backends?.length ?? formerCount;
     if (backends !== undefined) configureServicers(status, service, servicers, backends, assignment);
-    configureGateway(status, service, { formerCount, count: backends?.length ?? formerCount }, assignment);
+    // The built-in service's backends are the nodes themselves.
+    if (relays.services[service] === '') continue;
+    configureGateway(status, service, { formerCount, count }, assignment);
+    spare[service] = findSpareServicers(status, count);
   }
+  const own = { service: Object.keys(relays.services)[0]!, servicers: relays.servicers.map(({ address }) => address) };
+  const { localServicers } = homeLayout(nodes[relays.gateway.node - 1]!.home);
+  writeLocalServicers(localServicers, local_gateway ? { version: 1, spare: {}, own } : { version: 1, spare });
 }
 
 function find<T extends Backend>(list: readonly (T | undefined)[], { url }: Backend): T | undefined {
@@ -123,7 +133,6 @@ function withoutUrlSettings(backend: Backend): Partial<Backend> {
   return Object.fromEntries(Object.entries(backend).filter(([key]) => !URL_SETTINGS.includes(key)));
 }
 
-/** It runs at every start, because an edit may have dropped the spare servicers from `denied_servicers`. */
 function configureGateway(
   status: LocalnetStatus,
   service: string,
@@ -133,9 +142,9 @@ function configureGateway(
   const { home } = status.nodes[status.relays!.gateway.node - 1]!;
   const config = readWrittenConfig(home);
   const { denied_servicers = [], ...kept } = config.gateway?.services?.[service] ?? {};
+  // Release 0.9.0 listed the spare servicers here.
   const formerSpares = findSpareServicers(status, formerCount);
-  const others = denied_servicers.filter((address) => !formerSpares.includes(address));
-  const denied = [...new Set([...others, ...findSpareServicers(status, count)])];
+  const denied = denied_servicers.filter((address) => !formerSpares.includes(address));
   const settings: ServiceEntry<'gateway'> = { ...kept, ...(denied.length > 0 && { denied_servicers: denied }) };
   // One node is consistent by itself, and may be a development node whose chain goes back.
   if (count === 1 && (isNew || formerCount !== 1)) settings.track_chain ??= false;

@@ -171,13 +171,8 @@ function existing(
   }
   const began = status.governance === undefined ? 1 : RULES_SINCE.governance;
   if ((options.protocolVersion ?? began) !== began) throw differs('--protocol-version', began);
-  const unknown = Object.keys(services).find((id) => status.relays?.services[id] === undefined);
-  if (unknown !== undefined) {
-    throw differs(`the services ${Object.keys(status.relays?.services ?? {}).join(', ') || 'none'}, not`, unknown);
-  }
-  if (options.relays === false && status.relays !== undefined)
-    throw differs('servicers and a gateway, not', '--no-relays');
-  if (options.fisherman === false && status.relays?.fisherman) throw differs('a fisherman, not', '--no-fisherman');
+  const difference = findRelayDifference(status.relays, options, services);
+  if (difference !== undefined) throw differs(...difference);
   const relays = status.relays && {
     ...status.relays,
     services: { ...status.relays.services, ...firstUrlsOf(services) },
@@ -186,6 +181,19 @@ function existing(
   const nodes = status.nodes.map((node) => ({ ...node, ...endpointsOf(layout, node.number) }));
   const governance = status.governance && { ...status.governance, owner: layout.ownerKey };
   return { ...status, nodes, ...(relays && { relays }), ...(governance && { governance }) };
+}
+
+/** What the network was created with, and the option that contradicts it. */
+function findRelayDifference(
+  relays: LocalRelays | undefined,
+  options: NetworkOptions,
+  services: ServiceBackends,
+): [createdWith: string, given: string] | undefined {
+  const known = Object.keys(relays?.services ?? {});
+  const unknown = Object.keys(services).find((id) => !known.includes(id));
+  if (unknown !== undefined) return [`the services ${known.join(', ') || 'none'}, not`, unknown];
+  if (options.relays === false && relays !== undefined) return ['servicers and a gateway, not', '--no-relays'];
+  return options.fisherman === false && relays?.fisherman ? ['a fisherman, not', '--no-fisherman'] : undefined;
 }
 
 function countMostBackends(services: ServiceBackends): number {

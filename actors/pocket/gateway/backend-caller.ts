@@ -54,7 +54,7 @@ export class BackendCaller {
     exchange: Exchange,
     signal: AbortSignal | undefined,
   ): Promise<Received | 'again' | undefined> {
-    const { fallbacks, clock } = this.#options;
+    const { fallbacks, clock, ownUrls } = this.#options;
     const { reputation } = backend;
     const { request } = exchange;
     const begunMs = clock.monotonicMs();
@@ -64,6 +64,8 @@ export class BackendCaller {
       ? this.#relay(delivery, backend, exchange, Math.min(timeoutMs, tryTimeoutMs(delivery)), signal)
       : fallbacks.send(delivery.settings.fallback_url, request, { timeoutMs, signal }));
     const latencyMs = clock.monotonicMs() - begunMs;
+    if (!delivery.call.isProbe)
+      ownUrls?.noteCall(backend.service, backend.address, !('reason' in outcome) && outcome.response.status < 400);
     if (!('reason' in outcome)) return this.#check(delivery, exchange, outcome, latencyMs);
     if (latencyMs > this.latencies.slowAboveMs(delivery.kind) || outcome.reason === 'HTTP_TIMEOUT')
       reputation.recordLatency(latencyMs, true);

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { parseAddressRule } from '../../../runtime/formats/ip-address.ts';
 import { valkeyUrlSchema } from '../../../runtime/io/valkey/url.ts';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
+import type { BackendConfig } from '../relay/backend/config.ts';
 import { nodeUrlSchema } from '../relay/chain/config.ts';
 import { metricsPortSchema, passwordFileSchema, type RoleStart } from '../relay/chain/role-config.ts';
 import { namePatternsSchema } from '../relay/wire/name-patterns.ts';
@@ -190,4 +191,9 @@ export interface GatewayStart extends RoleStart {
   readonly usage: string;
   /** File to which the gateway writes its URL. */
   readonly addressFile: string;
+  /** Only a local network writes the first file, and only `gateway local` has the second. */
+  readonly localServicersFile: string;
+  readonly chainFile: string;
+  /** `servicer.services` of the same node. */
+  readonly backends: Readonly<Record<string, BackendConfig>>;
 }

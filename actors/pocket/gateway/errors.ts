@@ -48,6 +48,14 @@ export const GATEWAY_BACKEND_ERRORS = {
   BACKEND_TOO_FAR_AHEAD: 'The backend reports a height too far above those of the others.',
   CHAIN_ID_UNKNOWN: 'The backend has not reported a chain ID.',
   SERVICE_ERROR: 'The service returned a JSON-RPC error to a call that the gateway made or handles itself.',
+  CHAINS_DIFFER: 'The URLs of `gateway local` are on several chains, and none is known to be the right one.',
+  OTHER_CHAIN: 'The URL is on another chain than the one that `gateway local` serves.',
+  NOT_JSON_RPC: 'The URL answered a check with something else than JSON-RPC, such as a web page.',
+  METHOD_NOT_FOUND: 'The URL lacks the method that names its chain, such as eth_chainId.',
+  UNEXPECTED_RESULT: 'The URL answered a check with something else than a chain ID or a height.',
+  QUOTA_SPENT: "The URL answered a check with an error about the provider's quota.",
+  RPC_ERROR:
+    'The URL answered a check with an error, which is usually about its key. Call it directly to read the error.',
 } as const;
 
 export type GatewayErrorCode = keyof typeof GATEWAY_ERRORS;

@@ -15,15 +15,17 @@ import { UsageFiles } from './accounts/io/usage-files.ts';
 import { UsageRecorder } from './accounts/usage-recorder.ts';
 import { Admission } from './admission.ts';
 import { SharedCache } from './cache/shared-cache.ts';
-import type { GatewayConfig, GatewayStart } from './config.ts';
+import type { GatewayStart } from './config.ts';
 import { Settings } from './core/settings.ts';
 import { BatchSender } from './io/batch-sender.ts';
 import { Fallbacks } from './io/fallback.ts';
+import { readLocalServicers } from './io/local-servicers.ts';
 import { RateLimits } from './io/rate-limits.ts';
 import { SessionCache } from './io/session-cache.ts';
 import { TargetPolicy } from './io/target-policy.ts';
 import { createLayers } from './layers.ts';
 import { gatewayMetrics } from './metrics.ts';
+import { OwnUrls } from './own-urls/own-urls.ts';
 import { type GatewayProtocol, gatewayProtocol } from './protocol.ts';
 import { Readiness } from './readiness.ts';
 import { RequestHandler } from './request-handler.ts';
@@ -42,7 +44,9 @@ async function open(context: Context<GatewayProtocol, GatewayStart>) {
   const sessions = new SessionCache(api, chain, clock);
   const targets = new TargetPolicy({ api, clock, allowList: gateway.allowed_private_addresses });
   const settings = new Settings(gateway);
-  const common = { settings, metrics, clock, random, log };
+  const { spare, own } = readLocalServicers(config.localServicersFile);
+  const ownUrls = own && new OwnUrls({ settings, metrics, clock, random, log, ...own, chainFile: config.chainFile });
+  const common = { settings, metrics, clock, random, log, ownUrls };
   const sender = new BatchSender({
     config: gateway,
     maxUnits: (service) => settings.service(service).max_compute_units,
@@ -65,6 +69,12 @@ async function open(context: Context<GatewayProtocol, GatewayStart>) {
   const sharedCache = cacheValkey && new SharedCache(cacheValkey);
   const layers = createLayers({ ...common, keys, sessions, sender, fallbacks, accounts, shared: sharedCache });
   const { picker, handler } = layers;
+  const restrictServicers = ({ backends }: GatewayStart): void => {
+    for (const [id, addresses] of Object.entries(spare))
+      settings.override(id, { denied_servicers: [...settings.service(id).denied_servicers, ...addresses] });
+    ownUrls?.configure(picker, backends);
+  };
+  restrictServicers(config);
   const gateways = keys.map(({ address }) => address);
   const monitor = new StakeMonitor({ role: 'application', api, gateways, clock, log });
   const watchApplications = (): void => {
@@ -87,8 +97,9 @@ async function open(context: Context<GatewayProtocol, GatewayStart>) {
   log.info({ url, gateways }, 'gateway listening');
   return {
     readiness,
-    reconfigure(next: GatewayConfig) {
-      settings.replace(next);
+    reconfigure(next: GatewayStart) {
+      settings.replace(next.gateway);
+      restrictServicers(next);
       accounts.reload();
       handler.filters.deleteRevoked();
       watchApplications();
@@ -98,7 +109,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>) {
       await Promise.all([drainHttp(server, gateway.drain_timeout_ms), sockets.drain(gateway.drain_timeout_ms)]);
       chain.stop();
       cacheValkey?.close();
-      await Promise.all([sender.close(), fallbacks.close(), api.close()]);
+      await Promise.all([sender.close(), fallbacks.close(), api.close(), ownUrls?.stop()]);
       await usage.stop();
       valkey?.close();
     },
@@ -116,7 +127,7 @@ function start(context: Context<GatewayProtocol, GatewayStart>): Behaviour<Gatew
     },
     ready,
     stop,
-    reconfigure: async ({ gateway }) => (await opened()).reconfigure(gateway),
+    reconfigure: async (next) => (await opened()).reconfigure(next),
   };
 }
 

@@ -3,6 +3,7 @@ import { plainMetricFactory } from '../../../runtime/metrics/metric-factory.ts';
 import { accountMetrics } from './accounts/metrics.ts';
 import type { ReadinessReport } from './core/readiness-report.ts';
 import { STATES } from './core/reputation.ts';
+import { urlMetrics } from './own-urls/metrics.ts';
 
 export function gatewayMetrics(registry: Registry) {
   const { counter, gauge, histogram, observed } = plainMetricFactory(registry, 'potoroo_gateway');
@@ -23,6 +24,7 @@ export function gatewayMetrics(registry: Registry) {
     },
     watchAccounts: accountMetrics(registry),
     watchReadiness: readinessGauges(registry),
+    urls: urlMetrics(registry),
     requests: counter('requests', 'Client requests, by service and response status.', 'service', 'status'),
     duration: histogram(
       'request_duration_seconds',

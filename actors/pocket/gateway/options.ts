@@ -5,6 +5,18 @@ import type { Settings } from './core/settings.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { Decision } from './tracker/core/rules.ts';
 
+/** What the path of a call tells and asks the checks of `gateway local`. Other services and servicers are ignored. */
+export interface OwnUrlObserver {
+  /** The servicer's URL, without secrets. */
+  nameOf(service: string, servicer: string): string | undefined;
+  /** True if the checks keep calls away from the servicer. */
+  isWithheld(service: string, servicer: string): boolean;
+  /** If no URL gets calls, checks them all again, and resolves when that is done. */
+  awaitRecovery(service: string): Promise<void> | undefined;
+  noteCall(service: string, servicer: string, isServed: boolean): void;
+  noteFailure(service: string, servicer: string, code: string): void;
+}
+
 /** What every component of a running gateway receives. */
 export interface CommonOptions {
   readonly settings: Settings;
@@ -12,6 +24,7 @@ export interface CommonOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  readonly ownUrls?: OwnUrlObserver | undefined;
   /** Called for each verified answer. The simulator counts and traces the rules with it. */
   readonly onDecision?: ((decision: Decision) => void) | undefined;
 }

@@ -4,6 +4,7 @@ import type { StakeMonitor } from '../relay/chain/stake-monitor.ts';
 import type { ReadinessReport, ServiceReport } from './core/readiness-report.ts';
 import { stateOf } from './core/selection.ts';
 import type { CommonOptions } from './options.ts';
+import type { OwnUrls } from './own-urls/own-urls.ts';
 import type { RoutePicker, Seat } from './route-picker.ts';
 
 const PLAIN_METHOD = /^\w+(?: \(archival\))?$/;
@@ -12,6 +13,7 @@ export interface ReadinessOptions extends CommonOptions {
   readonly chain: Pick<ChainView, 'height' | 'ageMs' | 'isReachable'>;
   readonly monitor: Pick<StakeMonitor, 'statuses'>;
   readonly picker: Pick<RoutePicker, 'seats'>;
+  readonly ownUrls?: OwnUrls | undefined;
 }
 
 /** Reports which services the gateway can serve. It sends no relays, so it costs nothing. */
@@ -52,7 +54,7 @@ export class Readiness {
   }
 
   async #reportService(service: string, application: string | undefined): Promise<ServiceReport> {
-    const { settings, clock } = this.#options;
+    const { settings, clock, ownUrls } = this.#options;
     const { seats, cause: sessionCause } = await this.#findSeats(service, application);
     const nowMs = clock.monotonicMs();
     const isUnusable = ({ isSpent, reputation, view }: Seat): boolean =>
@@ -80,7 +82,10 @@ export class Readiness {
       cause,
       has_fallback: hasFallback,
       session_height: seats[0] === undefined ? null : Number(seats[0].route.session.session_height),
-      servicers: Object.fromEntries(servicers),
+      servicers: Object.fromEntries([
+        ...servicers,
+        ...((sessionCause === '' && ownUrls?.reportWithheld(service)) || []),
+      ]),
     };
   }
 

@@ -64,7 +64,7 @@ export function isSeat(backend: Backend): backend is Seat {
 }
 
 export interface SessionWait {
-  /** Until this monotonic time, an unreachable node is asked again. By default it is asked once. */
+  /** Until this monotonic time, an unreachable node is asked again. Without it, the caller waits for no recovery. */
   readonly untilMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -133,7 +133,11 @@ export class RoutePicker {
       cached?.settings === settings ? cached.seats : this.#listSeats(session, application, service, settings);
     if (seats !== cached?.seats) this.#seats.set(session, { settings, seats });
     this.#configureTracker(service, seats);
-    return seats;
+    const mayWait = seats.length === 0 && options.untilMs !== undefined && settings.fallback_url === '';
+    const recovery = mayWait ? this.#options.ownUrls?.awaitRecovery(service) : undefined;
+    if (recovery === undefined) return seats;
+    await recovery;
+    return this.seats(application, service);
   }
 
   /** When the wait for the node began, if it has not answered since. */
@@ -159,6 +163,27 @@ export class RoutePicker {
 
   findTracker(service: string): ChainTracker | undefined {
     return this.#trackers.get(service);
+  }
+
+  /** A check has shown that the servicer's backend works, so its earlier failures do not count. Replace the settings next. */
+  readmit(service: string, servicer: string): void {
+    this.#scoreboard.forget(service, servicer);
+  }
+
+  /** Takes a chain ID that the backend has given directly. @param servicer its own owner */
+  noteChainId(service: string, servicer: string, chainId: bigint): void {
+    const tracker = this.#trackers.get(service) ?? this.#configureTracker(service, []);
+    tracker.reportChainId(tracker.view(servicer, servicer), chainId, this.#options.clock.monotonicMs());
+  }
+
+  forgetHeights(service: string): void {
+    this.#trackers.get(service)?.forgetHeights(this.#options.clock.monotonicMs());
+  }
+
+  /** True if the servicer's tries have failed repeatedly, and recently. */
+  isFailing(service: string, servicer: string): boolean {
+    const reputation = this.#scoreboard.get(service, servicer);
+    return reputation.score < MIN_VOTING_SCORE && reputation.isDown(this.#options.clock.monotonicMs());
   }
 
   /** Lowers the servicer's score for one method. @param method undefined to count the failure in the metrics only */
@@ -203,16 +228,15 @@ export class RoutePicker {
       seat.isSpent = true;
       seat.reputation.lastFailure = reason;
     } else if (!blame(seat.reputation, clock.monotonicMs(), reason, circumstances)) return;
+    this.#options.ownUrls?.noteFailure(service, seat.address, reason);
     this.#warn(seat, reason, { cause: circumstances.cause });
   }
 
   #warn({ route, address }: Seat, reason: string, details: object, message = AVOIDED): void {
-    const { log, clock } = this.#options;
+    const { log, clock, ownUrls } = this.#options;
     if (!this.#warnings.take(route.service + reason, 1, clock.monotonicMs())) return;
-    log.warn(
-      { service: route.service, servicer: address, url: route.servicer.service_url, reason, ...details },
-      WARNINGS[reason] ?? message,
-    );
+    const url = ownUrls?.nameOf(route.service, address) ?? route.servicer.service_url;
+    log.warn({ service: route.service, servicer: address, url, reason, ...details }, WARNINGS[reason] ?? message);
   }
 
   #configureTracker(service: string, seats: readonly Seat[]): ChainTracker {

@@ -126,6 +126,9 @@ export class RelayWorld implements Fixture {
       keys,
       addressFile,
       usage: join(home, 'usage'),
+      localServicersFile: '',
+      chainFile: '',
+      backends: {},
       isBesideNode: false,
     });
     const metrics = new Registry();

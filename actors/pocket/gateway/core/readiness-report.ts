@@ -1,6 +1,6 @@
 import type { ServicerState } from './reputation.ts';
 
-interface ServicerReport {
+export interface ServicerReport {
   readonly state: ServicerState;
   readonly score: number;
   readonly last_failure: string;

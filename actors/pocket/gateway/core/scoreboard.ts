@@ -60,4 +60,8 @@ export class Scoreboard {
     this.#reputations.set(key, reputation);
     return reputation;
   }
+
+  forget(service: string, servicer: string): void {
+    this.#reputations.delete(service + servicer);
+  }
 }

@@ -55,6 +55,12 @@ export class Settings {
     this.#index = indexConfig(config);
   }
 
+  /** Changes a service's settings until the next `replace` or `override`. `config` stays as it was written. */
+  override(id: string, changes: Partial<ServiceConfig>): void {
+    const { config, services, defaultService } = this.#index;
+    services.set(id, toSettings({ ...(config.services[id] ?? defaultService), ...changes }, config));
+  }
+
   service(id: string): ServiceSettings {
     return this.#index.services.get(id) ?? this.#index.defaultService;
   }
@@ -83,7 +89,13 @@ function indexConfig(config: GatewayConfig) {
     if (api_keys.length === 0 && !clients.has(undefined))
       clients.set(undefined, { ...common, rateKey: `/${application}` });
   }
-  const toSettings = (service: ServiceConfig): ServiceSettings => ({
+  const services = new Map(Object.entries(config.services).map(([id, service]) => [id, toSettings(service, config)]));
+  const hasKeys = config.applications.some(({ api_keys }) => api_keys.length > 0);
+  return { config, clients, hasKeys, services, defaultService: toSettings(serviceConfigSchema.parse({}), config) };
+}
+
+function toSettings(service: ServiceConfig, config: GatewayConfig): ServiceSettings {
+  return {
     ...service,
     timeout_ms: service.timeout_ms ?? config.timeout_ms,
     try_timeout_ms: service.try_timeout_ms ?? config.try_timeout_ms,
@@ -96,8 +108,5 @@ function indexConfig(config: GatewayConfig) {
     reads: new NamePatterns(service.read_methods),
     finalityDepth: BigInt(service.finality_depth),
     archivalDepth: BigInt(service.archival_depth),
-  });
-  const services = new Map(Object.entries(config.services).map(([id, service]) => [id, toSettings(service)]));
-  const hasKeys = config.applications.some(({ api_keys }) => api_keys.length > 0);
-  return { config, clients, hasKeys, services, defaultService: toSettings(serviceConfigSchema.parse({})) };
+  };
 }

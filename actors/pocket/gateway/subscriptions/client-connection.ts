@@ -94,6 +94,7 @@ export class ClientConnection {
   /** Call this about once a second. */
   check(): void {
     if (this.#closeIfAccountEnded()) return;
+    if (this.#options.ownUrls !== undefined) this.#closeWithheldTunnel();
     if (this.#options.clock.monotonicMs() < this.#silentUntilMs) return;
     this.#silentUntilMs = Number.POSITIVE_INFINITY;
     this.#openTunnel().catch(() => undefined);
@@ -210,6 +211,12 @@ export class ClientConnection {
       this.#tunnel = undefined;
     });
     return this.#tunnel;
+  }
+
+  /** A tunnel cannot move, and its messages are calls too. */
+  #closeWithheldTunnel(): void {
+    const isWithheld = ({ servicer }: Tunnel) => this.#options.ownUrls?.isWithheld(this.#client.head.service, servicer);
+    this.#tunnel?.then((tunnel) => isWithheld(tunnel) && tunnel.close()).catch(() => undefined);
   }
 
   #toTunnel(backend: PaidSocket): Tunnel {

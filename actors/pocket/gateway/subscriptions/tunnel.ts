@@ -38,6 +38,10 @@ export class Tunnel {
     void socket.closed.then((end) => listener.onEnd(end));
   }
 
+  get servicer(): string {
+    return this.#backend.seat.address;
+  }
+
   /** True if the tunnel has carried only calls that start no subscription, and all are answered. */
   get isIdle(): boolean {
     return this.#hasOnlyCalls && this.#unanswered === 0;

@@ -211,6 +211,14 @@ export class ChainTracker {
     this.#update('latest', nowMs, view);
   }
 
+  /** A backend that has reported heights has turned out to be on another chain, so only the others' reports count. */
+  forgetHeights(nowMs: number): void {
+    for (const tag of ['latest', 'safe', 'finalized'] as const) {
+      this.#reset(tag, this.#rank(tag, nowMs)[0]?.height);
+      this.#update(tag, nowMs);
+    }
+  }
+
   /** True if two or more owners have had the announced height, and all deny it now. */
   #isAbandoned(tag: Tag, nowMs: number): boolean {
     if (tag !== 'latest') return false;
@@ -321,11 +329,7 @@ export class ChainTracker {
       hasChanged ||= isForeign !== view.isForeign && view.height !== undefined;
       view.isForeign = isForeign;
     }
-    if (!hasChanged) return;
-    for (const tag of ['latest', 'safe', 'finalized'] as const) {
-      this.#reset(tag, this.#rank(tag, nowMs)[0]?.height);
-      this.#update(tag, nowMs);
-    }
+    if (hasChanged) this.forgetHeights(nowMs);
   }
 
   /** The recent reports from the service's chain, highest first. */

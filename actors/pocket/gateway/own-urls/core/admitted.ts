@@ -1,0 +1,21 @@
+import type { Verdict } from './assessment.ts';
+import type { Chain } from './protocols.ts';
+
+export interface JudgedUrl {
+  readonly servicer: string;
+  readonly isSocket: boolean;
+  /** Undefined until its first check has ended. */
+  readonly verdict: Verdict | undefined;
+}
+
+/** The servicers that get calls. A backend's WebSocket may be down, but not on another chain. */
+export function listAdmitted(urls: readonly JudgedUrl[], chain: Chain | undefined, followsChain: boolean): string[] {
+  const backends = urls.filter(({ isSocket }) => !isSocket);
+  const foreign = urls.filter(({ verdict }) => verdict?.state === 'wrong_chain').map(({ servicer }) => servicer);
+  const getsCalls = ({ verdict }: JudgedUrl): boolean => {
+    if (backends.length > 1) return verdict?.getsCalls === true;
+    // With nowhere else to go, a call is tried anyway, and its client gets the backend's own error.
+    return followsChain || (verdict !== undefined && (verdict.chain ?? chain) === chain);
+  };
+  return backends.filter((url) => getsCalls(url) && !foreign.includes(url.servicer)).map(({ servicer }) => servicer);
+}

@@ -1,0 +1,51 @@
+import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import { BackendClient } from '../../relay/backend/backend-client.ts';
+import type { BackendConfig } from '../../relay/backend/config.ts';
+import type { Check } from './core/assessment.ts';
+import type { Protocol } from './core/protocols.ts';
+import type { OwnUrl } from './core/url-list.ts';
+import type { UrlReport } from './core/url-report.ts';
+import { checkUrl } from './io/check-url.ts';
+
+/** One failed check may be a lost packet or a burst above a rate limit, so it is repeated after this pause. */
+const REPEAT_MS = 1_000;
+/** With each round, earlier calls count this much less towards a share. So it covers about the last ten rounds. */
+const CALL_DECAY = 0.9;
+
+/** One of the operator's URLs, with its connection for checks and its statistics. */
+export class WatchedUrl {
+  readonly own: OwnUrl<BackendConfig>;
+  /** A URL that moves to another servicer starts anew, because the gateway knows backends by their servicers. */
+  readonly key: string;
+  latencyMs: number | undefined;
+  recentCalls = 0;
+  hasServed = false;
+  lastError: UrlReport['lastError'];
+  readonly #client: BackendClient;
+
+  /** @param former the URLs before a reload. @throws BACKEND_CA_UNREADABLE */
+  constructor(own: OwnUrl<BackendConfig>, former: readonly WatchedUrl[]) {
+    this.own = own;
+    this.key = `${own.servicer} ${own.isSocket} ${own.url}`;
+    this.#client = new BackendClient(own.backend);
+    const { latencyMs, recentCalls, hasServed, lastError } = former.find(({ key }) => key === this.key) ?? this;
+    Object.assign(this, { latencyMs, recentCalls, hasServed, lastError });
+  }
+
+  /** @param wasHealthy if true, a failure must happen twice */
+  async check(protocols: readonly Protocol[], wasHealthy: boolean, clock: Clock): Promise<Check> {
+    const { isSocket } = this.own;
+    let finding = await checkUrl(this.#client, isSocket, protocols);
+    if (finding.failure !== undefined && wasHealthy) {
+      await sleep(clock, REPEAT_MS);
+      finding = await checkUrl(this.#client, isSocket, protocols);
+    }
+    this.latencyMs = finding.latencyMs;
+    this.recentCalls *= CALL_DECAY;
+    return { ...finding, key: this.key, isSocket, hasServed: this.hasServed };
+  }
+
+  close(): Promise<void> {
+    return this.#client.close();
+  }
+}
