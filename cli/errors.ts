@@ -20,6 +20,7 @@ export const CLI_ERRORS = {
     'The node did not shut down in time and killed itself. No data is lost; it recovers at the next start.',
   NODE_NUMBER: 'The local network has no node with this number.',
   NODE_START_FAILED: 'A node failed to start. See the message and its log.',
+  GATEWAY_CHAINS_DIFFER: 'The URLs of `gateway local` are of several chains. The message names the chain of each.',
   LOCALNET_MISMATCH: 'The local network in this directory was created with different options.',
   LOCALNET_GENESIS: 'The file of genesis entries for the local network is invalid. The message shows the fix.',
   LOCALNET_MISSING: 'The directory contains no local network.',

@@ -18,6 +18,7 @@ import { startRelayNode } from './embedded/node.ts';
 import { checkRelayers } from './embedded/relayers.ts';
 import { checkReload } from './embedded/reload.ts';
 import { checkRestart } from './embedded/restart.ts';
+import { checkBrokenUrls } from './local/broken-urls.ts';
 import { checkDevelopmentNode } from './local/development.ts';
 import { prepareLocalGateway } from './local/local-gateway.ts';
 import { checkOwnUrls } from './local/own-urls.ts';
@@ -39,6 +40,8 @@ const { values: flags, positionals } = parseArgs({
     /** Requests per second, in addition to those of the clients. */
     rate: { type: 'string', default: '40' },
     validators: { type: 'string', default: '1' },
+    /** The `check_interval_ms` of `gateway local`. */
+    'check-ms': { type: 'string', default: '5000' },
     cluster: { type: 'boolean', default: false },
   },
 });
@@ -50,6 +53,7 @@ const size = {
   seed: Number(flags.seed),
   rate: Number(flags.rate),
   validators: Number(flags.validators),
+  checkMs: Number(flags['check-ms']),
   isCluster: flags.cluster,
 };
 type Size = typeof size;
@@ -96,7 +100,11 @@ const GROUPS = [
     subscriptions: checkSubscriptions,
   }),
   defineGroup('cheats', startCheatsNetwork, { cheats: checkCheats }),
-  defineGroup('local', prepareLocalGateway, { 'own-urls': checkOwnUrls, development: checkDevelopmentNode }),
+  defineGroup('local', prepareLocalGateway, {
+    'own-urls': checkOwnUrls,
+    development: checkDevelopmentNode,
+    'broken-urls': checkBrokenUrls,
+  }),
 ];
 
 const chosen = chooseParts(

@@ -6,8 +6,12 @@ export function listenLocally(server: Server): Promise<string> {
   return listenHttp(server, { host: '127.0.0.1', port: 0, section: '', address_file: '' });
 }
 
-export function postJson(url: string, body: unknown): Promise<Response> {
-  return fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) });
+export function postJson(url: string, body: unknown, headers: Record<string, string> = {}): Promise<Response> {
+  return fetch(url, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', ...headers },
+    body: JSON.stringify(body),
+  });
 }
 
 /** The body of the response, whatever its status. */

@@ -11,6 +11,8 @@ export function localCommand(): Command {
     .notes(`
 A ws:// or wss:// URL is the WebSocket of the URL before it. Without one, WebSockets use the HTTP URL.
 
+URLs of different chains are refused. One that fails a check gets no calls until it recovers, and \`potoroo status\` names it.
+
 The URLs replace those of the last start. Other settings in node-1/config.json of the directory are preserved.
 `)
     .examples(

@@ -1,27 +1,28 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { homeLayout } from '../../../actors/home-layout.ts';
-import type { RelayStatus } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
+import type { RelayStatus, UrlStatus } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
+import { explainUrlState, needsAttention } from '../../../actors/pocket/relay/status/core/problems.ts';
 import { probeRelayRoles } from '../../../actors/pocket/relay/status/probe.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { type LocalnetStatus, localnetLayout } from '../../../local-network/files.ts';
 import { STEP_MS } from '../../../local-network/goal.ts';
 import type { Localnet } from '../../../local-network/localnet.ts';
 import { withLocalnet } from '../../../local-network/open.ts';
-import { listSeats } from '../../../local-network/setup/backends.ts';
+import { parseServices } from '../../../local-network/setup/backend-urls.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { shellWord } from '../../../runtime/formats/shell.ts';
-import { maskUrl } from '../../../runtime/formats/url-text.ts';
 import { watchInterrupt } from '../../process/signals.ts';
 import { SCRIPT } from '../../script.ts';
 import { displayPath, print, programName, usageError } from '../../terminal/terminal.ts';
+import { checkChains } from './check-chains.ts';
 
 /** Ethereum's ID on Pocket Network. The gateway treats every ID alike, so the URLs may be of any chain. */
 const SERVICE = '0021';
 /** From the start of the node to its first session, on a busy machine. */
 const SESSION_WAIT_MS = 60_000;
 
-/** Runs until it is interrupted. @throws USAGE, PORT_BUSY, NODE_START_FAILED, and as withLocalnet */
+/** Runs until it is interrupted. @throws USAGE, GATEWAY_CHAINS_DIFFER, PORT_BUSY, NODE_START_FAILED, and as withLocalnet */
 export async function runLocalGateway(
   directory: string,
   urls: readonly string[],
@@ -33,9 +34,12 @@ export async function runLocalGateway(
   }
   const services = urls.length === 0 ? undefined : { [SERVICE]: urls };
   const options = { validators: 1, fisherman: false, services, localGateway: { port } };
+  const isOneChain = await checkChains(layout.home(1), SERVICE, parseServices(services)[SERVICE]);
   const { interrupted, detach } = watchInterrupt();
   await withLocalnet(layout, options, { script: SCRIPT, note: print }, async (network) => {
     print(`potoroo: starting a gateway in ${displayPath(layout.directory)}`);
+    // The gateway stores the chain again, so a start can move all URLs to another.
+    if (isOneChain) rmSync(homeLayout(layout.home(1)).urlChain, { force: true });
     const roles = await Promise.race([start(network), interrupted]);
     if (roles === 'interrupted') return;
     for (const line of formatIntroduction(network.status, roles)) print(line);
@@ -49,8 +53,10 @@ async function start(network: Localnet): Promise<RelayStatus> {
   const { home, log } = network.status.nodes[0]!;
   for (const untilMs = performance.now() + SESSION_WAIT_MS; performance.now() < untilMs; await sleep(STEP_MS)) {
     const roles = await probeRelayRoles(homeLayout(home), { actors: ['servicer', 'gateway'] });
-    const seats = roles.gateway?.readiness?.services[SERVICE]?.servicers ?? {};
-    if (roles.servicer?.readiness?.node.ready && Object.keys(seats).length > 0) return roles;
+    const cause = roles.gateway?.readiness?.services[SERVICE]?.cause;
+    const hasSession = cause === '' || cause === 'NO_USABLE_SERVICER';
+    const isChecked = roles.gateway?.urls?.every(({ state }) => state !== 'checking');
+    if (roles.servicer?.readiness?.node.ready && hasSession && isChecked) return roles;
   }
   throw new CodedError('NODE_START_FAILED', `The gateway did not become ready. See ${log}`, { node: 1, log });
 }
@@ -60,7 +66,7 @@ function formatIntroduction(status: LocalnetStatus, roles: RelayStatus): string[
   const url = `${readFileSync(gatewayAddress, 'utf8').trim()}/v1/${SERVICE}`;
   const { cache, track_chain } = loadConfig(home).gateway.services[SERVICE] ?? {};
   return [
-    ...formatBackends(status, roles),
+    ...formatBackends(roles.gateway!.urls!),
     ...(cache && !track_chain ? ['tracking   on, because cache needs it'] : []),
     `settings   ${displayPath(config)}`,
     `health     ${programName()} status --home ${shellWord(displayPath(home))}`,
@@ -68,15 +74,12 @@ function formatIntroduction(status: LocalnetStatus, roles: RelayStatus): string[
   ];
 }
 
-function formatBackends({ relays, nodes }: LocalnetStatus, { servicer, gateway }: RelayStatus): string[] {
-  const { services } = loadConfig(nodes[0]!.home).servicer;
-  return listSeats(relays!, SERVICE).flatMap(({ name, address }) => {
-    const backend = services[name];
-    if (backend === undefined) return [];
-    const isUsed = gateway?.readiness?.services[SERVICE]?.servicers[address] !== undefined;
-    const cause = servicer?.readiness?.services[name]?.backend.cause;
-    const problem = isUsed ? cause && `(down: ${cause})` : '(excluded by allowed_servicers or denied_servicers)';
-    const urls = [backend.url, backend.ws_url].filter(Boolean).map(maskUrl);
-    return `backend    ${urls.join(' and ')}${problem ? ` ${problem}` : ''}`;
-  });
+function formatBackends(urls: readonly UrlStatus[]): string[] {
+  const describe = (one: UrlStatus): string => {
+    if (one.state === 'excluded') return `${one.url} (excluded by allowed_servicers or denied_servicers)`;
+    return needsAttention(one) ? `${one.url} (${one.state}: ${explainUrlState(one, urls)})` : one.url;
+  };
+  const entries = [...new Set(urls.map(({ entry }) => entry))];
+  const backends = entries.map((name) => urls.filter(({ entry }) => entry === name));
+  return backends.map((own) => `backend    ${own.map(describe).join(' and ')}`);
 }

@@ -6,6 +6,7 @@ import type {
   ServicerStatus,
 } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
 import { tokenName } from '../../../actors/pocket/api/text/amounts.ts';
+import { formatUrls } from './url-lines.ts';
 
 const STATE_TEXTS: Readonly<Record<RoleState, string>> = {
   stopped: 'stopped',
@@ -16,19 +17,22 @@ const STATE_TEXTS: Readonly<Record<RoleState, string>> = {
 };
 
 /** One line for each role of a home, followed by one for each of its services. */
-export function formatRelayRoles({ servicer, gateway, fisherman }: RelayStatus): string[] {
+export function formatRelayRoles({ servicer, gateway, fisherman }: RelayStatus, nowMs: number): string[] {
   return [
-    ...(servicer ? servicerLines(servicer) : []),
+    ...(servicer ? servicerLines(servicer, gateway?.urls !== undefined) : []),
     ...(gateway ? gatewayLines(gateway) : []),
+    ...formatUrls(gateway?.urls ?? [], nowMs),
     ...(fisherman ? [fishermanLine(fisherman)] : []),
   ];
 }
 
-function servicerLines(servicer: ServicerStatus): string[] {
+/** @param hasUrls true if the gateway's lines show each backend */
+function servicerLines(servicer: ServicerStatus, hasUrls: boolean): string[] {
   const { readiness, earnings } = servicer;
   const lines = [`servicer ${roleText(servicer)}`];
   if (readiness !== null) lines.push(`  keys   ${countStates(readiness.servicers)}`);
   for (const [id, { backend }] of Object.entries(readiness?.services ?? {})) {
+    if (hasUrls && id.includes('/')) continue;
     // Relays are counted for a whole service, and not for the backend of one key.
     const traffic = id.includes('/') ? '' : trafficText(servicer, id, 'relays');
     lines.push(`  ${id}   backend ${backend.state}${traffic}`);

@@ -16,6 +16,7 @@ import { describeTakeover, type TakeoverCost } from '../../client/takeover.ts';
 import { formatMegabytes } from '../actor/format-status.ts';
 import type { ActorSummary, NodeProbe } from './probe.ts';
 import { formatRelayRoles } from './relay-lines.ts';
+import { inTermsOfUrls } from './url-lines.ts';
 
 /** Exit codes of `status`, for scripts. */
 const EXIT_HEALTHY = 0;
@@ -169,8 +170,9 @@ const STATE_TEXTS: Readonly<Record<NodeState, string>> = {
 };
 
 /** The text output: four lines for a node, those of its relay roles, and two for each further problem. */
-export function formatStatusReport(report: StatusReport): string[] {
-  const { state, problems } = report;
+export function formatStatusReport(report: StatusReport, nowMs = Date.now()): string[] {
+  const { state } = report;
+  const problems = inTermsOfUrls(report.problems, report);
   const lines = [`state    ${stateText(report)}`];
   if (state !== 'stopped' && state !== 'no_node') {
     lines.push(`peers    ${report.peers ?? 'unknown'}`, `process  ${processText(report)}`);
@@ -182,7 +184,7 @@ export function formatStatusReport(report: StatusReport): string[] {
   }
   if (report.state_size) lines.push(stateSizeLine(report.state_size));
   lines.push(...describeTakeover(report.takeover ?? null).map((line) => `stake    ${line}`));
-  lines.push(...report.standbys.map(standbyLine), ...formatRelayRoles(report));
+  lines.push(...report.standbys.map(standbyLine), ...formatRelayRoles(report, nowMs));
   for (const warning of report.warnings ?? []) lines.push(`warning  ${warning}`);
   if (problems.length === 0) lines.push('problem  none');
   for (const { reason, todo, page } of problems) lines.push(`problem  ${reason}`, `to do    ${todo} (${page})`);

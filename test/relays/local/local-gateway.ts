@@ -15,13 +15,19 @@ export interface LocalGateway {
   start(line: string): Promise<{ command: RunningProcess; url: string }>;
 }
 
+export async function startAnvil(fixture: Fixture, name: string, ...options: string[]) {
+  const [port] = await chooseAdditionalPorts([], 1);
+  const url = `http://127.0.0.1:${port}`;
+  const program = [anvil(), '--port', String(port), '--timestamp', '1700000000', ...options];
+  const node = new ManagedProcess(fixture, program, { log: join(fixture.directory, `anvil-${name}.log`), url });
+  await node.start();
+  return { node, url };
+}
+
 export async function prepareLocalGateway(fixture: Fixture): Promise<LocalGateway> {
   const { directory, defer } = fixture;
-  const [port, nodePort] = await chooseAdditionalPorts([], 2);
-  const nodeUrl = `http://127.0.0.1:${nodePort}`;
-  const program = [anvil(), '--port', String(nodePort), '--timestamp', '1700000000'];
-  const node = new ManagedProcess(fixture, program, { log: join(directory, 'anvil.log'), url: nodeUrl });
-  await node.start();
+  const { node, url: nodeUrl } = await startAnvil(fixture, 'own');
+  const [port] = await chooseAdditionalPorts([], 1);
   let options = `--port ${port}`;
   const start = async (line: string) => {
     const env = { ...process.env, HOME: directory, PATH: PATH_WITH_POTOROO };

@@ -102,7 +102,30 @@ const servicer = z
   .meta({ title: 'ServicerStatus' });
 export type ServicerStatus = z.infer<typeof servicer>;
 
-const gateway = z.object({ ...role, readiness: gatewayReadinessSchema.nullable() }).meta({ title: 'GatewayStatus' });
+const ownUrl = z
+  .object({
+    url: z.string().describe('Without anything that may be a key.'),
+    service: z.string(),
+    entry: z.string().describe('Its key in `servicer.services`.'),
+    state: z.string(),
+    chain: z.string().nullable(),
+    service_chain: z.string().nullable().describe('The chain that is served.'),
+    height: z.number().nullable(),
+    latency_ms: z.number().nullable(),
+    share: z.number().nullable().describe("Of clients' recent calls, from 0 to 1."),
+    last_error: z.string().nullable(),
+    last_error_time: z.string().nullable(),
+  })
+  .meta({ title: 'UrlStatus' });
+export type UrlStatus = z.infer<typeof ownUrl>;
+
+const gateway = z
+  .object({
+    ...role,
+    readiness: gatewayReadinessSchema.nullable(),
+    urls: z.array(ownUrl).optional().describe('The URLs of `gateway local`.'),
+  })
+  .meta({ title: 'GatewayStatus' });
 export type GatewayStatus = z.infer<typeof gateway>;
 
 const fisherman = z

@@ -5,6 +5,7 @@ import type {
   Role,
   RoleState,
   ServicerReadiness,
+  UrlStatus,
 } from '../../../api/routes/relays/relay-status.ts';
 import { getBackendAdvice } from './backend-advice.ts';
 
@@ -13,6 +14,7 @@ const SECTIONS = {
   process: 'a-servicer-or-gateway-is-not-running',
   node: 'a-servicer-or-gateway-has-no-node',
   backend: 'a-backend-is-down',
+  url: 'a-url-gets-no-calls',
   key: 'a-servicer-gets-no-relays',
   output: 'someone-else-has-staked-your-key',
   balance: 'a-key-has-a-low-balance',
@@ -40,6 +42,17 @@ const SERVICE_FIXES: Readonly<Record<string, string>> = {
   NOT_DELEGATED: 'wait for the next session, in which the delegation takes effect',
   NO_USABLE_SERVICER: "check each servicer's last_failure in /v1/ready, and your servicer lists",
   SESSION_EMPTY: 'stake a servicer for this service, or set fallback_url',
+};
+
+/** By the state of a URL of `gateway local`. The advice for a known cause replaces them. */
+const URL_FIXES: Readonly<Record<string, string>> = {
+  down: 'check that the node is running and not overloaded',
+  refused: "check the URL's key and the provider's quota",
+  wrong_protocol: "check the URL's port and path",
+  wrong_chain: "restart with URLs of one chain, or correct the service's chain_id",
+  behind: 'check that the node syncs',
+  ahead: 'check that it is on the same network as the others, and that those sync',
+  failing: 'read the log: the URL passes its checks, but fails calls',
 };
 
 /** A suggested fix, and the section that explains it. */
@@ -86,6 +99,16 @@ function serviceProblem(code: string, detail: string): RelayProblem {
   return problem(reasonOf('gateway', code, detail), [todo, 'service']);
 }
 
+function urlProblem(state: string, detail: string, todo: string): RelayProblem {
+  return problem(reasonOf('gateway', `URL_${state.toUpperCase()}`, detail), [todo, 'url']);
+}
+
+/** The advice for a cause, in the form of the other fixes. */
+function findBackendFix(cause: string): string | undefined {
+  const advice = getBackendAdvice(cause);
+  return advice && advice.charAt(0).toLowerCase() + advice.slice(1, -1);
+}
+
 /** One problem of each kind, for the reference. The fixes for a failing backend are in `BACKEND_ADVICE`. */
 export function listRelayProblems(): RelayProblem[] {
   return [
@@ -101,6 +124,7 @@ export function listRelayProblems(): RelayProblem[] {
     ...Object.entries(KEY_FIXES).map(([state, todo]) => keyProblem(state, todo, 'ADDRESS')),
     ...Object.entries(APPLICATION_FIXES).map(([state, todo]) => applicationProblem(state, todo)),
     ...Object.keys(SERVICE_FIXES).map((code) => serviceProblem(code, 'service ID')),
+    ...Object.entries(URL_FIXES).map(([state, todo]) => urlProblem(state, 'URL', todo)),
   ];
 }
 
@@ -126,14 +150,9 @@ export function findServicerProblems({
   if (!store.ready) problems.push(problem(reasonOf('servicer', store.cause), FIXES.store));
   if (Object.keys(services).length === 0) problems.push(NO_SERVICES);
   for (const [id, { backend }] of Object.entries(services)) {
-    const { state, cause } = backend;
-    if (state === 'missing') {
+    if (backend.state === 'missing')
       problems.push(problem(reasonOf('servicer', 'BACKEND_MISSING', `service ${id}`), FIXES.noBackend));
-    } else if (state === 'down' || state === 'failing') {
-      const reason = reasonOf('servicer', `BACKEND_${state.toUpperCase()}`, `service ${id}, ${cause}`);
-      const advice = getBackendAdvice(cause) ?? "Read the backend's log.";
-      problems.push(problem(reason, [advice.charAt(0).toLowerCase() + advice.slice(1, -1), 'backend']));
-    }
+    problems.push(...findBackendProblems(`service ${id}`, backend));
   }
   for (const [address, { state }] of Object.entries(servicers)) {
     const todo = KEY_FIXES[state];
@@ -142,8 +161,36 @@ export function findServicerProblems({
   return [...problems, ...findBalanceProblems('servicer', low_balance)];
 }
 
+export function findBackendProblems(name: string, { state, cause }: { state: string; cause: string }): RelayProblem[] {
+  if (state !== 'down' && state !== 'failing') return [];
+  const reason = reasonOf('servicer', `BACKEND_${state.toUpperCase()}`, `${name}, ${cause}`);
+  return [problem(reason, [findBackendFix(cause) ?? "read the backend's log", 'backend'])];
+}
+
 export function findBalanceProblems(role: Role, addresses: readonly string[]): RelayProblem[] {
   return addresses.map((address) => problem(reasonOf(role, 'LOW_BALANCE', address), FIXES.balance));
+}
+
+export function needsAttention({ state }: UrlStatus): boolean {
+  return Object.hasOwn(URL_FIXES, state);
+}
+
+export function findUrlProblems(urls: readonly UrlStatus[]): RelayProblem[] {
+  return urls.filter(needsAttention).map((one) => {
+    // Raising a relay's timeout would not help a check.
+    const fix = one.last_error === 'HTTP_TIMEOUT' ? undefined : findBackendFix(one.last_error ?? '');
+    return urlProblem(one.state, `${one.url}, ${explainUrlState(one, urls)}`, fix ?? URL_FIXES[one.state]!);
+  });
+}
+
+/** For example `ECONNREFUSED` or `1000 blocks behind`. */
+export function explainUrlState(url: UrlStatus, all: readonly UrlStatus[]): string {
+  const { state, chain, service_chain, height, last_error } = url;
+  if (state === 'wrong_chain') return `on chain ${chain}${service_chain === null ? '' : `, not ${service_chain}`}`;
+  const others = all.filter((one) => one !== url).flatMap((one) => one.height ?? []);
+  const lead = height === null || others.length === 0 ? 0 : height - Math.max(...others);
+  if (last_error === 'BEHIND' && lead < 0) return `${-lead} blocks behind`;
+  return last_error === 'AHEAD' && lead > 0 ? `${lead} blocks ahead` : (last_error ?? state);
 }
 
 export function findGatewayProblems({ node, services, applications }: GatewayReadiness): RelayProblem[] {

@@ -12,7 +12,14 @@ import {
 import { ANSWER } from '../../../chain/relays/relay.ts';
 import { parseJson } from '../../wire/json-text.ts';
 import { readSeries, type Series, sumBy } from './counters.ts';
-import { findBalanceProblems, findGatewayProblems, findProcessProblems, findServicerProblems } from './problems.ts';
+import { readOwnUrls } from './own-urls.ts';
+import {
+  findBalanceProblems,
+  findGatewayProblems,
+  findProcessProblems,
+  findServicerProblems,
+  findUrlProblems,
+} from './problems.ts';
 
 /** `potoroo servicer earnings` lists the older ones. */
 const MAX_SESSIONS = 10;
@@ -46,12 +53,17 @@ export function buildServicerStatus(probe: RoleProbe, earningsJson: string | nul
 export function buildGatewayStatus(probe: RoleProbe): GatewayStatus {
   const readiness = parse(gatewayReadinessSchema, probe.readiness);
   const state = stateOf(probe.process, readiness);
+  const urls = readOwnUrls(probe.metrics ?? '');
   return {
     state,
     pid: probe.pid,
     readiness,
+    ...(urls.length > 0 && { urls }),
     traffic: probe.metrics === null ? null : gatewayTraffic(probe.metrics),
-    problems: readiness === null ? findProcessProblems('gateway', state) : findGatewayProblems(readiness),
+    problems:
+      readiness === null
+        ? findProcessProblems('gateway', state)
+        : [...findUrlProblems(urls), ...findGatewayProblems(readiness)],
   };
 }
 
