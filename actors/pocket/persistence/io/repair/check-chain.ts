@@ -55,6 +55,23 @@ export interface ChainReport {
   readonly faults: readonly ChainFault[];
 }
 
+/** What the steps of one check share. */
+interface Check {
+  readonly tx: Transaction;
+  readonly stateFrom: bigint;
+  readonly latest: bigint;
+  readonly index: IndexCheck;
+  readonly state: StateReplay;
+  readonly faults: Faults;
+}
+
+interface HeightSources {
+  readonly blocks: HeightRows<BlockRow>;
+  readonly pages: HeightRows<PageRow>;
+  readonly keys: ValidatorKeys;
+  readonly findTokenFaults: Awaited<ReturnType<typeof openTokenCheck>>;
+}
+
 /**
  * Checks the chain in one pass over one database snapshot. At each height, it checks the block against its hash, body,
  * parent and beacon proof, the index against the transactions, the state rebuilt from the rows against the header's
@@ -89,60 +106,83 @@ export async function checkChain(
   const keys = await readValidatorKeys(tx);
   const findTokenFaults = await openTokenCheck(tx);
   const faults = new Faults();
-  let parent: StoredHeader | null = null;
-  let transactions = 0;
-  const changes: bigint[] = [];
+  const check: Check = { tx, stateFrom, latest, index, state, faults };
   try {
-    for (let next = await blocks.next(), due = stateFrom; next !== null; due = next + 1n, next = await blocks.next()) {
-      if (next > due) faults.add('blocks', 'blocks are missing', due, next - 1n);
-      const [row] = (await blocks.upTo(next)) as [BlockRow];
-      const { body, balances } = decodeBlockPages(await pages.upTo(next));
-      for (const fault of findBlockFaults(row, body, next > due ? null : parent)) faults.add('blocks', fault, next);
-      if (!body.every(isIndexed)) faults.add('index', INDEX_FAULT, next);
-      else index.addBlock(next, body, balances);
-      parent = tryDecode(row);
-      if (parent !== null && !hasValidBeaconProof(parent.header, keys))
-        faults.add('blocks', 'the beacon proof is invalid', next);
-      if (parent !== null && changesValidators(parent.header)) changes.push(next);
-      const tries = await state.advance(next, body, balances);
-      if (parent !== null) checkState(parent, tries, faults);
-      for (const fault of await findTokenFaults(next)) faults.add('state', fault, next);
-      transactions += body.length;
-      onProgress(next, latest);
-    }
-    // Another fault of a block explains why the index disagrees with it.
-    for (const [from, to] of await index.findFaults(tx))
-      if (!faults.has(from)) faults.add('index', INDEX_FAULT, from, to);
-    for (const height of await findBalanceCheckpointFaults(tx)) {
-      if (!faults.has(height)) faults.add('state', 'the checkpoint does not match the changed balances', height);
-    }
-    for await (const height of findIbcCheckpointFaults(tx, stateFrom)) {
-      if (!faults.has(height)) faults.add('blocks', 'the IBC checkpoint does not match the block', height);
-    }
-    if (await isMigrated(tx(), validatorChanges)) {
-      for await (const { height, message } of findChangeFaults(tx, stateFrom, changes)) {
-        if (!faults.has(height)) faults.add('blocks', message, height > latest ? latest + 1n : height);
-      }
-    }
-    if (!(await hasSoundIbcKeys(tx()))) faults.add('index', 'the list of IBC keys does not match their rows', latest);
-    for (const { height, message } of await findHolderFaults(tx())) faults.add('index', message, height);
-    // Damaged rows may not decode.
-    if (faults.list.length === 0 && (await isMigrated(tx(), stateSize))) {
-      const fault = await findStateSizeFault(tx(), latest, state.fixedEntries);
-      if (fault !== null) faults.add('state', fault, latest);
-    }
-    if (faults.list.length === 0 && (await isMigrated(tx(), sqlRows))) {
-      for (const height of await findRowFaults(tx(), MAX_FAULTS)) faults.add('index', ROW_FAULT, height);
-    }
-    const wrongTotal = faults.list.length === 0 ? await findTotalFault(tx, stateFrom, latest) : null;
-    if (wrongTotal !== null) faults.add('index', TOTAL_FAULT, wrongTotal);
-    if (await state.isLeft()) {
-      faults.add('state', 'there are rows above the last block', latest + 1n);
-    }
+    const { transactions, changes } = await checkHeights(check, { blocks, pages, keys, findTokenFaults }, onProgress);
+    await checkHistory(check, changes);
+    await checkLookupTables(check);
+    await checkTotals(check);
+    if (await state.isLeft()) faults.add('state', 'there are rows above the last block', latest + 1n);
+    return { height: latest, stateFrom, transactions, soundTo: faults.soundTo(stateFrom, latest), faults: faults.list };
   } finally {
     state.release();
   }
-  return { height: latest, stateFrom, transactions, soundTo: faults.soundTo(stateFrom, latest), faults: faults.list };
+}
+
+/** Checks each block and its state. Returns the number of transactions, and the heights that change the validators. */
+async function checkHeights(
+  { stateFrom, latest, index, state, faults }: Check,
+  { blocks, pages, keys, findTokenFaults }: HeightSources,
+  onProgress: (height: bigint, latest: bigint) => void,
+): Promise<{ transactions: number; changes: bigint[] }> {
+  let parent: StoredHeader | null = null;
+  let transactions = 0;
+  const changes: bigint[] = [];
+  for (let next = await blocks.next(), due = stateFrom; next !== null; due = next + 1n, next = await blocks.next()) {
+    if (next > due) faults.add('blocks', 'blocks are missing', due, next - 1n);
+    const [row] = (await blocks.upTo(next)) as [BlockRow];
+    const { body, balances } = decodeBlockPages(await pages.upTo(next));
+    for (const fault of findBlockFaults(row, body, next > due ? null : parent)) faults.add('blocks', fault, next);
+    if (body.every(isIndexed)) index.addBlock(next, body, balances);
+    else faults.add('index', INDEX_FAULT, next);
+    const stored = tryDecode(row);
+    const tries = await state.advance(next, body, balances);
+    if (stored !== null) {
+      if (!hasValidBeaconProof(stored.header, keys)) faults.add('blocks', 'the beacon proof is invalid', next);
+      if (changesValidators(stored.header)) changes.push(next);
+      checkState(stored, tries, faults);
+    }
+    for (const fault of await findTokenFaults(next)) faults.add('state', fault, next);
+    parent = stored;
+    transactions += body.length;
+    onProgress(next, latest);
+  }
+  return { transactions, changes };
+}
+
+/** Checks what is derived from each block. A height that has a fault already is skipped, because that is the cause. */
+async function checkHistory({ tx, stateFrom, latest, index, faults }: Check, changes: bigint[]): Promise<void> {
+  for (const [from, to] of await index.findFaults(tx)) {
+    if (!faults.has(from)) faults.add('index', INDEX_FAULT, from, to);
+  }
+  for (const height of await findBalanceCheckpointFaults(tx)) {
+    if (!faults.has(height)) faults.add('state', 'the checkpoint does not match the changed balances', height);
+  }
+  for await (const height of findIbcCheckpointFaults(tx, stateFrom)) {
+    if (!faults.has(height)) faults.add('blocks', 'the IBC checkpoint does not match the block', height);
+  }
+  if (!(await isMigrated(tx(), validatorChanges))) return;
+  for await (const { height, message } of findChangeFaults(tx, stateFrom, changes)) {
+    if (!faults.has(height)) faults.add('blocks', message, height > latest ? latest + 1n : height);
+  }
+}
+
+async function checkLookupTables({ tx, latest, faults }: Check): Promise<void> {
+  if (!(await hasSoundIbcKeys(tx()))) faults.add('index', 'the list of IBC keys does not match their rows', latest);
+  for (const { height, message } of await findHolderFaults(tx())) faults.add('index', message, height);
+}
+
+/** Each of these checks decodes rows, and damaged rows may not decode. So each runs only while no fault is known. */
+async function checkTotals({ tx, stateFrom, latest, state, faults }: Check): Promise<void> {
+  if (faults.list.length === 0 && (await isMigrated(tx(), stateSize))) {
+    const fault = await findStateSizeFault(tx(), latest, state.fixedEntries);
+    if (fault !== null) faults.add('state', fault, latest);
+  }
+  if (faults.list.length === 0 && (await isMigrated(tx(), sqlRows))) {
+    for (const height of await findRowFaults(tx(), MAX_FAULTS)) faults.add('index', ROW_FAULT, height);
+  }
+  const wrongTotal = faults.list.length === 0 ? await findTotalFault(tx, stateFrom, latest) : null;
+  if (wrongTotal !== null) faults.add('index', TOTAL_FAULT, wrongTotal);
 }
 
 /** The keys of all validators in the stored history, including those that decided a restored snapshot. */
