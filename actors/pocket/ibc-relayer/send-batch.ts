@@ -20,47 +20,74 @@ export interface BatchListener {
  * again after a refusal: in a transaction of half the size, or without the packets that have timed out.
  */
 export async function sendBatch(host: Chain, items: readonly Item[], listener: BatchListener): Promise<void> {
-  let rest = items;
-  let sizer = new TransactionSizer(host.limits);
-  /** Returns the tasks that it removed. */
-  const dropLate = (now: Head, before?: Head): Task[] => {
-    const late = rest.filter(({ task }) => task !== undefined && wouldArriveLate(task, now, before));
-    rest = rest.filter((item) => !late.includes(item));
-    return tasksOf(late);
-  };
+  const batch = new Batch(host, items, listener);
+  while (batch.hasTasks) await batch.sendNext();
+}
 
-  while (tasksOf(rest).length > 0) {
-    const head = tasksOf(rest).some(({ action }) => action === 'receive') ? await host.head() : undefined;
-    if (head !== undefined) dropLate(head);
-    if (tasksOf(rest).length === 0) return;
-    const messages = rest.map(({ message }) => message);
-    const count = sizer.count(messages);
-    const tasks = tasksOf(rest.slice(0, count));
+/** The items of a batch that are still to be sent. */
+class Batch {
+  readonly #host: Chain;
+  readonly #listener: BatchListener;
+  #rest: readonly Item[];
+  #sizer: TransactionSizer;
+
+  constructor(host: Chain, items: readonly Item[], listener: BatchListener) {
+    this.#host = host;
+    this.#listener = listener;
+    this.#rest = items;
+    this.#sizer = new TransactionSizer(host.limits);
+  }
+
+  get hasTasks(): boolean {
+    return tasksOf(this.#rest).length > 0;
+  }
+
+  /** Sends one transaction. @throws the error of a failure that ends the batch */
+  async sendNext(): Promise<void> {
+    const head = tasksOf(this.#rest).some(({ action }) => action === 'receive') ? await this.#host.head() : undefined;
+    if (head !== undefined) this.#dropLate(head);
+    if (!this.hasTasks) return;
+    const messages = this.#rest.map(({ message }) => message);
+    const count = this.#sizer.count(messages);
     try {
-      await host.submit(messages.slice(0, count));
+      await this.#host.submit(messages.slice(0, count));
     } catch (error) {
-      if (sizer.recordFailure(error, count)) continue;
-      if (tasks.length === 0) throw error;
-      if (!hasCode(error, 'IBC_TX_FAILED')) {
-        // Either this packet or the node is at fault. The next round begins with the other packets.
-        if (mayBeTooLarge(error)) listener.fail(tasks, error);
-        throw error;
-      }
-      const now = head && (await host.head());
-      if (now !== undefined && tasks.some((task) => wouldArriveLate(task, now))) {
-        for (const task of dropLate(now, head)) listener.fail([task], error);
-        continue;
-      }
-      listener.fail(tasks, error);
-      // The remaining transactions may depend on an update in this one.
-      if (tasks.length < count) return;
-      rest = rest.slice(count);
-      sizer = new TransactionSizer(host.limits);
-      continue;
+      const willShrink = this.#sizer.recordFailure(error, count);
+      if (!willShrink) await this.#handleFailure(error, count, head);
+      return;
     }
-    sizer.recordSuccess();
-    rest = rest.slice(count);
-    if (tasks.length > 0) listener.finish(tasks);
+    this.#sizer.recordSuccess();
+    const tasks = tasksOf(this.#rest.slice(0, count));
+    this.#rest = this.#rest.slice(count);
+    if (tasks.length > 0) this.#listener.finish(tasks);
+  }
+
+  /** Handles the failure of the first `count` items. @param head the host's block before they were sent */
+  async #handleFailure(error: unknown, count: number, head: Head | undefined): Promise<void> {
+    const tasks = tasksOf(this.#rest.slice(0, count));
+    if (tasks.length === 0) throw error;
+    if (!hasCode(error, 'IBC_TX_FAILED')) {
+      // Either this packet or the node is at fault. The next round begins with the other packets.
+      if (mayBeTooLarge(error)) this.#listener.fail(tasks, error);
+      throw error;
+    }
+    const now = head && (await this.#host.head());
+    if (now !== undefined && tasks.some((task) => wouldArriveLate(task, now))) {
+      for (const task of this.#dropLate(now, head)) this.#listener.fail([task], error);
+      return;
+    }
+    this.#listener.fail(tasks, error);
+    // The remaining transactions may depend on a client update in this one, and are then given up.
+    const hadUpdate = tasks.length < count;
+    this.#rest = hadUpdate ? [] : this.#rest.slice(count);
+    this.#sizer = new TransactionSizer(this.#host.limits);
+  }
+
+  /** Removes the packets that would arrive after their timeout, and returns their tasks. */
+  #dropLate(now: Head, before?: Head): Task[] {
+    const late = this.#rest.filter(({ task }) => task !== undefined && wouldArriveLate(task, now, before));
+    this.#rest = this.#rest.filter((item) => !late.includes(item));
+    return tasksOf(late);
   }
 }
 
