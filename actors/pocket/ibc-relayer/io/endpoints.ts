@@ -125,19 +125,27 @@ export class Endpoints<Client extends { close(): Promise<void>; leaveNode?(): vo
         return result;
       } catch (error) {
         if (this.signal.aborted) throw error;
-        const { code, data } = toErrorRecord(error);
-        if (data.status === 429 || (data.status === 503 && data.retryAfter !== undefined)) {
-          this.#pause(endpoint, data.retryAfter, data.status === 429 ? 'has a rate limit' : 'is busy');
-        } else if (isOutage(error)) {
-          if (endpoint === this.#current) this.#switchTo(this.#inOrder()[1], `failed with ${code}`);
-          failed.set(endpoint, error);
-        } else if (LACKING.includes(code)) {
-          failed.set(endpoint, error);
-        } else {
-          throw error;
-        }
+        if (this.#handleFailure(endpoint, error) === 'skip') failed.set(endpoint, error);
       }
     }
+  }
+
+  /**
+   * Returns whether the request tries this endpoint again after its pause, or skips it.
+   * @throws the error, if no other endpoint would answer differently
+   */
+  #handleFailure(endpoint: Endpoint<Client>, error: unknown): 'retry' | 'skip' {
+    const { code, data } = toErrorRecord(error);
+    if (data.status === 429 || (data.status === 503 && data.retryAfter !== undefined)) {
+      this.#pause(endpoint, data.retryAfter, data.status === 429 ? 'has a rate limit' : 'is busy');
+      return 'retry';
+    }
+    if (isOutage(error)) {
+      if (endpoint === this.#current) this.#switchTo(this.#inOrder()[1], `failed with ${code}`);
+      return 'skip';
+    }
+    if (LACKING.includes(code)) return 'skip';
+    throw error;
   }
 
   async #firstReady(candidates: readonly Endpoint<Client>[], deadlineMs: number): Promise<Endpoint<Client>> {
