@@ -240,9 +240,7 @@ export class CosmosAccount {
       resend = { height: height + RESEND_BLOCKS, atMs: performance.now() + RESEND_MS };
       const refused = await this.#broadcast(sent);
       if (refused === 'admitted') return ++readmissions < MAX_READMISSIONS ? undefined : 'dropped';
-      if (refused === 'pending' || refused.kind === 'busy' || refused.kind === 'expired') return undefined;
-      if (refused.kind === 'redundant') return 'redundant';
-      return (expectedSequence(refused.log) ?? 0n) <= transaction.sequence ? 'dropped' : undefined;
+      return refused === 'pending' ? undefined : fateAfterRefusal(refused, transaction.sequence);
     };
     const result = await poll(() => check().catch(ignoreOutage), COMMIT_TIMEOUT_MS, this.#rpc.endpoints.signal);
     if (result === 'redundant') return null;
@@ -251,6 +249,14 @@ export class CosmosAccount {
     const data = result === 'dropped' ? MAY_BE_TOO_LARGE : {};
     throw new CodedError('IBC_TX_UNCONFIRMED', `Transaction ${hash} was not committed.`, data);
   }
+}
+
+/** What the refusal of a transaction that was sent again says about it. Undefined if it may still be committed. */
+function fateAfterRefusal({ kind, log }: Refused, sequence: bigint): 'dropped' | 'redundant' | undefined {
+  if (kind === 'busy' || kind === 'expired') return undefined;
+  if (kind === 'redundant') return 'redundant';
+  // A node that expects a later sequence may have this transaction in its mempool or in a block.
+  return (expectedSequence(log) ?? 0n) <= sequence ? 'dropped' : undefined;
 }
 
 /** CometBFT and proxies refuse a transaction with an error of the request, where the application returns a code. */
