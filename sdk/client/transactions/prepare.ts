@@ -56,18 +56,7 @@ export async function prepareTransaction(
   chain: Pick<RecentChain, 'height' | 'health' | 'params'> = node,
 ): Promise<UnsignedTransaction> {
   const { validForBlocks: asked, memo = '', maxFee } = options;
-  checkArgument(
-    asked === undefined || (Number.isSafeInteger(asked) && asked > 0),
-    'validForBlocks',
-    'a whole number above 0',
-  );
-  checkArgument(typeof memo === 'string', 'memo', 'a string');
-  checkMemos(message, memo);
-  checkArgument(
-    (maxFee ?? null) === null || (typeof maxFee === 'bigint' && maxFee > 0n),
-    'maxFee',
-    'a bigint above 0, or null',
-  );
+  checkOptions(message, options);
   // First, because its response also names the network and the height.
   const health = await chain.health(options);
   const validForBlocks =
@@ -99,6 +88,21 @@ export async function prepareTransaction(
   // The parameters would be those of that height.
   refuseHeight(options);
   return { ...transaction, maxFee: defaultMaxFee(transaction, await chain.params(options), stateSize.bytePrice) };
+}
+
+function checkOptions(message: Message, { validForBlocks, memo = '', maxFee }: PrepareOptions): void {
+  checkArgument(
+    validForBlocks === undefined || (Number.isSafeInteger(validForBlocks) && validForBlocks > 0),
+    'validForBlocks',
+    'a whole number above 0',
+  );
+  checkArgument(typeof memo === 'string', 'memo', 'a string');
+  checkMemos(message, memo);
+  checkArgument(
+    (maxFee ?? null) === null || (typeof maxFee === 'bigint' && maxFee > 0n),
+    'maxFee',
+    'a bigint above 0, or null',
+  );
 }
 
 /** It spares the holder a useless prompt. A busy node omits its version, and then decides at the submission. */
