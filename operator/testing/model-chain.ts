@@ -75,39 +75,42 @@ export class ModelChain {
     if (3 * signers.length <= 2 * members.length) return false;
     const height = this.height + 1n;
     const stakes = new Map(this.#blocks.at(-1)!.stakes);
-    const change = (address: string, changes: Partial<ModelStake>): void =>
-      void stakes.set(address, { ...stakes.get(address)!, ...changes });
     const slash = (address: string): void => {
       this.slashed.push(address);
       const active = activeIn(stakes);
-      if (active.includes(address) && active.length > 1) change(address, { pausedHeight: height, missed: 0 });
+      if (active.includes(address) && active.length > 1)
+        changeStake(stakes, address, { pausedHeight: height, missed: 0 });
     };
     for (const address of members) {
-      change(address, { missed: voters.has(address) ? 0 : stakes.get(address)!.missed + 1 });
+      changeStake(stakes, address, { missed: voters.has(address) ? 0 : stakes.get(address)!.missed + 1 });
       if (stakes.get(address)!.missed >= this.maxMissedBlocks) slash(address);
     }
     for (const address of this.#evidence.splice(0).filter((address) => stakes.has(address))) {
-      change(address, { punishedHeight: height });
+      changeStake(stakes, address, { punishedHeight: height });
       slash(address);
     }
-    for (const [key, { type, address, validUntilHeight }] of isFull ? [] : this.#mempool) {
+    if (!isFull) this.#commitMempool(stakes, height);
+    for (const [address, { pausedHeight = height, payoutHeight }] of stakes) {
+      if (payoutHeight !== undefined && payoutHeight <= height) stakes.delete(address);
+      if (payoutHeight === undefined && height - pausedHeight > this.params.maxPauseBlocks) {
+        changeStake(stakes, address, { payoutHeight: height + this.params.unstakingBlocks });
+      }
+    }
+    this.#blocks.push({ stakes, members, signers });
+    return true;
+  }
+
+  #commitMempool(stakes: Map<string, ModelStake>, height: bigint): void {
+    for (const [key, { type, address, validUntilHeight }] of this.#mempool) {
       this.#mempool.delete(key);
       if (height > validUntilHeight) continue;
       const error = this.refusal || this.#findError(stakes, type, address, height);
       this.committed.push({ key, type, address, height, error });
       if (error !== '') continue;
       if (type === 'stake') stakes.set(address, NEW_STAKE);
-      else if (type === 'unstake') change(address, { payoutHeight: height + this.params.unstakingBlocks });
-      else change(address, { pausedHeight: type === 'pause' ? height : undefined, missed: 0 });
+      else if (type === 'unstake') changeStake(stakes, address, { payoutHeight: height + this.params.unstakingBlocks });
+      else changeStake(stakes, address, { pausedHeight: type === 'pause' ? height : undefined, missed: 0 });
     }
-    for (const [address, { pausedHeight = height, payoutHeight }] of stakes) {
-      if (payoutHeight !== undefined && payoutHeight <= height) stakes.delete(address);
-      if (payoutHeight === undefined && height - pausedHeight > this.params.maxPauseBlocks) {
-        change(address, { payoutHeight: height + this.params.unstakingBlocks });
-      }
-    }
-    this.#blocks.push({ stakes, members, signers });
-    return true;
   }
 
   #findError(stakes: ReadonlyMap<string, ModelStake>, type: string, address: string, height: bigint): string {
@@ -151,4 +154,8 @@ function activeIn(stakes: ReadonlyMap<string, ModelStake>): string[] {
   return [...stakes]
     .filter(([, { pausedHeight, payoutHeight }]) => pausedHeight === undefined && payoutHeight === undefined)
     .map(([address]) => address);
+}
+
+function changeStake(stakes: Map<string, ModelStake>, address: string, changes: Partial<ModelStake>): void {
+  stakes.set(address, { ...stakes.get(address)!, ...changes });
 }
