@@ -54,22 +54,28 @@ export class PlainGovernance {
       case 'utility.MessageRateLimit':
         throw new Error('The model has no IBC.');
       case 'utility.MessageUpgrade':
-        if (
-          message.height === 0n
-            ? this.#upgradeHeight === null
-            : message.version <= numberIn(state.params, 'protocol_version') || !this.#isStart(message.height)
-        )
-          return false;
-        this.#upgradeHeight = message.height || null;
-        return true;
-      case 'utility.MessageFeature': {
-        const isUnchanged = message.enabled === this.burnsFees;
-        if (this.#switchHeight === null && (isUnchanged || message.height === 0n)) return false;
-        if (message.height !== 0n && !this.#isStart(message.height)) return false;
-        this.#switchHeight = isUnchanged ? null : message.height || null;
-        return true;
-      }
+        return this.#scheduleUpgrade(message);
+      case 'utility.MessageFeature':
+        return this.#scheduleSwitch(message);
     }
+  }
+
+  /** A height of 0 cancels. */
+  #scheduleUpgrade({ version, height }: Extract<GovernanceMessage, { type: 'utility.MessageUpgrade' }>): boolean {
+    const isAllowed =
+      height === 0n
+        ? this.#upgradeHeight !== null
+        : version > numberIn(this.#state.params, 'protocol_version') && this.#isStart(height);
+    if (isAllowed) this.#upgradeHeight = height || null;
+    return isAllowed;
+  }
+
+  #scheduleSwitch({ enabled, height }: Extract<GovernanceMessage, { type: 'utility.MessageFeature' }>): boolean {
+    const isUnchanged = enabled === this.burnsFees;
+    if (this.#switchHeight === null && (isUnchanged || height === 0n)) return false;
+    if (height !== 0n && !this.#isStart(height)) return false;
+    this.#switchHeight = isUnchanged ? null : height || null;
+    return true;
   }
 
   #isMissing(owner: string): boolean {

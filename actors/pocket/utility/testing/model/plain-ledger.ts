@@ -105,14 +105,7 @@ export class PlainLedger {
     if (message.type === 'utility.MessageDoubleSign') return this.#slash(message) ? 'done' : 'invalid';
     // The model has no feature `ibc`.
     if (message.type === 'utility.MessageFalseCheckpoint') return 'invalid';
-    if (!state.isVersion4 && (memo !== undefined || maxFee !== undefined)) return 'invalid';
-    if (!state.isVersion2 && needsVersion2(message)) return 'invalid';
-    if (!state.isVersion5 && needsVersion5(message)) return 'invalid';
-    if (isMemberMessage(message) && !this.groups.isMember(message)) return 'invalid';
-    const effective = effectiveMessage(message);
-    if ('chains' in effective && effective.chains.length > 0) {
-      if (effective.chains.length > state.param(`${TYPE_NAMES[effective.actorType]}_max_chains`)) return 'invalid';
-    }
+    if (!this.#isAllowed(message, memo !== undefined || maxFee !== undefined)) return 'invalid';
     const signer = toHex('from' in message ? message.from : message.signer);
     const proposed = executableBy(message);
     const steps = message.type === 'utility.MessageGroupPropose' ? encodeMessage(message.message).length / 256 : 1;
@@ -167,6 +160,18 @@ export class PlainLedger {
     dropUnused(state);
     this.#voting.end();
     if (state.isVersion5 && state.height === state.epochEnd) state.epochEnd += state.param('validator_epoch_blocks');
+  }
+
+  /** The rules that do not depend on a balance: the protocol version, membership, and the number of chains. */
+  #isAllowed(message: Message, hasOptionalFields: boolean): boolean {
+    const { state } = this;
+    if (!state.isVersion4 && hasOptionalFields) return false;
+    if (!state.isVersion2 && needsVersion2(message)) return false;
+    if (!state.isVersion5 && needsVersion5(message)) return false;
+    if (isMemberMessage(message) && !this.groups.isMember(message)) return false;
+    const effective = effectiveMessage(message);
+    if (!('chains' in effective) || effective.chains.length === 0) return true;
+    return effective.chains.length <= state.param(`${TYPE_NAMES[effective.actorType]}_max_chains`);
   }
 
   #submit(message: Extract<Message, ClaimId>, isSound: boolean): boolean {
