@@ -4,7 +4,7 @@ import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-roo
 import { OPTIONAL_TREES } from '../../chain/state/state-values.ts';
 import { SNAPSHOT_TREES } from '../../chain/sync/snapshot.ts';
 
-/** The state tries (spec 4.3), sorted by name as in a header. */
+/** The state tries (docs/protocol/state.md), sorted by name as in a header. */
 export const TREE_NAMES = [...SNAPSHOT_TREES, 'flags' as const].sort();
 /** The memory used by a leaf: references, path, digest and value digest. */
 const LEAF_BYTES = 104;

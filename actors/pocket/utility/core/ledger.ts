@@ -76,7 +76,7 @@ export type LedgerChanges = Omit<ChangeSet, 'accounts'>;
 /**
  * The general ledger, for one block: the constructor begins it, transactions are applied in order, and `end` finishes
  * it. `BatchLedger` drives it, and applies successful plain transfers itself. A rule for Send that is added here must
- * be added there.
+ * be added there. The rules and their order are in docs/protocol/blocks.md.
  */
 export class BlockLedger {
   readonly budget: GrowthBudget;

@@ -34,7 +34,7 @@ import { type LedgerRules, stakingRules } from './rules.ts';
 
 /**
  * The handlers of staking messages. Each does all its checks before it writes. An error becomes the transaction's
- * result, and the fee is kept.
+ * result, and the fee is kept. The rules are in docs/protocol/staking.md.
  */
 
 /**
