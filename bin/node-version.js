@@ -1,5 +1,7 @@
 // CommonJS without recent syntax, like the launcher: this file must run on the Node.js versions that it rejects.
 
+const { fail } = require('./fail.js');
+
 const SUPPORTED = require('../package.json').engines.node;
 
 /** Evaluates one alternative of `engines.node`: `^major.minor.0` or `>=major.minor.0`. */
@@ -13,9 +15,8 @@ function satisfies(version, range) {
 exports.requireSupportedNode = () => {
   const version = process.versions.node;
   if (SUPPORTED.split(' || ').some((range) => satisfies(version, range))) return;
-  console.error(
-    `error NODE_VERSION_UNSUPPORTED: Potoroo needs Node.js ${SUPPORTED}, but ${process.execPath} is ${version}. ` +
-      'Install a current LTS release.',
+  fail(
+    'NODE_VERSION_UNSUPPORTED',
+    `Potoroo needs Node.js ${SUPPORTED}, but ${process.execPath} is ${version}. Install a current LTS release.`,
   );
-  process.exit(1);
 };

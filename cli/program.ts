@@ -1,5 +1,6 @@
 import { Command, CommanderError, Option, type OutputConfiguration } from 'commander';
 import { versionWithCommit } from '../runtime/io/process/version.ts';
+import { forStream } from '../runtime/logging/journal.ts';
 import { groupOptions, HELP } from './help.ts';
 import { beginOutput, usageText } from './terminal/terminal.ts';
 
@@ -118,7 +119,7 @@ export async function runProgram(args: readonly string[]): Promise<void> {
       let text = held[stream];
       if (isHelp && /pokt/i.test(text))
         text = await (await import('./client/network/help-text.ts')).withNetworkUnits(text, args);
-      if (text !== '') process[stream].write(text);
+      if (text !== '') process[stream].write(forStream(stream, stream === 'stderr' ? 'error' : 'info', text));
     }
     throw error;
   }

@@ -32,7 +32,7 @@ export function openNodeLog(config: LogConfig): NodeLog {
   const destination = openLog(config.file || undefined, (lines) => reportLoss(log, lines));
   // Node takes NO_COLOR and terminals without colour support into account.
   const hasColours = config.file === '' && process.stderr.isTTY === true && process.stderr.hasColors();
-  const text = new TextLog((line) => destination.write(line), hasColours ? colorize : plain);
+  const text = new TextLog(destination.write, hasColours ? colorize : plain);
   const log: Logger = logTo('main', config.level, { write: (line) => text.take(line) });
   return {
     log,

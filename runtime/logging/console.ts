@@ -2,7 +2,9 @@
  * Node.js holds back a worker's output until its parent has acknowledged the previous write. The last lines of a thread
  * that blocks or is terminated are therefore lost. Here every write is posted at once.
  */
+
 import { parentPort } from 'node:worker_threads';
+import { isJournal, withPriority } from './journal.ts';
 
 /** While more writes than this are in transit, further ones wait in the stream's own buffer. */
 const MAX_IN_TRANSIT = 10_000;
@@ -35,5 +37,7 @@ export function forwardConsole(): void {
 }
 
 export function showOutput({ stream, bytes, inTransit }: Output): void {
-  process[stream].write(bytes, () => Atomics.sub(inTransit, 0, 1));
+  const level = stream === 'stderr' ? 'warn' : 'info';
+  const output = isJournal(stream) ? withPriority(level, Buffer.from(bytes).toString()) : bytes;
+  process[stream].write(output, () => Atomics.sub(inTransit, 0, 1));
 }

@@ -1,8 +1,10 @@
 /** Where log lines go. A destination that takes no more costs lines, and never blocks the thread. */
+
 import { closeSync, constants, fstatSync, openSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { isMainThread } from 'node:worker_threads';
 import { pino } from 'pino';
+import { forStream } from './journal.ts';
 
 /** The bytes that each thread buffers while the disk is full or the reader has paused. */
 const MAX_WAITING_BYTES = 1 << 20;
@@ -11,7 +13,8 @@ const MAX_WRITE_BYTES = 4_096;
 const RETRY_MS = 100;
 
 export interface LogDestination {
-  write(line: string): void;
+  /** @param level the log level, which becomes the priority in systemd's journal */
+  write(text: string, level: string): void;
   /** Opens the file again by name, because log rotation has renamed the previous one. @throws a system error */
   reopen(): void;
 }
@@ -36,7 +39,7 @@ export function openLog(file: string | undefined, onLoss: (lines: number) => voi
     if (lines > 0) onLoss(lines);
   });
   return {
-    write: (line) => stream.write(line),
+    write: (text, level) => stream.write(file === undefined ? forStream('stderr', level, text) : text),
     reopen: () => typeof dest === 'string' && stream.reopen(),
   };
 }

@@ -14,12 +14,15 @@ export interface LogOptions {
   readonly forwarder?: SharedArrayBuffer;
 }
 
+/** pino begins every line with its level. */
+const LEVEL = /^\{"level":"(\w+)"/;
+
 const destinations = new WeakMap<Logger, LogDestination>();
 
 /** Creates the logger of one thread. */
 export function createLog(actor: string, { level, file }: LogOptions): Logger {
   const destination = openLog(file, (lines) => reportLoss(log, lines));
-  const log: Logger = logTo(actor, level, destination);
+  const log: Logger = logTo(actor, level, { write: (line) => destination.write(line, LEVEL.exec(line)![1]!) });
   destinations.set(log, destination);
   return log;
 }

@@ -1,4 +1,5 @@
 import type { NodeView } from '../../../../local-network/node-observer.ts';
+import { forStream } from '../../../../runtime/logging/journal.ts';
 import { printable } from '../../../../runtime/logging/printable.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
 import { terminalText } from '../../../terminal/terminal.ts';
@@ -62,7 +63,8 @@ export class LiveTable {
 
   /** Prints a permanent line, above the table if there is one. */
   print(line: string): void {
-    this.#stream.write(`${this.#up()}${this.#drawn > 0 ? '\x1b[J' : ''}${terminalText(line)}`);
+    const text = forStream(this.#stream === process.stderr ? 'stderr' : 'stdout', 'info', terminalText(line));
+    this.#stream.write(`${this.#up()}${this.#drawn > 0 ? '\x1b[J' : ''}${text}`);
     this.#drawn = 0;
   }
 
