@@ -1,4 +1,5 @@
 /** Finds and opens the key that a name, an address or a path stands for. */
+
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { homeLayout } from '../../actors/home-layout.ts';
@@ -9,6 +10,7 @@ import { ACCOUNT_NAMES, listAccounts } from '../../local-network/account-names.t
 import { localnetLayout } from '../../local-network/files.ts';
 import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
 import type { Command } from '../command.ts';
+import { useHome } from '../terminal/home-owner.ts';
 import { type Unlocked, unlockWithPassword } from '../terminal/password.ts';
 import { noteOnce } from '../terminal/terminal.ts';
 import {
@@ -33,9 +35,16 @@ export function withKeysDirectory(command: Command): Command {
 }
 
 export function keysDirectory({ keysDir, home, node, dir }: TargetFlags): string {
-  if (keysDir !== undefined) return keysDir;
+  if (keysDir !== undefined) {
+    // A home has keys in keys/, and in the directories of roles below it.
+    const around = ['..', '../..'].map((up) => homeLayout(join(keysDir, up))).find(({ config }) => existsSync(config));
+    if (around !== undefined) useHome(around.home);
+    return keysDir;
+  }
   if (dir !== undefined || isNumber(node)) return localnetLayout(dir ?? DEFAULT_LOCALNET).accounts;
-  return homeLayout(home ?? defaultHome()).keys;
+  const layout = homeLayout(home ?? defaultHome());
+  useHome(layout.home);
+  return layout.keys;
 }
 
 /** The keys of `keysDirectory`. A local network's accounts have their names only on that network. */

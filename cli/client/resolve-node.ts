@@ -19,6 +19,7 @@ import { splitUrls } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { readPublishedUrl } from '../process/run-files.ts';
 import { parseHex32 } from '../terminal/arguments.ts';
+import { useHome } from '../terminal/home-owner.ts';
 import { noteOnce, usageError } from '../terminal/terminal.ts';
 import { runningStatus, servesAll } from './local-target.ts';
 import { type RememberedNetwork, readRememberedNetwork, usesRememberedNetwork } from './network/remembered.ts';
@@ -112,6 +113,7 @@ function isHome({ config }: HomeLayout): boolean {
 /** The home that the flags select. @throws USAGE, HOME_MISSING, LOCALNET_MISSING, LOCALNET_NOT_RUNNING, NODE_NUMBER */
 export function resolveHome(flags: TargetFlags): HomeLayout {
   const layout = homeLayout(directoryOf(flags));
+  useHome(layout.home);
   if (isHome(layout)) return layout;
   throw new CodedError(
     'HOME_MISSING',

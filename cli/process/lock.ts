@@ -5,6 +5,7 @@ import { CodedError } from '../../runtime/errors.ts';
 import { inUseError, lockHolder } from '../../runtime/io/files/file-lock.ts';
 import { leaseHolder, takeLease } from '../../runtime/io/files/lease.ts';
 import { identityOf, isInSight, type ProcessIdentity } from '../../runtime/io/files/process-identity.ts';
+import { handOverHomes } from '../terminal/home-owner.ts';
 import { EXIT_FAILED, note, reportError } from '../terminal/terminal.ts';
 
 /**
@@ -28,6 +29,8 @@ export async function lockHome({ home, lock }: HomeLayout): Promise<() => void> 
       process.exit(EXIT_FAILED);
     },
   });
+  // If root's command is killed, the home's owner must be able to read the lock that it leaves.
+  handOverHomes();
   if (attempt.taken) return attempt.release;
   const { holder } = attempt;
   throw inUseError(

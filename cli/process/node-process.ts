@@ -8,6 +8,7 @@ import { type CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts
 import type { ControlServer } from '../../runtime/io/control-socket.ts';
 import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
 import { openNodeLog } from '../log/node-log.ts';
+import { handOverHomes, useHome } from '../terminal/home-owner.ts';
 import { EXIT_OK, note, reportError } from '../terminal/terminal.ts';
 import { onHangup } from './hangup.ts';
 import { lockHome } from './lock.ts';
@@ -81,6 +82,7 @@ async function runNode<Config extends Logged, Node extends RunningNode<Config>>(
   kind: NodeKind<Config, Node>,
 ): Promise<number> {
   const layout = homeLayout(home);
+  useHome(home);
   const stopping = new ShutdownTrigger();
   let reload = (): void => undefined;
   onHangup(() => reload());
@@ -130,6 +132,7 @@ async function supervise<Config, Node extends RunningNode<Config>>(
   const admin = await openAdmin(layout, node, options.log);
   const endpoints = kind.endpoints(layout, options.config, node);
   writeNodeFile(layout, endpoints, admin?.path ?? null);
+  handOverHomes();
   note(options.forwarder === undefined ? `node ${layout.home}: ${endpoints.line}` : textOf(layout, endpoints));
   await tellParent({ kind: 'ready' });
   compactAfterStart();

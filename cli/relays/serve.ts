@@ -9,6 +9,7 @@ import { warnAboutEnvironment } from '../process/environment-warnings.ts';
 import { onHangup } from '../process/hangup.ts';
 import { createReloader } from '../process/reload.ts';
 import { watchInterrupt } from '../process/signals.ts';
+import { handOverHomes } from '../terminal/home-owner.ts';
 import { EXIT_OK, reportError } from '../terminal/terminal.ts';
 
 /**
@@ -27,6 +28,7 @@ export async function serveRelays(role: RelayRole, home: string): Promise<never>
     const starting = startRelayRole(role, { config, home: layout.home, version: version(), log, forwarder });
     onHangup(createReloader(() => loadConfig(home), config, nodeLog, starting));
     const running = await starting;
+    handOverHomes();
     const failure = await Promise.race([interrupted, running.failed]);
     await running
       .stop()

@@ -5,7 +5,9 @@ import { withTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { toJson } from '../../actors/pocket/rpc/core/json.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../runtime/errors.ts';
 import { shellWord } from '../../runtime/formats/shell.ts';
+import { forStream } from '../../runtime/logging/journal.ts';
 import { printable } from '../../runtime/logging/printable.ts';
+import { adviseOnOwner } from './home-owner.ts';
 import { selectField } from './json-text.ts';
 
 /** Exit codes shared by all commands. */
@@ -54,12 +56,13 @@ export function beginOutput(field: string | undefined): void {
 
 /** Prints the result of a command to standard output: one line, or a list of lines. */
 export function print(lines: string | readonly string[]): void {
-  process.stdout.write(terminalText(lines));
+  process.stdout.write(forStream('stdout', 'info', terminalText(lines)));
 }
 
 /** Prints progress, hints and warnings to standard error. */
 export function note(lines: string | readonly string[]): void {
-  process.stderr.write(terminalText(lines));
+  const text = terminalText(lines);
+  process.stderr.write(forStream('stderr', /^warning\b/.test(text) ? 'warn' : 'info', text));
 }
 
 /** As `note`, for something that a command may find out several times. */
@@ -115,10 +118,14 @@ const CHAIN_UNIT = /\d uPOKT\b(?!")/g;
 /** Prints an error and returns the exit code. */
 export function reportError(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_OK : EXIT_USAGE;
-  const { code, message } = toErrorRecord(fileError(error));
+  const record = toErrorRecord(fileError(error));
+  const { code, message } = record;
+  const advice = adviseOnOwner(record);
+  const text = message.replace(CHAIN_UNIT, withTokenName);
   // A bug report needs the stack. It comes first, so that the last line is always the coded error.
-  if (code === INTERNAL_ERROR && error instanceof Error && error.stack) note(stackFrames(error));
-  note(`error ${code}: ${message.replace(CHAIN_UNIT, withTokenName)}`);
+  const stack = code === INTERNAL_ERROR && error instanceof Error ? stackFrames(error) : [];
+  const line = `error ${code}: ${advice === undefined ? text : `${text.replace(/\.$/, '')}. ${advice}`}`;
+  process.stderr.write(forStream('stderr', 'error', terminalText([...stack, line])));
   return USAGE_CODES.has(code) ? EXIT_USAGE : EXIT_FAILED;
 }
 

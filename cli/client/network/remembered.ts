@@ -6,6 +6,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { parseJson } from '../../../runtime/formats/text.ts';
 import { readText } from '../../../runtime/io/files/file.ts';
 import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+import { useHome } from '../../terminal/home-owner.ts';
 
 const MAX_FILE_BYTES = 2 ** 20;
 const FORMATS = { url: /^https?:\/\//i, network_id: /^[!-~]+$/, address_prefix: ADDRESS_PREFIX, token: TOKEN_NAME };
@@ -34,6 +35,7 @@ export function readRememberedNetwork(layout: HomeLayout): RememberedNetwork | n
 
 /** The file is private, because a URL may contain a login. */
 export function rememberNetwork({ home, rememberedNetwork }: HomeLayout, network: RememberedNetwork): void {
+  useHome(home);
   mkdirSync(home, { recursive: true });
   writeFileAtomically(rememberedNetwork, `${JSON.stringify(network, null, 2)}\n`, 0o600);
 }

@@ -11,6 +11,7 @@ import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { Command } from '../../command.ts';
 import { formatFields } from '../../terminal/columns.ts';
+import { useHome } from '../../terminal/home-owner.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson, programName } from '../../terminal/terminal.ts';
 import { collectPeer, type HostAndPort } from './addresses.ts';
@@ -86,6 +87,7 @@ function init(flags: InitFlags): void {
 /** config.json is written last, so an interrupted run can be repeated. @throws HOME_EXISTS */
 function writeHome(layout: HomeLayout, texts: Readonly<Record<'genesis' | 'topology' | 'config', string>>): void {
   const { home } = layout;
+  useHome(home);
   const topology = join(home, 'topology.json');
   requireNoHome(layout, texts.genesis);
   const isTaken = existsSync(topology) && readFileSync(topology, 'utf8') !== texts.topology;

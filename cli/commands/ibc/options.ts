@@ -1,7 +1,9 @@
+import { dirname } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { ADDRESS_PREFIX, ID_FORMATS } from '../../../actors/pocket/ibc-relayer/config.ts';
 import type { Command } from '../../command.ts';
+import { useHome } from '../../terminal/home-owner.ts';
 import { parseDuration } from '../peer/duration.ts';
 
 export interface ConfigFlags {
@@ -11,7 +13,10 @@ export interface ConfigFlags {
 
 /** Adds the options of a command that works on the chains of ibc.json. */
 export function withConfig(command: Command): Command {
-  return command.option('--config <file>', "the relayer's configuration", 'ibc.json').jsonOption();
+  return command
+    .option('--config <file>', "the relayer's configuration", 'ibc.json')
+    .jsonOption()
+    .hook('preAction', () => useHome(dirname(command.opts<{ config: string }>().config)));
 }
 
 /** In nanoseconds. */

@@ -11,6 +11,7 @@ import { defaultHome, resolveNodeUrl, withHome } from '../../client/resolve-node
 import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
 import { formatFields } from '../../terminal/columns.ts';
+import { useHome } from '../../terminal/home-owner.ts';
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
 import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from './genesis.ts';
@@ -75,6 +76,7 @@ With --genesis, a validator of that file listens on the port of its entry, and a
 
 async function init(flags: InitFlags): Promise<void> {
   const layout = homeLayout(flags.home ?? defaultHome());
+  useHome(layout.home);
   const protection = parseKeyProtection(flags);
   const given = flags.peer.map(parsePeerAddress);
   const { text, genesis, hash, peers, ownAddress, output, heights, origin } = await networkOf(flags, layout);

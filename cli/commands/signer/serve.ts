@@ -14,6 +14,7 @@ import { createLog, reopenLog } from '../../../runtime/logging/logging.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { onHangup } from '../../process/hangup.ts';
 import { watchInterrupt } from '../../process/signals.ts';
+import { handOverHomes } from '../../terminal/home-owner.ts';
 import { passwordsFromFile, promptPassword } from '../../terminal/password.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { recordOwner, type SignerHome } from './home.ts';
@@ -78,6 +79,7 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
       log,
     });
     isListening = true;
+    handOverHomes();
     const { addresses } = server;
     if (options.json) printJson({ validator: toHex(address), network: networkId, addresses });
     else print(addresses);

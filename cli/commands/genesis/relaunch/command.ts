@@ -60,10 +60,7 @@ async function relaunch(file: string, { home, genesisHash, json }: Flags): Promi
 async function withStoppedHome<T>(layout: HomeLayout, work: () => Promise<T>): Promise<T> {
   const { record_file } = loadConfig(layout.home).signer;
   if (process.getuid?.() === 0 && statSync(layout.config).uid !== 0)
-    throw new CodedError(
-      'RELAUNCH_REFUSED',
-      `the node could not use root's files. Run this as the owner of ${layout.home}`,
-    );
+    throw new CodedError('RELAUNCH_REFUSED', "the node could not use root's files", { foreign_path: layout.config });
   const releases = [await lockHome(layout)];
   try {
     // Another home may be configured with the same record.

@@ -6,7 +6,7 @@ import { takeFileLock } from '../../files/file-lock.ts';
 import { withInitdb } from './binaries.ts';
 import { prepareDataPath } from './data-path.ts';
 import { ensurePrivateDirectory, prepareStateDirectory } from './location.ts';
-import { runProgram } from './program.ts';
+import { NOBODY, runProgram } from './program.ts';
 import type { ServerContext } from './server.ts';
 import { withUserName } from './unnamed-user.ts';
 import { removeDirectories } from './untrusted-files.ts';
@@ -31,7 +31,8 @@ export async function makeCluster(context: ServerContext): Promise<void> {
   const data = prepareDataPath(location, identity);
   const own = (): Promise<void> => makeAtomically(data, (partial) => initialise(context, partial));
   const { template } = context.binaries;
-  if (template === undefined) return own();
+  // Root's template belongs to `nobody`.
+  if (template === undefined || (identity !== undefined && identity.uid !== NOBODY.uid)) return own();
   try {
     const from = await templateCluster(context, template);
     await makeAtomically(data, (partial) => copy(context, from, partial));

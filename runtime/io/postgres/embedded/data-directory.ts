@@ -20,7 +20,7 @@ export function prepareDataDirectory(data: string, binaries: Binaries, identity:
     throw new CodedError(
       'EMBEDDED_VERSION',
       `${data} was created by PostgreSQL ${version}, but the programs in ${binaries.directory} are version ${binaries.version}. ` +
-        `Set database.programs to the programs of version ${version}, or delete the home's database directory to sync from peers.`,
+        `Use the release that created it, or set database.programs to the programs of version ${version}. docs/operate/database.md shows how to change the version.`,
       { data, found: version, version: binaries.version },
     );
   }
@@ -32,14 +32,15 @@ export function prepareDataDirectory(data: string, binaries: Binaries, identity:
 
 /** @throws EMBEDDED_PLACE */
 function readVersion(data: string): string {
-  let advice = 'Restore it from a backup, or delete it to sync from peers.';
+  let advice =
+    "Check the disk. Then move the home's database directory aside, and restore a backup or sync from peers.";
   try {
     const version = withHandle(join(data, 'PG_VERSION'), constants.O_NOFOLLOW, readSmallFile).trim();
     if (/^[\d.]+$/.test(version)) return version;
   } catch (error) {
-    advice = hasCode(error, 'EACCES')
-      ? 'Run the node as the user that owns the directory.'
-      : 'If it is the mount point of a volume, mount the volume on the home or its database directory instead. Otherwise delete it.';
+    advice = hasCode(error, 'ENOENT')
+      ? 'If its volume is not mounted, mount it. Mount a new volume on the home or its database directory instead. Otherwise move the directory aside.'
+      : `Check its permissions and the disk (${(error as Error).message}).`;
   }
   throw new CodedError('EMBEDDED_PLACE', `${data} has no readable PG_VERSION file. ${advice}`, { data });
 }

@@ -16,11 +16,9 @@ import {
   removeLocation,
   type ServerLocation,
 } from './location.ts';
-import type { Identity } from './program.ts';
 import { launch, type ServerContext, shutDown, stopOrphanedServer } from './server.ts';
+import { prepareServerUser } from './server-user.ts';
 
-/** `nobody`, because PostgreSQL refuses to run as root. A numeric ID works without changing any system file. */
-const UNPRIVILEGED: Identity = { uid: 65_534, gid: 65_534 };
 /** When running as root, this holds the data of homes that the unprivileged user cannot enter. */
 const STATE_DIRECTORY = '/var/lib/potoroo';
 /** A crashed server is restarted almost immediately. The delay doubles with each recent crash. */
@@ -59,16 +57,19 @@ export async function startEmbedded(options: {
   signal?: AbortSignal;
 }): Promise<EmbeddedDatabase> {
   const { log, programs = '', stateDirectory = STATE_DIRECTORY, settings = {} } = options;
-  const identity = process.getuid?.() === 0 ? UNPRIVILEGED : undefined;
   mkdirSync(join(options.home, 'database'), { recursive: true });
   mkdirSync(join(options.home, 'logs'), { recursive: true });
   const home = realpathSync(options.home);
   const release = claim(home);
   try {
+    const identity = prepareServerUser(home);
     const binaries =
       programs === '' ? findBinaries(identity, stateDirectory, log) : findConfiguredBinaries(programs, identity);
     const location = prepareLocation(home, identity, stateDirectory, log);
-    recordLocation(location, { url: urlOf(location), binaries: binaries.directory });
+    recordLocation(
+      { ...location, started_by_root: identity !== undefined },
+      { url: urlOf(location), binaries: binaries.directory },
+    );
     // Only now, because a home that was moved to another disk has just been linked to its data again.
     if (identity !== undefined) await removeOrphans(stateDirectory, log);
     const logFile = join(home, 'logs', 'postgres.log');

@@ -28,10 +28,12 @@ export interface ServerLocation {
   readonly home: string;
   readonly data: string;
   readonly socket: string;
+  /** Whether root ran the process that last started the server. Absent before release 1.0. */
+  readonly started_by_root?: boolean;
 }
 
 /** Flags for `withHandle` that accept a directory but not a symbolic link to one. */
-const REAL_DIRECTORY = constants.O_DIRECTORY | constants.O_NOFOLLOW;
+export const REAL_DIRECTORY = constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
 /**
  * Chooses the data and socket directories, or reads the earlier choice, and creates them.
@@ -64,7 +66,7 @@ export function recordLocation(location: ServerLocation, connection: { url: stri
   if (!isInside(location)) writeFileAtomically(join(dirname(location.data), 'place.json'), record);
 }
 
-function isInside(location: ServerLocation): boolean {
+export function isInside(location: ServerLocation): boolean {
   return location.data.startsWith(`${location.home}/`);
 }
 
@@ -79,7 +81,7 @@ export function findOwnLocation(home: string): ServerLocation | undefined {
   return location?.home === realpathSync(home) ? location : undefined;
 }
 
-function recordOf(home: string): string {
+export function recordOf(home: string): string {
   return join(home, 'database', 'place.json');
 }
 
@@ -103,16 +105,22 @@ function lostLocation(home: string, stateDirectory: string, log: Logger): Server
   const record = recordOf(home);
   const directory = directoriesIn(stateDirectory).find((one) => isAnchored(home, one));
   const location = directory === undefined ? inside(home) : outside(home, directory);
-  if (!existsSync(location.data)) {
-    throw new CodedError(
-      'EMBEDDED_PLACE',
-      `${record} is damaged, so the location of the database is unknown. ` +
-        'Restore the file, or delete it to start with an empty database and sync from peers.',
-      { record },
-    );
-  }
+  if (!existsSync(location.data)) throw new CodedError('EMBEDDED_PLACE', describeLostRecord(record), { record });
   log.warn({ record, data: location.data }, 'place.json was damaged: rewriting it');
   return location;
+}
+
+/** A record that cannot be read may be intact, and is the only link to data outside the home. */
+function describeLostRecord(record: string): string {
+  try {
+    withHandle(record, constants.O_RDONLY, readSmallFile);
+  } catch (error) {
+    return `Cannot read the location of the database (${(error as Error).message}). Check the file's permissions and the disk.`;
+  }
+  return (
+    `${record} is damaged or from a newer release, so the location of the database is unknown. ` +
+    'Restore the file or run that release. To start with an empty database instead, move the file aside.'
+  );
 }
 
 /**
@@ -163,7 +171,7 @@ function recordedLocation(location: ServerLocation, home: string): ServerLocatio
     throw new CodedError(
       'EMBEDDED_PLACE',
       `${home} is a copy of another home (${location.home} at its last start) and points to the same ` +
-        `database. Delete ${home}/database to give the copy a database of its own.`,
+        `database. Use the original home, or move ${home}/database aside to give the copy an empty database.`,
       { home, original: location.home },
     );
   }
@@ -201,7 +209,7 @@ export function prepareStateDirectory(stateDirectory: string): void {
 }
 
 /** True if the user can traverse every directory down to this one. ACLs are ignored, which errs towards false. */
-function canEnter(directory: string, identity: Identity): boolean {
+export function canEnter(directory: string, identity: Identity): boolean {
   for (let path = directory; ; path = dirname(path)) {
     const { mode, uid, gid } = statSync(path);
     const bit = uid === identity.uid ? 0o100 : gid === identity.gid ? 0o010 : 0o001;
@@ -233,12 +241,14 @@ export function ensurePrivateDirectory(directory: string, identity: Identity | u
     );
   }
   const found = lstatSync(directory);
-  if (!found.isDirectory() || found.uid !== owner) {
-    throw new CodedError(
-      'EMBEDDED_PLACE',
-      `${directory} is not a directory owned by user ${owner}. Remove it, or run the node as its owner.`,
-      { directory, owner, found: found.uid },
-    );
+  const data = { directory, owner, found: found.uid };
+  if (!found.isDirectory()) {
+    const fix = 'To use another disk, mount it on the home or its database directory. Otherwise move this entry aside.';
+    throw new CodedError('EMBEDDED_PLACE', `${directory} is a link or a file, not a directory. ${fix}`, data);
+  }
+  if (found.uid !== owner) {
+    const problem = `${directory} belongs to user ${found.uid}, but this command runs PostgreSQL as user ${owner}.`;
+    throw new CodedError('EMBEDDED_PLACE', problem, { ...data, foreign_path: directory });
   }
   withHandle(directory, REAL_DIRECTORY, (handle) => fchmodSync(handle, 0o700));
   if ((lstatSync(directory).mode & constants.S_IRWXO) !== 0) {
@@ -249,7 +259,7 @@ export function ensurePrivateDirectory(directory: string, identity: Identity | u
 }
 
 /** The record, or undefined if there is none that can be read. */
-function readLocation(path: string): ServerLocation | undefined {
+export function readLocation(path: string): ServerLocation | undefined {
   try {
     const location = JSON.parse(withHandle(path, constants.O_RDONLY, readSmallFile)) as ServerLocation;
     const complete = [location.home, location.data, location.socket].every((value) => typeof value === 'string');

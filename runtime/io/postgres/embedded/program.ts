@@ -10,6 +10,9 @@ export interface Identity {
   readonly gid: number;
 }
 
+/** The user that root runs PostgreSQL as. A numeric ID works without changing any system file. */
+export const NOBODY: Identity = { uid: 65_534, gid: 65_534 };
+
 /** The context in which PostgreSQL programs run. */
 export interface ProgramContext {
   readonly identity: Identity | undefined;
