@@ -45,10 +45,21 @@ test("every unit has the sandbox of the node's unit", () => {
   for (const name of listDirectory(UNITS)) assert.equal(sandboxOf(name), sandboxOf('potoroo.service') ?? '', name);
 });
 
+test('each unit has its own user, home and tag in the journal', () => {
+  const names = listDirectory(UNITS);
+  const valuesOf = (key: string) => names.map((name) => new RegExp(`^${key}=(.+)$`, 'm').exec(readUnit(name))![1]);
+  assert.deepEqual(
+    valuesOf('SyslogIdentifier').map((tag) => `${tag}.service`),
+    names,
+  );
+  for (const key of ['User', 'StateDirectory']) assert.equal(new Set(valuesOf(key)).size, names.length, key);
+  assert.deepEqual(new Set(valuesOf('StateDirectoryMode')), new Set(['0700']));
+});
+
 test('systemd accepts the units', (context) => {
   const files = listDirectory(UNITS).map((name) => join(UNITS, name));
   const { error, status, stderr } = spawnSync('systemd-analyze', ['verify', ...files], { encoding: 'utf8' });
-  if (error !== undefined) return context.skip('systemd-analyze is not installed: it is in the Debian package systemd');
+  if (error !== undefined) return context.skip('needs systemd-analyze, from the package systemd');
   // An unknown setting is only a warning.
   assert.deepEqual([status, stderr.split('\n').filter((line) => line.includes('potoroo'))], [0, []]);
 });

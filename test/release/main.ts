@@ -1,4 +1,5 @@
 /** The scenario `release`. See README.md. */
+
 import { parseArgs } from 'node:util';
 import { chooseParts, runScenario, type ScenarioContext } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
@@ -13,6 +14,7 @@ import { type Network, startNetwork, stopNetwork } from './network.ts';
 import { checkPackage } from './package.ts';
 import { checkPrograms } from './programs.ts';
 import { installProject, type Project } from './project.ts';
+import { checkSystemd } from './systemd/guides.ts';
 
 type Parts<Subject> = Readonly<Record<string, (subject: Subject, context: ScenarioContext) => Promise<void>>>;
 
@@ -30,6 +32,7 @@ const PROJECT_PARTS: Parts<Project> = {
 const NETWORK_PARTS: Parts<Network> = { programs: checkPrograms, browser: checkBrowserPages };
 const STANDALONE_PARTS: Parts<ScenarioContext> = {
   archive: checkArchive,
+  systemd: checkSystemd,
   images: checkImages,
   dockerfile: checkDockerfile,
   git: checkGit,
@@ -37,6 +40,7 @@ const STANDALONE_PARTS: Parts<ScenarioContext> = {
 const ALL = [
   ...Object.keys({ ...PROJECT_PARTS, ...NETWORK_PARTS }),
   'archive',
+  'systemd',
   ...(hasImages ? ['images', 'dockerfile'] : []),
   ...(values.git ? ['git'] : []),
 ];
