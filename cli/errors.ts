@@ -24,7 +24,7 @@ export const CLI_ERRORS = {
   LOCALNET_GENESIS: 'The file of genesis entries for the local network is invalid. The message shows the fix.',
   LOCALNET_MISSING: 'The directory contains no local network.',
   LOCALNET_NOT_RUNNING: 'The local network in this directory is not running.',
-  LOCALNET_UNREADABLE: 'A file of the local network is damaged.',
+  LOCALNET_UNREADABLE: 'A file of the local network is damaged, or cannot be read.',
   ORDER_MALFORMED: 'The control socket received a message that this version does not understand.',
   ORDER_TIMEOUT: 'The process did not respond to the command in time. It may still execute it.',
   ORDER_UNANSWERED:

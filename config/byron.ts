@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { ForgeStart } from '../actors/byron/forge/config.ts';
 import type { LegacyConfig } from '../actors/byron/legacy/config.ts';
@@ -128,7 +128,8 @@ export function loadByronConfig(layout: HomeLayout, flags: ByronOverrides = {}):
 
 /** @throws HOME_MISSING */
 function findConfigFile({ home, config }: HomeLayout): string {
-  const found = [config, join(home, 'config.yaml')].find((name) => existsSync(name));
+  // This throws for a home that cannot be read, so that it is not reported as missing.
+  const found = [config, join(home, 'config.yaml')].find((name) => statSync(name, { throwIfNoEntry: false }));
   if (found !== undefined) return found;
   const message = `${home} has no config.json: create a home with \`potoroo byron init\`, or name a file with --config`;
   throw new CodedError('HOME_MISSING', message, { home });

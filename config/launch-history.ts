@@ -55,7 +55,7 @@ export function readHistory({ launchHistory: name }: HomeLayout): LaunchHistory 
   if (data !== undefined) return data;
   throw new CodedError(
     'FILE_UNUSABLE',
-    `${name} is damaged. Restore it, or delete it if the home has had only one launch`,
+    `${name} is damaged, or from a newer release. Restore it, or run that release. If the home has had only one launch, you can move the file aside`,
   );
 }
 

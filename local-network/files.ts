@@ -147,11 +147,12 @@ export function readStatus(layout: LocalnetLayout): LocalnetStatus {
         : 'contains no local network. Create one with `potoroo localnet --dir`.';
       throw new CodedError('LOCALNET_MISSING', `${directory} ${problem}`, { directory });
     }
-    throw new CodedError(
-      'LOCALNET_UNREADABLE',
-      `${layout.status} is corrupt (${toErrorRecord(error).message}). Delete ${layout.directory} to create a new network.`,
-      { file: layout.status },
-    );
+    const reason = toErrorRecord(error).message;
+    const message =
+      error instanceof SyntaxError || error instanceof z.ZodError
+        ? `${layout.status} is corrupt, or from a newer release (${reason}). Run that release, or create a new network with another --dir.`
+        : `Cannot read ${layout.status} (${reason}). Check the path, its permissions and the disk.`;
+    throw new CodedError('LOCALNET_UNREADABLE', message, { file: layout.status });
   }
 }
 

@@ -38,7 +38,8 @@ export function keysDirectory({ keysDir, home, node, dir }: TargetFlags): string
   if (keysDir !== undefined) {
     // A home has keys in keys/, and in the directories of roles below it.
     const around = ['..', '../..'].map((up) => homeLayout(join(keysDir, up))).find(({ config }) => existsSync(config));
-    if (around !== undefined) useHome(around.home);
+    // Root must not give away a key that it creates elsewhere. Other users only get advice.
+    if (around !== undefined || process.getuid?.() !== 0) useHome(around?.home ?? keysDir);
     return keysDir;
   }
   if (dir !== undefined || isNumber(node)) return localnetLayout(dir ?? DEFAULT_LOCALNET).accounts;

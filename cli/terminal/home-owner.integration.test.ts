@@ -102,6 +102,9 @@ describe('the home of a service', { skip: !canRun && 'needs root and sudo' }, ()
     ]) {
       assert.notEqual(await paste(await asUser(STRANGER, ...args)), '');
     }
+    const keys = await potoroo(['keys', 'list', '--keys-dir', join(home, 'keys')], { uid: STRANGER, gid: STRANGER });
+    assert.match(await paste(keys), /validator/);
+    assert.match((await asUser(STRANGER, 'byron', 'start')).stderr, /: sudo -u daemon .* byron start/);
   });
 
   it('tells its owner how to take over what root left with an earlier release', async () => {

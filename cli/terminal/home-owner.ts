@@ -45,7 +45,7 @@ export function adviseOnOwner({ message, data }: ErrorRecord): string | undefine
   const home = [...homes].find((one) => 'foreign_path' in data || `${path}${sep}`.startsWith(`${one}${sep}`));
   if (home === undefined) return undefined;
   const { uid } = findNearest(home);
-  if (uid !== self) return `Run the command as the owner of ${home}: ${commandAs(uid)}`;
+  if (uid !== self) return `Run the command as the owner of ${home}: ${commandAs(uid, home)}`;
   const wanted = typeof data.owner === 'number' ? data.owner : self;
   const blocker = findNearest(path);
   if (blocker.uid === wanted) return undefined;
@@ -62,8 +62,8 @@ function findNearest(path: string): Pick<Stats, 'uid'> & { path: string } {
 }
 
 /** This command line for another user. sudo replaces `PATH`, and drops the variables that it is not told to keep. */
-function commandAs(uid: number): string {
-  const { POTOROO_HOME: home, ...others } = process.env;
+function commandAs(uid: number, home: string): string {
+  const { POTOROO_HOME: named, ...others } = process.env;
   const kept = Object.keys(others).filter((name) => /^POTOROO_\w+$/.test(name));
   // The launcher finds the system's Node.js, and that of the release archive.
   const isFound = process.execPath === '/usr/bin/node' || basename(dirname(process.execPath)) === 'libexec';
@@ -74,7 +74,7 @@ function commandAs(uid: number): string {
   const words = [
     ...['sudo', '-u', findAccount(uid)?.name ?? `#${uid}`],
     ...(kept.length > 0 ? [`--preserve-env=${kept.join(',')}`] : []),
-    ...(home || isImplied ? ['env', `POTOROO_HOME=${resolve(home || [...homes][0]!)}`] : []),
+    ...(named || isImplied ? ['env', `POTOROO_HOME=${resolve(named || home)}`] : []),
     ...(isFound ? [] : [process.execPath]),
     process.argv[1]!,
     ...args,

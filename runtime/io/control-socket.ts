@@ -105,9 +105,13 @@ function shortDirectory(wanted: string): string {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const found = lstatSync(directory);
   if (found.isDirectory() && found.uid === process.getuid?.() && (found.mode & 0o077) === 0) return directory;
-  throw new CodedError('FILE_UNUSABLE', `${directory} is not a private directory of this user. Remove it`, {
-    directory,
-  });
+  throw new CodedError(
+    'FILE_UNUSABLE',
+    `${directory} is not a private directory of this user. It only holds a socket: remove it, unless another user runs this home`,
+    {
+      directory,
+    },
+  );
 }
 
 /** @throws CodedError with the given code */

@@ -36,7 +36,7 @@ export function readCursor(path: string): Cursor | null {
   } catch (error) {
     if (hasCode(error, 'ENOENT')) return null;
     if (!(error instanceof SyntaxError || error instanceof z.ZodError || hasCode(error, code))) throw error;
-    const message = `${path} is not a cursor of this release. Restore it, or set \`from\` to the first height that you need and then delete it.`;
+    const message = `${path} is not a cursor of this release. Restore it, or run the release that wrote it. Otherwise set \`from\` to the first height that you need, and move the file aside.`;
     throw new CodedError('EXTENSION_CURSOR_CORRUPT', message, { file: path });
   }
 }

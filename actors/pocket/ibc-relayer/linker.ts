@@ -91,7 +91,10 @@ export async function completeLink(start: Link, chains: ChainSource, options: Li
       if (step === 'done') break;
       if (step === 'stuck' || steps === MAX_STEPS) {
         const problem = `The ${layer} cannot be opened from the states ${states.join(' and ')}`;
-        throw new CodedError('IBC_LINK_INVALID', `${problem}. Remove the link from ibc.json, and link again.`);
+        throw new CodedError(
+          'IBC_LINK_INVALID',
+          `${problem}. Check that both nodes are in sync. If they are, keep a copy of ibc.json, take the link out of it, and link again.`,
+        );
       }
       const { side, name } = step;
       options.report(`${layer} handshake: ${name} on ${hosts[side].name}`);
@@ -175,7 +178,7 @@ async function readState(chain: Chain, layer: Layer, end: LinkEnd): Promise<numb
   if (value !== null) return stateOfEnd(layer, value);
   throw new CodedError(
     'IBC_LINK_INVALID',
-    `${chain.name} has no ${id}. Check its URL, or remove the link from ibc.json.`,
+    `${chain.name} has no ${id}. Check its URL, and that its node is in sync. Only if the chain was reset, take the link out of ibc.json.`,
   );
 }
 

@@ -8,7 +8,7 @@ export const P2P_ERRORS = {
   PEER_BANNED: 'The peer is banned. Lift the ban with `potoroo peer unban` first.',
   PEER_RULES_FULL: 'The node has reached its limit of 1,000 added peers or bans. Remove some first.',
   PEER_RULES_INVALID:
-    'The file of added peers and bans (p2p.rules_file) cannot be read. The node runs without it, and refuses changes. Repair or delete it.',
+    'The file of added peers and bans (p2p.rules_file) cannot be read. The node runs without it, and refuses changes. The message gives the cause and the fix.',
   PEER_RULES_UNWRITABLE:
     'The file of added peers and bans (p2p.rules_file) cannot be written. The change was not applied.',
   LIST_MALFORMED:
@@ -17,7 +17,7 @@ export const P2P_ERRORS = {
   HELLO_WRONG_VERSION: 'The peer uses another p2p protocol version. Upgrade the older node.',
   HELLO_WRONG_NETWORK: 'The peer belongs to another network.',
   PEER_ID_SHARED:
-    'Two nodes have the same node key, as after a home was copied. They keep displacing each other at their peers, which warn both after six such connections in a minute. Stop one, delete its keys/node.key (p2p.key_file), and start it again.',
+    'Two nodes have the same node key, as after a home was copied. They keep displacing each other at their peers, which warn both after six such connections in a minute. Stop the copy, move its keys/node.key (p2p.key_file) aside, and start it again.',
   HELLO_ADDRESS_FULL: 'The node has reached its limit of peers with the same validator key.',
   HELLO_OBSERVERS_FULL: 'The node has reached its limit of non-validator peers (p2p.max_observers).',
 } as const;

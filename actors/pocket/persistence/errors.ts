@@ -25,7 +25,7 @@ export const PERSISTENCE_ERRORS = {
   CHAIN_MISSING: 'The database holds no chain. The node was never started, or its database was deleted.',
   ROLLBACK_BEYOND_GENESIS: 'The chain has fewer blocks than the rollback would remove.',
   ROLLBACK_BEFORE_STATE:
-    'The node was pruned or started from a snapshot, and has no earlier state. Remove fewer blocks, or delete the database and sync again.',
+    'The node was pruned or started from a snapshot, and has no earlier state. Remove fewer blocks. To go back further, move the database aside and restore an earlier backup.',
   HEIGHT_PRUNED:
     'This node has pruned the height, or started from a later snapshot. Request a later one, or use an archive node.',
   PRUNE_BUSY: 'Another process is pruning this database. Try again when it has finished.',

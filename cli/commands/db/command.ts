@@ -89,7 +89,7 @@ function adviceFor({ height, stateFrom, soundTo, faults }: ChainReport, home: st
   if (soundTo === null) {
     return [
       disk,
-      `No height from ${stateFrom} on is intact. Delete the database and sync again (see docs/operate/troubleshooting.md).`,
+      `No height from ${stateFrom} on is intact. Move the database aside, and restore a backup or sync again (see docs/operate/troubleshooting.md).`,
     ];
   }
   // Any rollback removes rows above the last block.

@@ -67,7 +67,7 @@ function writeFiles(file: string, { text, state }: GenesisFiles): object {
   for (const [path, bytes] of contents) {
     if (existsSync(path) && !readFileSync(path).equals(bytes))
       throw usageError(
-        `${path} already exists, and differs. If no network uses it, delete it. For a second launch, change chain_id and pass another --out`,
+        `${path} already exists, and differs. If no network uses it, move it aside. For a second launch, change chain_id and pass another --out`,
       );
   }
   for (const [path, bytes] of contents) writeFileAtomically(path, bytes, 0o644);

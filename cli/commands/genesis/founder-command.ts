@@ -65,7 +65,7 @@ export function founderCommand(): Command {
 }
 
 async function writeEntry(file: string, flags: Flags): Promise<void> {
-  if (existsSync(file)) throw usageError(`${file} already exists. Edit it, or delete it first`);
+  if (existsSync(file)) throw usageError(`${file} already exists. Edit it, or move it aside first`);
   const layout = homeLayout(flags.home ?? defaultHome());
   const target = { ...flags, home: layout.home };
   const protection = parseKeyProtection(flags);

@@ -43,7 +43,9 @@ export function needsNewIdentity({ home }: HomeLayout, { signer }: NodeConfig, u
   const hasSigned = record !== null && record.stored.state.height > 0n;
   const isForeign = owner === null ? user.expectsClone || isCopy : owner.pod !== user.pod;
   if (owner?.validator || (isForeign && hasSigned)) {
-    throw refuse("Delete this pod's claim, and start from a full node's volume or an empty one");
+    throw refuse(
+      "If this is that validator's only volume, run it as a validator again. If it is a clone, delete this pod's claim, and start from a full node's volume or an empty one",
+    );
   }
   return isForeign || (isCopy && !hasSigned);
 }

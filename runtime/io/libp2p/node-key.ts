@@ -24,13 +24,13 @@ const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
  */
 export async function loadNodeKey(file: string, random: Random, key: string): Promise<PrivateKey> {
   try {
-    return keyOf(file, await readSeed(file));
+    return keyOf(file, key, await readSeed(file));
   } catch (error) {
     if (!hasCode(error, 'ENOENT')) throw unreadable(file, key, error);
   }
   try {
     await createSeed(file, random);
-    return keyOf(file, await readSeed(file));
+    return keyOf(file, key, await readSeed(file));
   } catch (error) {
     throw unreadable(file, key, error);
   }
@@ -48,12 +48,16 @@ async function readSeed(file: string): Promise<string> {
   }
 }
 
-function keyOf(file: string, text: string): PrivateKey {
+function keyOf(file: string, key: string, text: string): PrivateKey {
   const hex = SEED.exec(text.trim())?.[1];
   if (hex === undefined) {
-    throw new CodedError(INVALID, `${file} is not a node key: restore it, or delete it to get a new peer id`, {
-      file,
-    });
+    throw new CodedError(
+      INVALID,
+      `${file} is not a node key: check ${key}, restore the file, or move it aside to get a new peer id`,
+      {
+        file,
+      },
+    );
   }
   const seed = Buffer.from(hex, 'hex');
   // libp2p takes 150 ms to derive the public key itself.

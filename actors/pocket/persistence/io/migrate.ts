@@ -87,8 +87,8 @@ export async function createSchemaLike(
   if ((await openSchema(tx, options)).length > 0) {
     throw new CodedError(
       'DATABASE_NOT_EMPTY',
-      `Schema ${schema} already holds a chain. Move the home's database directory away, or with database.url, ` +
-        'drop the schema or set another database.schema. Never delete the signer directory.',
+      `Schema ${schema} already holds a chain. Check --home. To replace that chain, move the home's database directory aside, or with database.url, ` +
+        'set another database.schema. Never delete the signer directory.',
       { schema },
     );
   }

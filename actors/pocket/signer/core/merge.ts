@@ -37,7 +37,7 @@ function isNew({ signed, height, round }: SafetyState, { type, step, digest }: S
   if (equalBytes(twin.digest, digest)) return false;
   throw new CodedError(
     'SIGNER_RECORDS_CONTRADICT',
-    `The two records contain different messages for height ${height}, round ${round}, step ${step}: two signers used this key at the same time. Retire the key. If you know that only one signer's messages reached the network, keep its record and discard the other.`,
+    `The two records contain different messages for height ${height}, round ${round}, step ${step}: two signers used this key at the same time. Retire the key. If you know that only one signer's messages reached the network, use its record and move the other aside.`,
     { height, round, step, type },
   );
 }

@@ -39,7 +39,7 @@ function readVersion(data: string): string {
     if (/^[\d.]+$/.test(version)) return version;
   } catch (error) {
     advice = hasCode(error, 'ENOENT')
-      ? 'If its volume is not mounted, mount it. Mount a new volume on the home or its database directory instead. Otherwise move the directory aside.'
+      ? 'If its volume is not mounted, mount it. If it is the mount point of a new volume, mount that on the home or its database directory instead. Otherwise move the directory aside.'
       : `Check its permissions and the disk (${(error as Error).message}).`;
   }
   throw new CodedError('EMBEDDED_PLACE', `${data} has no readable PG_VERSION file. ${advice}`, { data });

@@ -91,7 +91,10 @@ export class RuleBook {
     } catch (error) {
       if (hasCode(error, 'ENOENT')) return NO_RULES;
       reason = toErrorRecord(error).message;
+      if (!hasCode(error, INVALID)) {
+        throw new CodedError(INVALID, `${reason}. Check the file's permissions and the disk`, { file: this.#path });
+      }
     }
-    throw new CodedError(INVALID, `${reason}. Repair or delete the file`, { file: this.#path });
+    throw new CodedError(INVALID, `${reason}. Repair the file, or move it aside`, { file: this.#path });
   }
 }

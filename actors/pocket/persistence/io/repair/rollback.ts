@@ -89,7 +89,7 @@ function requireState(height: bigint, { latest, stateFrom }: { latest: bigint; s
   throw new CodedError(
     'ROLLBACK_BEFORE_STATE',
     `This node has no state before height ${stateFrom} (it was pruned or started from a snapshot), and the last block is ${latest}: remove at most ` +
-      `${latest - stateFrom}, or delete the database of this node and let it sync.`,
+      `${latest - stateFrom}. To go back further, move the database aside and restore an earlier backup.`,
     { latest, state_from: stateFrom },
   );
 }

@@ -20,9 +20,9 @@ const SECTIONS = {
 } as const;
 
 const KEY_FIXES: Readonly<Record<string, string>> = {
-  unstaked: 'run `potoroo servicer stake`, or remove the key from keys/servicer',
+  unstaked: 'run `potoroo servicer stake`, or move the key out of keys/servicer',
   paused: 'run `potoroo servicer unpause`',
-  unstaking: 'wait until the stake is returned, then stake again or remove the key',
+  unstaking: 'wait until the stake is returned, then stake again or move the key out of keys/servicer',
   foreign_output:
     'add its output address to output_addresses if it is yours; otherwise unstake the key, and stake a new one',
 };
