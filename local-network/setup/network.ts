@@ -222,7 +222,7 @@ function requireSameRehearsal(
   { rehearsal }: NetworkOptions,
 ): void {
   if (rehearsal === undefined || rehearsal.hash === status.rehearsal?.genesis_sha256) return;
-  const message = `The network in ${directory} was not created from this version of the network file. Delete it, or use another --dir.`;
+  const message = `The network in ${directory} was not created from this version of the network file. Use another --dir, or move it aside.`;
   throw new CodedError('LOCALNET_MISMATCH', message, { option: '--rehearse' });
 }
 

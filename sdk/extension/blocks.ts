@@ -62,7 +62,7 @@ async function requireSameChain(client: Client, { cursor, file }: Resumption, si
   const changed = (problem: string): CodedError =>
     new CodedError(
       'EXTENSION_CHAIN_CHANGED',
-      `${file} is at block ${height}, but ${problem}. If the chain was reset or rolled back, set \`from\` and then delete the file.`,
+      `${file} is at block ${height}, but ${problem}. If the chain was reset or rolled back, set \`from\` and then move the file aside.`,
       { file, height },
     );
   const health = await client.health({ signal });
@@ -79,7 +79,7 @@ async function requireSameChain(client: Client, { cursor, file }: Resumption, si
 function blocksMissing(height: number, file: string, cause: unknown): CodedError {
   return new CodedError(
     'EXTENSION_BLOCKS_MISSING',
-    `The node lacks block ${height}, which the extension has not handled. Run it on an archive node, or skip the gap: set \`from\`, and then delete ${file}. The node said: ${toErrorRecord(cause).message}`,
+    `The node lacks block ${height}, which the extension has not handled. Run it on an archive node, or skip the gap: set \`from\`, and then move ${file} aside. The node said: ${toErrorRecord(cause).message}`,
     { file, height },
   );
 }

@@ -93,7 +93,7 @@ export type Actor = Message<"core.Actor"> & {
   missedBlocks: bigint;
 
   /**
-   * Greatest height of an offence that it was punished for.
+   * Greatest height of an offence that it was punished for. From protocol version 4, the height of the slash.
    *
    * @generated from field: uint64 punished_height = 11;
    */
@@ -229,7 +229,7 @@ export type SessionStart = Message<"core.SessionStart"> & {
   blocks: bigint;
 
   /**
-   * Hash of the block before it.
+   * Beacon of the block before it. In protocol version 1, that block's hash.
    *
    * @generated from field: bytes seed = 4;
    */
@@ -243,7 +243,7 @@ export type SessionStart = Message<"core.SessionStart"> & {
   params: Param[];
 
   /**
-   * Hash of the block before its proof window; empty until then.
+   * The same for the block before its proof window; empty until then.
    *
    * @generated from field: bytes proof_seed = 6;
    */
