@@ -1,4 +1,4 @@
-import { decimalsOfUnit, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { decimalsOfUnit, formatTokens, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { isAmbiguous, readNumeral } from '../../actors/pocket/api/text/numerals.ts';
 import { MAX_AMOUNT } from '../../actors/pocket/chain/encoding/amounts.ts';
 import { CodedError } from '../../runtime/errors.ts';
@@ -8,7 +8,7 @@ export type Unit = 'upokt' | 'pokt';
 export type DecimalMark = 'point' | 'comma';
 
 const DECIMALS = { upokt: 0, pokt: 6 } as const;
-const MARKS = { point: '.', comma: ',' } as const;
+export const MARKS = { point: '.', comma: ',' } as const;
 
 /** A spreadsheet writes a long number like this, and drops its last digits. */
 export const SCIENTIFIC = /^\d(?:[.,]\d+)?E[+-]\d+$/i;
@@ -57,8 +57,9 @@ export function parseCellAmount(cell: string, columnUnit: Unit, mark?: DecimalMa
   return amount;
 }
 
-/** An amount in both units, so that a mistake about the unit is seen. */
-export function formatBothUnits(upokt: bigint): string {
+/** An amount in a note about a list. A terminal gets the usual format, and a script the released one with both units. */
+export function formatTotal(upokt: bigint, isTerminal: boolean = process.stderr.isTTY): string {
+  if (isTerminal) return formatTokens(upokt);
   const digits = String(upokt).padStart(DECIMALS.pokt + 1, '0');
   return withTokenName(`${upokt} uPOKT (${digits.slice(0, -DECIMALS.pokt)}.${digits.slice(-DECIMALS.pokt)} POKT)`);
 }

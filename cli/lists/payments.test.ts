@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
-import { parseCellAmount } from './amount.ts';
+import { formatTotal, parseCellAmount } from './amount.ts';
 import { parsePayments } from './payments.ts';
 import { decodeTable } from './table.ts';
 
@@ -44,6 +44,7 @@ test('a list is the same however a spreadsheet has saved it', () => {
     );
   }
   assert.equal(read(`to,amount,memo\n${A},1500000,1.5 POKT\n${B},2000000,2 POKT`).length, 2);
+  assert.equal(read(`to,amount,memo\n${A},"1",500\n${B},1,"500"`)[0]!.amount, 1n);
   assert.equal(read(Buffer.from(`name,to,amount\ncafé,${A},5`, 'latin1'))[0]!.amount, 5n);
 });
 
@@ -79,6 +80,11 @@ test('a bad row is refused with its line', () => {
     ['PK\x03\x04', /workbook/],
   ];
   for (const [file, message] of files) assert.throws(() => read(file), { code: 'PAYMENTS_INVALID', message });
+});
+
+test('a total is readable on a terminal, and keeps its released form for scripts', () => {
+  assert.equal(formatTotal(4_246_750_000n, true), '4,246.75 POKT');
+  assert.equal(formatTotal(4_246_750_000n, false), '4246750000 uPOKT (4246.750000 POKT)');
 });
 
 test('an amount is neither guessed nor rounded', () => {

@@ -6,15 +6,7 @@ import { NATIVE_DENOM } from '../../actors/pocket/chain/ibc/paths.ts';
 import { checkPayee } from '../../actors/pocket/chain/transactions/payees.ts';
 import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import {
-  type DecimalMark,
-  parseCellAmount,
-  parseUnit,
-  SCIENTIFIC,
-  type Unit,
-  unitOfCell,
-  withoutUnit,
-} from './amount.ts';
+import { parseCellAmount, parseUnit, SCIENTIFIC, type Unit, unitOfCell } from './amount.ts';
 import {
   CONTAINS_ADDRESS,
   findColumn,
@@ -24,6 +16,7 @@ import {
   RESEMBLES_ADDRESS,
   unitOfTitle,
 } from './header.ts';
+import { findSplitAmount, type SplitRules } from './split-amount.ts';
 import { invalidPayments, type Row, type Table, toHalfWidth } from './table.ts';
 
 /** The journal, which is rewritten for each round, then stays within a few megabytes. */
@@ -46,16 +39,11 @@ export interface ListedPayment extends Payment {
   readonly recipient: Recipient;
 }
 
-/** One amount that a comma has split into two cells. A memo that repeats the amount in POKT is not. */
-const SPLIT_NUMBER = /^\d{1,3},\d{3}(?:\.\d+)?$/;
-const SPLIT_BEFORE_UNIT = /^(?!(\d+)000000,\1(?!\d))(?:[\d.]+,\d+|\d{1,3},\d{3}\.\d+)$/;
-
-export interface Notation {
+export interface Notation extends SplitRules {
   /** Of Bech32 addresses. */
   readonly prefix: string;
   /** The addresses of keys, by their names. */
   readonly names: Pick<ReadonlyMap<string, string>, 'get'>;
-  readonly decimalMark?: DecimalMark | undefined;
 }
 
 /** Reads a list of payments. No row is skipped: it is a payment, empty, or an error. @throws PAYMENTS_INVALID */
@@ -102,7 +90,13 @@ function rowParser({ header, separator }: Table, notation: Notation): (row: Row)
   const amountColumn = findColumn(header, 'amount');
   const columns = [amountColumn, ...(['address', 'memo', 'unit'] as const).map((name) => findColumn(header, name))];
   const unit = unitOfTitle(header.cells[amountColumn]!) ?? 'upokt';
-  return ({ line, cells }) => {
+  // A part of the amount in the column of the addresses would not pass for an address.
+  const maySplit = separator === ',' && findColumn(header, 'address') !== amountColumn + 1;
+  const splitFix = notation.isStrict
+    ? 'Put the amount in double quotes, or make the amounts the last column'
+    : 'Remove its comma, or pass --decimal-mark for two cells';
+  return (row) => {
+    const { line, cells } = row;
     const [written = '', address = '', memo = '', ownUnit = ''] = columns.map((column) => cells[column]);
     const amount = toHalfWidth(written);
     const recipient = parseRecipient(address, notation);
@@ -112,19 +106,14 @@ function rowParser({ header, separator }: Table, notation: Notation): (row: Row)
       throw invalidPayments('a cell has no column title. Put a value that contains the separator in double quotes');
     if (cells.some((cell) => cell.includes('\n') && CONTAINS_ADDRESS.test(cell)))
       throw invalidPayments('a quoted cell seems to contain other rows. Check its double quotes');
-    const withNext = toHalfWidth(`${amount},${cells[amountColumn + 1]}`);
-    if (separator === ',' && decimalMark === undefined && isSplitAmount(withNext))
-      throw invalidPayments(`${withNext} may be one amount. Remove its comma, or pass --decimal-mark for two cells`);
+    const split = maySplit ? findSplitAmount(row, amountColumn, notation) : null;
+    if (split !== null) throw invalidPayments(`${split} may be one amount. ${splitFix}`);
     checkUnit(ownUnit, amount, unit);
     if ((amount + memo).includes('\ufffd'))
       throw invalidPayments('a character cannot be read. Save the file as UTF-8, or pass --encoding');
     checkMemo(memo);
     return { line, to, amount: parseCellAmount(amount, unit, decimalMark), memo, recipient };
   };
-}
-
-function isSplitAmount(text: string): boolean {
-  return unitOfCell(text) ? SPLIT_BEFORE_UNIT.test(withoutUnit(text)) : SPLIT_NUMBER.test(text);
 }
 
 function parseRecipient(cell: string, { prefix, names }: Notation): Recipient {

@@ -1,5 +1,5 @@
 import { closeSync, openSync } from 'node:fs';
-import { CsvError, parse } from 'csv-parse/sync';
+import { type CastingFunction, CsvError, parse } from 'csv-parse/sync';
 import { CodedError } from '../../runtime/errors.ts';
 import { decodeText } from '../../runtime/formats/text.ts';
 import { readBytes, type UserFile } from '../../runtime/io/files/file.ts';
@@ -15,6 +15,8 @@ export interface Row {
   /** The line of the file on which it begins, from 1. */
   readonly line: number;
   readonly cells: readonly string[];
+  /** The cells that were in double quotes. */
+  readonly quotedColumns: readonly number[];
 }
 
 export interface Table {
@@ -80,6 +82,11 @@ export function guessTitles(text: string, isData: (line: string) => boolean): st
 function splitRows(text: string, delimiter: string, linesAbove: number): Row[] {
   const rows: Row[] = [];
   let line = linesAbove + 1;
+  let quotedColumns: number[] = [];
+  const noteQuotes: CastingFunction = (cell, { quoting, index }) => {
+    if (quoting) quotedColumns.push(index);
+    return cell;
+  };
   try {
     parse(text, {
       delimiter,
@@ -87,9 +94,12 @@ function splitRows(text: string, delimiter: string, linesAbove: number): Row[] {
       relax_quotes: true,
       // With tabs, trimming would drop empty cells.
       trim: delimiter !== '\t',
+      // A call for each cell is slow, and most long lists have no quotes.
+      cast: text.includes('"') && noteQuotes,
       on_record(record: string[], { lines }) {
         const cells = record.map((cell) => cell.trim());
-        if (cells.some((cell) => cell !== '')) rows.push({ line, cells });
+        if (cells.some((cell) => cell !== '')) rows.push({ line, cells, quotedColumns });
+        quotedColumns = [];
         line = linesAbove + lines + 1;
         return null;
       },

@@ -6,7 +6,7 @@ import { readRecipient } from '../../actors/pocket/api/text/recipient.ts';
 import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { MAX_AMOUNT } from '../../actors/pocket/chain/encoding/amounts.ts';
 import { parseAmountOf } from '../../cli/client/amount.ts';
-import { formatBothUnits, parseCellAmount } from '../../cli/lists/amount.ts';
+import { formatTotal, parseCellAmount } from '../../cli/lists/amount.ts';
 import { resolveSearch } from '../data/route.ts';
 import { amountFormatOf, formatPoktWith, shortenBech32 } from '../text/format.ts';
 import { parseAmountField } from './amount.ts';
@@ -44,7 +44,7 @@ function assertReads(read: (text: string) => bigint, text: string, amount: bigin
 }
 
 function printedByCommands(amount: bigint): string[] {
-  const bothUnits = formatBothUnits(amount).split(/ \(|\)/, 2);
+  const bothUnits = formatTotal(amount, false).split(/ \(|\)/, 2);
   return [formatTokens(amount), `${toPokt(amount)} ${tokenName()}`, ...bothUnits];
 }
 

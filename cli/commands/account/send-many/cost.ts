@@ -13,7 +13,7 @@ import { warnOfRest } from '../../../client/sending/stranding.ts';
 import { prepareOptionsOf, type SubmitFlags } from '../../../client/submit.ts';
 import { readAddressFormat } from '../../../client/text/display.ts';
 import { explain } from '../../../client/text/explain.ts';
-import { formatBothUnits } from '../../../lists/amount.ts';
+import { formatTotal } from '../../../lists/amount.ts';
 import { type Payment, totalOf } from '../../../lists/payments.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
 import { note, progressNotes } from '../../../terminal/terminal.ts';
@@ -111,10 +111,10 @@ export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<vo
       ['from', `${payer} on ${networkId}`],
       ['rows to pay', `${unpaid.length} of ${run.payments.length}`],
       [group === null ? 'transactions' : 'proposals', quotes.length],
-      ['total', formatBothUnits(total)],
-      ['fees', formatBothUnits(fees)],
-      ...(growth > 0n ? [['of which state growth', formatBothUnits(growth)]] : []),
-      ['maximum fees', limit === 0n ? 'no limit' : formatBothUnits(limit)],
+      ['total', formatTotal(total)],
+      ['fees', formatTotal(fees)],
+      ...(growth > 0n ? [['of which state growth', formatTotal(growth)]] : []),
+      ['maximum fees', limit === 0n ? 'no limit' : formatTotal(limit)],
     ]),
   );
   // An upper bound must not refuse an account that can pay.

@@ -1,10 +1,10 @@
 import { withTokenName } from '../../../../actors/pocket/api/text/amounts.ts';
 import { type KnownAddresses, withNetworkProblem } from '../../../../actors/pocket/api/text/recipient.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { unitOfCell, withoutUnit } from '../../../lists/amount.ts';
+import { unitOfCell } from '../../../lists/amount.ts';
 import { findColumn, findPaymentTable, ignoredColumnsOf, unitOfTitle } from '../../../lists/header.ts';
 import { type Notation, readRows } from '../../../lists/payments.ts';
-import { type Row, readTableText, type Table, toHalfWidth } from '../../../lists/table.ts';
+import { type Row, readTableText, type Table } from '../../../lists/table.ts';
 import { note } from '../../../terminal/terminal.ts';
 import type { Warnings } from '../../../terminal/warnings.ts';
 import { invalidLine, invalidValue } from './field.ts';
@@ -13,7 +13,6 @@ import { NO_CHECKSUM } from './values.ts';
 /** All rows are in memory at once. */
 const MAX_LINES = 2_000_000;
 const MAX_FILE_BYTES = 256 * 1024 * 1024;
-const SPLIT_FIX = 'Put it in double quotes, or make the amounts the last column';
 
 interface Context extends Notation {
   readonly known: KnownAddresses;
@@ -52,15 +51,11 @@ function unitTest(header: Row): (row: Row) => boolean {
 }
 
 function collectBalances(file: string, table: Table, context: Context): Map<string, bigint> {
-  const column = findColumn(table.header, 'amount');
   const hasUnit = unitTest(table.header);
   const balances = new Map<string, bigint>();
   const lines = new Map<string, number>();
-  readRows(table, context, ({ line, to, amount, recipient }, row) => {
-    const withNext = toHalfWidth(row.cells.slice(column, column + 2).join(','));
-    // An unquoted comma may have moved a part of the amount into the next column.
-    if (table.separator === ',' && /^[\d.'’\s]+,[\d.]+$/.test(withoutUnit(withNext)))
-      throw invalidValue(`${withNext} may be one amount. ${SPLIT_FIX}`);
+  // A balance cannot be corrected.
+  readRows(table, { ...context, isStrict: true }, ({ line, to, amount, recipient }, row) => {
     if (!hasUnit(row)) throw invalidValue('the amount needs a unit');
     const { problem, hasChecksum } = withNetworkProblem(recipient, context.known);
     if (problem?.kind === 'pool')
@@ -78,7 +73,6 @@ function collectBalances(file: string, table: Table, context: Context): Map<stri
 function withoutOptions(message: string): string {
   return message
     .replace(/Pass --decimal-mark[^;]*/g, 'Add "decimal_mark: point" or "decimal_mark: comma" to the network file')
-    .replace(/Remove its comma, or pass[^;]*/g, SPLIT_FIX)
     .replaceAll(', or pass --encoding', '')
     .replaceAll("key's name, so it is not a payment", "founder's name");
 }
