@@ -127,8 +127,14 @@ export const p2pProtocol = defineProtocol('p2p', {
      * @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED
      */
     checkpointVotes: request<{ height: bigint }, { peerId: string; votes: Uint8Array[] }>('normal', 65_000),
-    /** Private peers are empty entries. `problems` says what keeps a validator's messages from the others. */
-    peers: request<object, { self: PeerInfo; peers: PeerInfo[]; problems: HealthCause[] }>('bulk', 5_000),
+    /**
+     * Private peers are empty entries. `problems` says what keeps a validator's messages from the others.
+     * `otherNetworks` has the network ID of each persistent peer that is on another network.
+     */
+    peers: request<object, { self: PeerInfo; peers: PeerInfo[]; problems: HealthCause[]; otherNetworks: string[] }>(
+      'bulk',
+      5_000,
+    ),
     /** The last 64 tree broadcasts that this node took part in, oldest first. `self` is its hex address. */
     broadcasts: request<object, { self: string; mode: TreeMode; broadcasts: BroadcastRecord[] }>('bulk', 5_000),
     /** The tree of one of those broadcasts, or null if it is no longer recorded. */

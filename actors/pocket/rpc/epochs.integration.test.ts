@@ -141,7 +141,7 @@ test('a node that joined from a snapshot or was pruned knows the same about late
 test('an upgrade brings epochs, and the downtime limit follows it without a restart', async (t) => {
   const ledger = await api.startLedger('upgraded', genesisOf(4));
   const peers = healthyPeers();
-  peers.p2p.peers = async () => ({ self: { address: OWNER.hex }, peers: [] });
+  peers.p2p.peers = async () => ({ self: { address: OWNER.hex }, peers: [], otherNetworks: [] });
   const own = await startNode(peers, {}, { url: api.databaseUrlOf('upgraded'), schema: 'upgraded' }, '', NETWORK);
   t.after(() => own.behaviour.stop());
   const untilLimit = async (limit: number): Promise<void> => {

@@ -51,7 +51,7 @@ async function advanceTo(height: number): Promise<void> {
 /** A new API for a chain, as the node of this validator key. */
 function startOwnNode(address: string, schema = 'potoroo') {
   const peers = healthyPeers();
-  peers.p2p.peers = async () => ({ self: { address }, peers: [] });
+  peers.p2p.peers = async () => ({ self: { address }, peers: [], otherNetworks: [] });
   return startNode(peers, {}, { url: api.databaseUrlOf(schema), schema }, '', NETWORK);
 }
 

@@ -286,6 +286,13 @@ test('consensus waiting for its signer returns 503 with that reason, and health 
   assert.ok(reasons.includes(`consensus: CONSENSUS_STARTING: ${reason}`), reasons.join());
 });
 
+test('health warns of configured peers that have not followed a relaunch', async () => {
+  const peers = healthyPeers();
+  peers.p2p.peers = async () => ({ self: { address: '' }, peers: [], otherNetworks: ['old-1', 'old-1', 'other'] });
+  const { warnings } = (await (await start(peers)).get('/v1/health')).body;
+  assert.match(warnings.join(), /^this node is on test, but 2 configured peers are on "old-1".*genesis relaunch/);
+});
+
 test('health warns about an open network with one vote per validator, and gives no reason for it', async () => {
   const healthWith = async (power: bigint) => {
     const peers = healthyPeers();

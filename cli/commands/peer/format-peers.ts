@@ -1,5 +1,5 @@
 import type { PeerList, PeerStatus } from '../../../actors/pocket/p2p/core/peer-control.ts';
-import { formatColumns } from '../../terminal/columns.ts';
+import { formatColumns, quoted } from '../../terminal/columns.ts';
 
 const HEADER = ['PEER ID', 'ADDRESS', 'STATE', 'VERSION', 'QUEUE', 'SCORE', 'ORIGIN', 'MULTIADDR'];
 
@@ -20,6 +20,9 @@ export function formatPeerList({ self, peers, bans }: PeerList): string[] {
 
 function toNotes(peer: PeerStatus): string[] {
   return [
+    ...(peer.other_network
+      ? [`${peer.peer_id} is refused, because it is on another network: ${quoted(peer.other_network)}`]
+      : []),
     ...(peer.private ? [`${peer.peer_id} is private`] : []),
     ...(peer.carries.length > 0 ? [`${peer.peer_id} is a sentry of ${peer.carries.join(', ')}`] : []),
   ];

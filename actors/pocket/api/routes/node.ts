@@ -45,7 +45,9 @@ const health = z
     warnings: z
       .array(z.string())
       .optional()
-      .describe('Risks in the configuration of the network. They do not make the node degraded.'),
+      .describe(
+        'Risks in the configuration of the network, and peers on another one. They do not make the node degraded.',
+      ),
     height: integer('Latest committed height; -1 while the database is unavailable.'),
     block_time: z
       .string()

@@ -96,7 +96,14 @@ export type HelloResult =
       /** The code of a warning for the peer. */
       readonly warning?: string;
     }
-  | { readonly accepted: false; readonly offence: Violation; readonly code: string; readonly reason: string };
+  | {
+      readonly accepted: false;
+      readonly offence: Violation;
+      readonly code: string;
+      readonly reason: string;
+      /** The peer's network ID, if that is why it is refused. */
+      readonly otherNetwork?: string;
+    };
 
 /**
  * Decides whether to admit the peer, and under which address. Never throws.
@@ -110,8 +117,9 @@ export function validateHello(
   try {
     return validateDecoded(decodeHello(payload), delegations, context);
   } catch (error) {
-    const { code, message } = toErrorRecord(error);
-    return { accepted: false, offence: offenceOf(error), code, reason: message };
+    const { code, message, data } = toErrorRecord(error);
+    const network = code === 'HELLO_WRONG_NETWORK' && { otherNetwork: String(data.theirs) };
+    return { accepted: false, offence: offenceOf(error), code, reason: message, ...network };
   }
 }
 
@@ -124,6 +132,7 @@ function validateDecoded(
     throw new CodedError(
       'HELLO_WRONG_NETWORK',
       `network mismatch: this node is on ${context.networkId}, the peer is on ${networkId}`,
+      { theirs: networkId },
     );
   }
   if (certificate.length === 0 && delegations.length > 0) throw malformed();

@@ -45,6 +45,8 @@ const peerStatusSchema = z.object({
   private: z.boolean().default(false),
   /** Penalty points for protocol violations. */
   score: z.int(),
+  /** Its network ID. Present only if its last handshake was refused for that. */
+  other_network: z.string().optional(),
 });
 export type PeerStatus = z.infer<typeof peerStatusSchema>;
 

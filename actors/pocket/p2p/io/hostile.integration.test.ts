@@ -143,6 +143,18 @@ describe('incompatible peers', () => {
     });
   }
 
+  it('are named with their network by the node that has them as configured peers', async (t) => {
+    const other = await startNode(t, { genesis: testGenesis(4, 'other') });
+    const node = await startNode(t, { index: 0, peers: [other.address] });
+    await until(() => node.network.peers().otherNetworks.join() === 'other', 'the network of the peer');
+    assert.deepEqual(
+      node.network.admin.list().peers.map(({ other_network }) => other_network),
+      ['other'],
+    );
+    await until(async () => (await other.violations('wrong_network')) > 0, 'the refusal');
+    assert.deepEqual(other.network.peers().otherNetworks, [], 'an unknown peer causes no warning');
+  });
+
   it('are told the reason', async (t) => {
     const { verdict } = await greet(t, await startNode(t), { version: 7 });
     assert.deepEqual(verdict, {

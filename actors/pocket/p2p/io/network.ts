@@ -220,7 +220,7 @@ export class Network {
   }
 
   /** What the public API shows. A private peer is an empty entry. */
-  peers(): { self: PeerInfo; peers: PeerInfo[]; problems: HealthCause[] } {
+  peers(): { self: PeerInfo; peers: PeerInfo[]; problems: HealthCause[]; otherNetworks: string[] } {
     const { address } = this.#base.certificates;
     const { addresses } = this;
     const multiaddr = addresses[0] ?? '';
@@ -238,6 +238,7 @@ export class Network {
       self: { peerId: this.peerId, address, multiaddr, connected: true, direction: '', addresses },
       peers: [...connected, ...unreached],
       problems: this.#router.listProblems(),
+      otherNetworks: this.#dialling.dialer.listPeerIds().flatMap((id) => this.#base.offences.otherNetworkOf(id) ?? []),
     };
   }
 

@@ -256,6 +256,7 @@ export class PeerAdmin {
   }
 
   #status(peerId: string, multiaddr: string, state: PeerStatus['state']): PeerStatus {
+    const otherNetwork = this.#options.offences.otherNetworkOf(peerId);
     return {
       peer_id: peerId,
       address: '',
@@ -268,6 +269,7 @@ export class PeerAdmin {
       carries: [],
       private: this.#options.sessions.isPrivate(peerId),
       score: Math.round(this.#options.offences.scoreOf(peerId)),
+      ...(otherNetwork !== undefined && { other_network: otherNetwork }),
     };
   }
 }

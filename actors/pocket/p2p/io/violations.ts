@@ -16,6 +16,9 @@ export class ViolationTracker {
   /** Refusals that were already logged. */
   readonly #logged = new BoundedMap<string, true>(MAX_TRACKED_PEERS);
 
+  /** The network IDs of the peers whose last hello named another network. */
+  readonly #otherNetworks = new BoundedMap<string, string>(MAX_TRACKED_PEERS);
+
   /** @param banned called when a peer is banned */
   constructor(clock: Clock, log: Logger, metrics: P2pMetrics, ruleBook: RuleBook, banned: (peer: string) => void) {
     this.#clock = clock;
@@ -51,6 +54,16 @@ export class ViolationTracker {
 
   forgive(peer: string): void {
     this.#scores.forgive(peer);
+  }
+
+  /** @param otherNetwork the network ID in the peer's hello, if it is not this node's */
+  noteNetwork(peerId: string, otherNetwork: string | undefined): void {
+    if (otherNetwork === undefined) this.#otherNetworks.delete(peerId);
+    else this.#otherNetworks.set(peerId, otherNetwork);
+  }
+
+  otherNetworkOf(peerId: string): string | undefined {
+    return this.#otherNetworks.get(peerId);
   }
 
   /** Logs a refusal only once, because a refused peer keeps reconnecting. */

@@ -10,7 +10,7 @@ import { cached } from '../core/cached.ts';
 import { canServeQueries, computeHealth, type NodeHealth } from '../core/health/health.ts';
 import { probe, toProbeResult } from '../core/health/probe.ts';
 import type { OwnValidator } from '../core/health/validator-status.ts';
-import { networkWarnings } from '../core/health/warnings.ts';
+import { networkWarnings, otherNetworkWarnings } from '../core/health/warnings.ts';
 import type { Serializable } from '../core/json.ts';
 import type { ApiContext } from './context.ts';
 import { createValidatorReader, type ValidatorReader } from './own-validator.ts';
@@ -42,8 +42,12 @@ export function createNodeState(context: ApiContext): NodeState {
   // The last that is known, because persistence may be too busy to answer.
   let version = 1;
   const report = cached(clock, HEALTH_CACHE_MS, async () => {
-    const [health, found] = await Promise.all([askHealth(context, validator, delivery()), warnings().catch(() => [])]);
+    const [{ otherNetworks, ...health }, found] = await Promise.all([
+      askHealth(context, validator, delivery()),
+      warnings().catch(() => []),
+    ]);
     version = Number(health.protocol_version ?? version);
+    const all = [...otherNetworkWarnings(context.networkId, otherNetworks), ...found.map(inOwnToken)];
     const response: Serializable<Health> = {
       ...health,
       reasons: health.reasons.map(renderReason).map(inOwnToken),
@@ -52,7 +56,7 @@ export function createNodeState(context: ApiContext): NodeState {
       ...(context.token !== DEFAULT_TOKEN && { token: context.token }),
       ...(hasRule(version, 'announcedTiming') && unusualTiming(context)),
       ...(!context.config.diagnostics && { diagnostics: false }),
-      ...(found.length > 0 && { warnings: found.map(inOwnToken) }),
+      ...(all.length > 0 && { warnings: all }),
     };
     return { response, servesQueries: canServeQueries(health) };
   });
@@ -113,7 +117,7 @@ async function askHealth(
   context: ApiContext,
   validator: ValidatorReader,
   delivery: Promise<DeliveryStatus | null>,
-): Promise<NodeHealth> {
+): Promise<NodeHealth & { readonly otherNetworks: readonly string[] }> {
   const { clock, queries, consensus, p2p, persistence, supervisor } = context;
   const options = { timeoutMs: HEALTH_TIMEOUT_MS };
   const pending = {
@@ -132,7 +136,7 @@ async function askHealth(
   const [database, network] = [await pending.database, await pending.p2p];
   // The address comes from the certificate that p2p holds, so it is known with a remote signer too.
   const address = 'answer' in database && 'answer' in network ? network.answer.self.address : '';
-  return computeHealth({
+  const health = computeHealth({
     database,
     validator: address === '' ? null : await validator(address),
     consensus: await pending.consensus,
@@ -145,4 +149,5 @@ async function askHealth(
     standbys: context.database.standbys,
     supervisor: await pending.supervisor,
   });
+  return { ...health, otherNetworks: 'answer' in network ? network.answer.otherNetworks : [] };
 }

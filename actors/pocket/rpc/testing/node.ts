@@ -109,7 +109,7 @@ export function healthyPeers(): Peers {
         missingBlock: '',
       }),
     },
-    p2p: { peers: async () => ({ self, peers: [{ ...self, peerId: 'you' }] }) },
+    p2p: { peers: async () => ({ self, peers: [{ ...self, peerId: 'you' }], otherNetworks: [] }) },
     persistence: {
       health: async () => ({ fault: null }),
       sessions: async () => ({ height: 7n, sessions: [] }),

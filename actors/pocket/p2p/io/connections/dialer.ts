@@ -150,6 +150,11 @@ export class Dialer {
     return [...this.#targets.values()].filter((one) => !this.#isConnected(one)).map(describe);
   }
 
+  /** The ids of the persistent peers, as far as they are known. */
+  listPeerIds(): string[] {
+    return [...new Set([...this.#targets.values()].flatMap(({ peerId }) => peerId ?? []))];
+  }
+
   /** A second connection to a peer that has dialled this node would replace the first one and interrupt its streams. */
   #isConnected({ peerId, address }: Target): boolean {
     return peerId === undefined ? this.#options.listensAt(address) : this.#options.connected(peerId);

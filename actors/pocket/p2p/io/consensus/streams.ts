@@ -286,6 +286,7 @@ export class ConsensusStreams {
       roomForObserver: observers.length < maxObservers,
     };
     const result = validateHello(hello, context, delegations);
+    this.#options.offences.noteNetwork(peerId, result.accepted ? undefined : result.otherNetwork);
     if (!result.accepted) return result;
     session.listings = result.listings;
     if (!session.sharedId.isShared(clock.monotonicMs())) return result;

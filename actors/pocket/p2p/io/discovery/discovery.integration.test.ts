@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { pino } from 'pino';
 import { findFreePort } from '../../../../../runtime/testing/free-port.ts';
 import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
 import { slowLine } from '../../../../../test/support/faults/slow-line.ts';
@@ -16,6 +17,7 @@ import {
   untilValidators,
 } from '../../testing/network.ts';
 import { openEntry } from './peer-entry.ts';
+import { PeerFile } from './peer-file.ts';
 
 /** The number of peers in a peer file. */
 const kept = (path: string): number => (existsSync(path) ? readFileSync(path, 'utf8').split('"record"').length - 1 : 0);
@@ -104,6 +106,19 @@ it('a peer is recorded however late it proves its identity', async (t) => {
   assert.equal(kept(file), 0);
   awake.resolve();
   await until(() => kept(file) === 1, 'the file');
+});
+
+it('the peer file of an earlier launch is not called corrupt', async (t) => {
+  const file = join(temporaryDirectory(), 'peers.json');
+  await startNode(t, { index: 0, peers: [(await startNode(t, { index: 1 })).address], peersFile: file });
+  await until(() => kept(file) === 1, 'the file');
+  const warnings: string[] = [];
+  const log = pino({ level: 'warn' }, { write: (line) => void warnings.push(line) });
+  assert.deepEqual([await new PeerFile(file, log).read('relaunched'), warnings], [[], []]);
+  const corrupt = { version: 1, peers: [{ record: 'AAAA', certificate: 'AAAA' }] };
+  writeFileSync(`${file}.corrupt`, JSON.stringify(corrupt));
+  await new PeerFile(`${file}.corrupt`, log).read('test');
+  assert.match(warnings.join(), /some entries are corrupt/);
 });
 
 it("finds a validator that the peer file lists under another validator's key, and corrects the file", async (t) => {

@@ -37,7 +37,13 @@ export class PeerFile {
         openEntry(Buffer.from(record, 'base64'), Buffer.from(certificate, 'base64'), networkId);
       const entries = await Promise.allSettled(peers.map(open));
       const good = entries.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
-      if (good.length < peers.length) this.#warn('some entries are corrupt or belong to another network');
+      // After a relaunch, the file has the peers of the earlier network.
+      const foreign = entries.filter(
+        (one) => one.status === 'rejected' && hasCode(one.reason, 'CERTIFICATE_WRONG_NETWORK'),
+      ).length;
+      if (foreign > 0)
+        this.#log.info({ file: this.#path, peers: foreign }, 'skipping the stored peers of another network');
+      if (good.length + foreign < peers.length) this.#warn('some entries are corrupt');
       return good;
     } catch (error) {
       if (!hasCode(error, 'ENOENT')) this.#warn(error instanceof z.ZodError ? 'it is not a list of peers' : error);

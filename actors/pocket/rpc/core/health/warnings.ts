@@ -26,6 +26,16 @@ export function networkWarnings(
   ].filter((warning) => warning !== null);
 }
 
+/** The peers choose these IDs, so only the first is quoted. @param otherNetworks one ID for each such persistent peer */
+export function otherNetworkWarnings(networkId: string, otherNetworks: readonly string[]): string[] {
+  const [first] = otherNetworks;
+  if (first === undefined) return [];
+  const count = otherNetworks.filter((id) => id === first).length;
+  const peers = count === 1 ? '1 configured peer is' : `${count} configured peers are`;
+  const fix = 'After a new launch, each node needs `potoroo genesis relaunch` (docs/network/launch.md#launch-again)';
+  return [`this node is on ${networkId}, but ${peers} on ${JSON.stringify(first)}: see \`potoroo peer list\`. ${fix}.`];
+}
+
 /** Every schedule without epochs takes the leader from the set that the previous proposer has left. */
 function steeringWarning(params: Params): string | null {
   const version = protocolVersion(params);
