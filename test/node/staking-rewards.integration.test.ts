@@ -44,7 +44,7 @@ before(async () => {
     await createKey(layout.keys, { name, seed, unencrypted: true });
   network = await startHome(layout);
   client = new Client(network.node(1).rpc_url);
-  await run(`stake delegate alice ${A.hex} 100acme --wait`);
+  assert.match(await run('stake delegate alice test 100acme --wait'), /"test" is the validator (?:acme1|[0-9a-f]{40})/);
 });
 after(() => network?.stop());
 

@@ -4,7 +4,7 @@ import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { ADDRESS_FORMS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS, resolveOptionalAddress } from '../../client/address.ts';
 import { AMOUNT_FORMS, parseAmountOrAll } from '../../client/amount.ts';
 import { readPosition } from '../../client/position.ts';
 import { requireHeight } from '../../client/require-height.ts';
@@ -20,6 +20,7 @@ import { formatCommission } from '../staking/commission.ts';
 import { describeRedelegation, describeUndelegation, describeWithdrawal } from './effects.ts';
 import { listCommand } from './list-command.ts';
 import { type LeavingFlags, reviewAmount } from './review.ts';
+import { resolveValidator } from './validator-name.ts';
 
 const AMOUNT_OR_ALL = `\`all\`, or an amount ${AMOUNT_FORMS}`;
 const FORCE = 'send exactly this amount, even if that would fail on the latest state';
@@ -41,7 +42,7 @@ function positionCommand(name: string, description: string): Command {
   return withSubmit(new Command(name))
     .description(description)
     .argument('<key>', 'key that signs and pays: name, address, or path of a key file')
-    .argument('<validator>', `address of the validator: ${ADDRESS_FORMS}`);
+    .argument('<validator>', `address of the validator: ${ADDRESS_FORMS}; or its name, if unique`);
 }
 
 function delegateCommand(): Command {
@@ -51,7 +52,7 @@ function delegateCommand(): Command {
     .examples('potoroo stake delegate alice VALIDATOR 1000pokt --wait')
     .action(async (wanted: string, given: string, text: string, flags: SubmitFlags) => {
       const asked = parseAmountOrAll(text);
-      const validator = await resolveAddress(given, flags);
+      const validator = await resolveValidator(given, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         await reviewValidator(client, validator, flags);
         const build = (amount: bigint) => messages.delegateStake({ signer, validator, amount });
@@ -77,7 +78,7 @@ Rounding can make a delegation worth 1 uPOKT less than you paid. If you ask for 
     .examples('potoroo stake undelegate alice VALIDATOR all --wait')
     .action(async (wanted: string, given: string, text: string, flags: LeavingFlags) => {
       const asked = parseAmountOrAll(text);
-      const validator = await resolveAddress(given, flags);
+      const validator = await resolveValidator(given, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         const amount = await reviewAmount(client, { delegator: signer, validator }, asked, flags);
         const shown = { signer, validator, amount };
@@ -92,7 +93,7 @@ Rounding can make a delegation worth 1 uPOKT less than you paid. If you ask for 
 
 function redelegateCommand(): Command {
   return positionCommand('redelegate', 'Move delegated tokens to another validator')
-    .argument('<destination>', 'address of the new validator')
+    .argument('<destination>', 'address or name of the new validator')
     .argument('<amount>', AMOUNT_OR_ALL)
     .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
     .addOption(new Option('--yes', TAKE_ALL).conflicts('force'))
@@ -100,7 +101,7 @@ function redelegateCommand(): Command {
     .examples('potoroo stake redelegate alice OLD_VALIDATOR NEW_VALIDATOR all --wait')
     .action(async (wanted: string, from: string, to: string, text: string, flags: LeavingFlags) => {
       const asked = parseAmountOrAll(text);
-      const [validator, destination] = [await resolveAddress(from, flags), await resolveAddress(to, flags)];
+      const [validator, destination] = [await resolveValidator(from, flags), await resolveValidator(to, flags)];
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         await reviewValidator(client, destination, flags);
         const amount = await reviewAmount(client, { delegator: signer, validator }, asked, flags);
@@ -120,7 +121,7 @@ function withdrawCommand(): Command {
     .notes('With --wait, it first waits for the earliest release.')
     .examples('potoroo stake withdraw alice VALIDATOR --wait')
     .action(async (wanted: string, given: string, flags: SubmitFlags & { delegator?: string }) => {
-      const validator = await resolveAddress(given, flags);
+      const validator = await resolveValidator(given, flags);
       const named = await resolveOptionalAddress(flags.delegator, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         const position = { validator, delegator: named ?? signer };
