@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { parseAddressRule } from '../../../runtime/formats/ip-address.ts';
 import { valkeyUrlSchema } from '../../../runtime/io/valkey/url.ts';
+import { isValidMemo } from '../chain/encoding/memo.ts';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { nodeUrlSchema } from '../relay/chain/config.ts';
 import { metricsPortSchema, passwordFileSchema, type RoleStart } from '../relay/chain/role-config.ts';
@@ -21,7 +22,8 @@ const applicationSchema = z.strictObject({
   address: addressSchema.describe('Address of the application that pays for the relays.'),
   name: z
     .string()
-    .regex(/^[ -~]{0,64}$/, 'must be at most 64 printable ASCII characters')
+    .max(64)
+    .refine(isValidMemo, 'must not contain control characters')
     .default('')
     .describe('Shown beside the accounts of these API keys by `potoroo gateway usage`.'),
   api_keys: z

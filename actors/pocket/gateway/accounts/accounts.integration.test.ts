@@ -88,7 +88,7 @@ async function sum({ metrics }: TestGateway, name: string, labels: Record<string
 
 test('the accounts add up to what the servicer has recorded, and `gateway usage` shows them', async (t) => {
   const services = { '0021': { sync_check: true, check_interval_ms: 3_600_000 } };
-  const { gateway, call, get, connect } = await start(t, { name: 'Acme' }, { services });
+  const { gateway, call, get, connect } = await start(t, { name: 'Café 東京' }, { services });
   const recordedBefore = countLoggedRelays(servicer.logs);
   const { json: filter } = await call(FIRST, 'eth_newBlockFilter');
   await call(FIRST, 'eth_getFilterChanges', filter.result);
@@ -119,7 +119,7 @@ test('the accounts add up to what the servicer has recorded, and `gateway usage`
     rows.find(({ account }) => account === idOf(SECOND)),
     {
       account: idOf(SECOND),
-      name: 'Acme',
+      name: 'Café 東京',
       application: address,
       calls: 3,
       rejected: 0,
