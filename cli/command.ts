@@ -6,15 +6,28 @@ const SPLIT_LAST_AMOUNT = / (\d[\d,]*(?:\.\d+)?) ([a-z]{3,9})$/i;
 
 /** A command with the options and help sections that most commands share. */
 export class Command extends BaseCommand {
-  /** A space before a unit makes it an argument of its own. The number is not among them if an option took it. */
+  readonly #hints = new Map<string, string>();
+
   override error(message: string, options?: ErrorOptions): never {
+    return super.error(message + this.#suggestFix(options?.code), options);
+  }
+
+  #suggestFix(code: string | undefined): string {
+    if (code === 'commander.unknownCommand') return this.#hints.get(this.args[0]!) ?? '';
+    if (code !== 'commander.excessArguments') return '';
+    // A space before a unit makes it an argument of its own. The number is not among them if an option took it.
     const line = this.args.join(' ');
     const endsInAmount = this.registeredArguments.at(-1)?.name() === 'amount';
-    const split =
-      options?.code === 'commander.excessArguments' &&
-      (SPLIT_AMOUNT.exec(line) ?? (endsInAmount && SPLIT_LAST_AMOUNT.exec(line)));
-    const fix = split ? ` Write an amount without a space, as in ${split[1] ?? 5}${split[2]!.toLowerCase()}` : '';
-    return super.error(message + fix, options);
+    const split = SPLIT_AMOUNT.exec(line) ?? (endsInAmount && SPLIT_LAST_AMOUNT.exec(line));
+    if (split) return ` Write an amount without a space, as in ${split[1] ?? 5}${split[2]!.toLowerCase()}`;
+    const takesName = this.options.some(({ long }) => long === '--name');
+    return takesName ? ' Give a name as --name NAME, in quotes if it has spaces' : '';
+  }
+
+  /** Says what to run instead of a subcommand that other programs have. */
+  insteadOf(word: string, advice: string): this {
+    this.#hints.set(word, `. ${advice}`);
+    return this;
   }
 
   /** Adds `--json`. `program.ts` then adds `--field`. */

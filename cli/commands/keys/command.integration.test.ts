@@ -35,6 +35,12 @@ async function run(...parameters: string[]) {
 }
 
 describe('potoroo keys', () => {
+  it('answers the forms of the Cosmos SDK with its own', async () => {
+    const errorOf = async (...words: string[]) => (await runCommand('keys', ...words, '--keys-dir', keys)).stderr;
+    assert.match(await errorOf('add', 'alice', '--recover'), /keys create --name NAME.*keys recover --name NAME/);
+    for (const command of ['create', 'recover']) assert.match(await errorOf(command, 'alice'), /--name NAME/);
+  });
+
   it('recovers a key from the mnemonic that it was created with, and prints no word of it', async () => {
     const words = join(directory, 'words');
     const common = ['--unencrypted', '--field', 'address', '--keys-dir'];

@@ -23,6 +23,7 @@ export function keysCommand(): Command {
       'potoroo keys create --name alice',
       'potoroo keys import ./keyfile.json --name bob      from an earlier Pocket client',
     )
+    .insteadOf('add', 'Run `potoroo keys create --name NAME`, or `potoroo keys recover --name NAME` for a mnemonic')
     .addCommand(createCommand())
     .addCommand(recoverCommand())
     .addCommand(importCommand())
