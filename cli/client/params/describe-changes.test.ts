@@ -27,6 +27,10 @@ test("a change inside a group's referendum is shown with both values and their u
   assert.match(describe(...paramChangesIn(propose({ message, signer: ALICE }))), /from 0\.01 POKT to 0\.005 POKT$/m);
 });
 
+test('a parameter of the Cosmos SDK gets a hint', () => {
+  assert.match(describe({ name: 'unbonding_time', value: '1' }), /no parameter .*validator_unstaking_blocks$/);
+});
+
 test('a rule is checked after the changes before it', () => {
   const age = { name: EVIDENCE_AGE, value: '60' };
   const unstaking = { name: 'validator_unstaking_blocks', value: '120' };

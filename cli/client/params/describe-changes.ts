@@ -9,6 +9,7 @@ import { carriedBy } from '../../../actors/pocket/chain/transactions/message-cod
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { REFERENDUM_ADDRESS } from '../../../sdk/client/transactions/messages.ts';
 import { quoted } from '../../terminal/columns.ts';
+import { hintAtParam } from './cosmos-names.ts';
 
 export interface ParamChange {
   readonly name: string;
@@ -45,7 +46,7 @@ export function describeChanges(changes: readonly ParamChange[], current: Curren
   const params = new Map(current.params);
   return changes.flatMap(({ name, value }) => {
     const old = params.get(name);
-    if (old === undefined) return `warning: this network has no parameter ${quoted(name)}`;
+    if (old === undefined) return `warning: this network has no parameter ${quoted(name)}${hintAtParam(name)}`;
     // Only the node can judge a parameter of a later release.
     if (!PARAM_SPECS.has(name) && !isOwnerParam(name)) return [];
     const problem = findValueProblem({ name, value }, current.blockIntervalMs);

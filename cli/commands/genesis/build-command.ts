@@ -8,6 +8,7 @@ import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { hashGenesisText } from '../init/genesis.ts';
 import { describeControl } from './control.ts';
+import { formatDerived } from './derived.ts';
 import { readNetwork } from './network-file/read-network.ts';
 import { ownOptions } from './parent-options.ts';
 import { fewestToHalt, formatSummary } from './summary.ts';
@@ -57,7 +58,10 @@ function build(file: string, { out, dryRun, json }: Flags): void {
       fewest_to_halt: fewestToHalt(network),
       warnings,
     });
-  else print([...formatSummary(network), ...costs, '', ...formatFields(made, 14)]);
+  else {
+    const derived = formatDerived(network, process.stdout.isTTY);
+    print([...formatSummary(network), ...costs, '', ...derived, '', ...formatFields(made, 14)]);
+  }
   note(warnings);
 }
 

@@ -8,13 +8,19 @@ import { networkParams } from '../../../config/network-params.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import type { NetworkFile } from './network-file/read-network.ts';
 
-/** The values of a genesis file that follow from others. A period that the network file sets is stored as blocks. */
-export function formatDerived({ genesis, chosen }: NetworkFile): string[] {
+const OF_RELAYS = /^(?:app|servicer|fisherman|gateway|claim|proof)_|session/;
+
+/**
+ * The values of a genesis file that follow from others. A period that the network file sets is stored as blocks.
+ * @param isBrief leaves out the default periods of relays, which would push the summary off a screen
+ */
+export function formatDerived({ genesis, chosen }: NetworkFile, isBrief: boolean): string[] {
   const { params, blockInterval_ms: intervalMs } = genesis;
   const period = (blocks: number | bigint): string =>
     `${blocks.toLocaleString('en-US')} blocks (${formatPeriod(Number(blocks) * intervalMs)})`;
   const names = new Set([...Object.keys(networkParams(protocolVersion(params))), ...chosen]);
-  const periods = [...names].filter((name) => PARAM_SPECS.get(name)?.unit === 'blocks').sort();
+  const all = [...names].filter((name) => PARAM_SPECS.get(name)?.unit === 'blocks').sort();
+  const periods = all.filter((name) => !isBrief || chosen.has(name) || !OF_RELAYS.test(name));
   const owner = genesis.groups.find(({ address }) => toHex(address) === params.get(ACL_OWNER))?.policy;
   const values = {
     empty_block_interval_ms: String(genesis.emptyBlockInterval_ms),
@@ -27,7 +33,11 @@ export function formatDerived({ genesis, chosen }: NetworkFile): string[] {
     value,
     chosen.has(name) ? 'your value' : sourceOf(name),
   ]);
-  return formatColumns([['setting', `with blocks of ${formatPeriod(intervalMs)}`, 'derived from'], ...rows]);
+  const table = formatColumns([['setting', `with blocks of ${formatPeriod(intervalMs)}`, 'derived from'], ...rows]);
+  const omitted = all.length - periods.length;
+  return omitted === 0
+    ? table
+    : [...table, `and ${omitted} periods of relays, which are listed if the output is piped`];
 }
 
 function sourceOf(name: string): string {

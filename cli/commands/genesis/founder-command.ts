@@ -1,6 +1,12 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { homeLayout } from '../../../actors/home-layout.ts';
-import { decimalsOfUnit, formatTokens, parseTokens, tokenName } from '../../../actors/pocket/api/text/amounts.ts';
+import {
+  decimalsOfUnit,
+  formatTokens,
+  parseTokens,
+  tokenName,
+  withTokenName,
+} from '../../../actors/pocket/api/text/amounts.ts';
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
@@ -19,7 +25,8 @@ import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { ensureValidatorKey, parseKeyProtection } from '../init/validator-key.ts';
 import { parseCommission } from '../staking/commission.ts';
-import { formatEntry, parseEndpoint, profileText } from './network-file/founders.ts';
+import type { Field } from './network-file/field.ts';
+import { formatEntry, parseEndpoint, parseName, profileText } from './network-file/founders.ts';
 import { parseKeyAddress } from './network-file/values.ts';
 import { ownOptions } from './parent-options.ts';
 
@@ -61,10 +68,12 @@ export function founderCommand(): Command {
     .examples(
       'potoroo genesis founder acme.yaml --name Acme --output ADDRESS --announce node.example.org --stake 1000000pokt --commission 10% --password-file ./secret',
     )
-    .action((file: string, _flags: unknown, self: Command) => writeEntry(file, ownOptions<Flags>(self)));
+    .action((file: string, _flags: unknown, self: Command) =>
+      writeEntry(file, ownOptions<Flags>(self), self.getOptionValueSourceWithGlobals('stake') === 'cli'),
+    );
 }
 
-async function writeEntry(file: string, flags: Flags): Promise<void> {
+async function writeEntry(file: string, flags: Flags, isStakeGiven: boolean): Promise<void> {
   if (existsSync(file)) throw usageError(`${file} already exists. Edit it, or delete it first`);
   const layout = homeLayout(flags.home ?? defaultHome());
   const target = { ...flags, home: layout.home };
@@ -74,14 +83,13 @@ async function writeEntry(file: string, flags: Flags): Promise<void> {
   const given = await addressText(flags.output, target);
   // The address of a key on this machine cannot be mistyped.
   const checked = given === flags.output ? given : toBech32(given, prefix);
-  const place = { warn: (problem: string) => note(`warning: --output: ${problem}.`) };
   const { address: output, hasChecksum } = parseOption('--output', checked, (text) =>
-    parseKeyAddress(text, prefix, place),
+    parseKeyAddress(text, prefix, placeOf('--output')),
   );
   const announce = parseOption('--announce', flags.announce, parseEndpoint);
   const stake = parseStake(flags.stake);
   const profile = {
-    name: parseOption('--name', flags.name, profileText('name')),
+    name: parseOption('--name', flags.name, (text) => parseName(text, placeOf('--name'))),
     website: parseOption('--website', flags.website ?? '', profileText('website')),
     commission: flags.commission,
   };
@@ -94,7 +102,18 @@ async function writeEntry(file: string, flags: Flags): Promise<void> {
   const made = { file, validator: address, key_file: path, output, announce };
   if (flags.json) printJson({ ...made, stake: String(stake), public_key: publicKey });
   else print(formatFields({ ...made, stake: formatTokens(stake) }, 9));
+  // Released scripts may give uPOKT without a unit, and the network's minimum stake is not known yet.
+  if (isStakeGiven && /^\d+$/.test(flags.stake)) {
+    const fix = withTokenName(`--stake ${stake}pokt`);
+    placeOf('--stake').warn(
+      `${stake} has no unit, so it means ${formatTokens(stake)}. For whole tokens, delete ${file} and repeat this with ${fix}`,
+    );
+  }
   note(`Send ${file} to the other founders. It holds no secret.`);
+}
+
+function placeOf(option: string): Pick<Field, 'warn'> {
+  return { warn: (problem) => note(`warning: ${option}: ${problem}.`) };
 }
 
 /** @throws AMOUNT_INVALID */

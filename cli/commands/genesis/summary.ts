@@ -14,7 +14,6 @@ import { type NewNetwork, supplyOf } from '../../../config/new-network.ts';
 import { isAnyOwnedByReferenda } from '../../client/takeover.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { formatCommission } from '../staking/commission.ts';
-import { formatDerived } from './derived.ts';
 import { describeFullBlocks, describeYield } from './economy.ts';
 import type { NetworkFile } from './network-file/read-network.ts';
 
@@ -35,17 +34,7 @@ export function formatSummary(network: NetworkFile): string[] {
     ...describeOutputGroups(network),
     ...describeReferenda(network),
   ];
-  return [
-    ...formatNodes(network),
-    '',
-    ...formatFounders(network),
-    '',
-    ...formatHolders(network),
-    '',
-    ...formatDerived(network),
-    '',
-    ...rules,
-  ];
+  return [...formatNodes(network), '', ...formatFounders(network), '', ...formatHolders(network), '', ...rules];
 }
 
 /** The founders whose output address this is, or else the address in Bech32. */

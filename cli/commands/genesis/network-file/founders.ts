@@ -6,6 +6,7 @@ import { normalizeAddress } from '../../../../actors/pocket/chain/encoding/addre
 import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { findProfileProblem } from '../../../../actors/pocket/chain/state/delegation/profile.ts';
 import { isServiceUrl } from '../../../../actors/pocket/chain/transactions/service-url.ts';
+import { replaceInvisible } from '../../../../runtime/logging/printable.ts';
 import { addressOfKey } from '../../../../sdk/client/signer.ts';
 import { parseHex32 } from '../../../terminal/arguments.ts';
 import { STANDARD_PORTS } from '../../init/home.ts';
@@ -93,7 +94,7 @@ function readEntry(label: string, entry: Field, context: Context): Founder {
     stake: fields.stake.read((text) => parseAmountWithUnit(text, context)),
     stakeField: fields.stake,
     profile: {
-      name: fields.name.read(profileText('name')),
+      name: fields.name.read(parseName),
       website: fields.website.readIfSet(profileText('website')) ?? '',
       commission: fields.commission.read(parseCommission),
     },
@@ -105,6 +106,25 @@ function parsePublicKey(text: string): string {
   const key = parseHex32(text, 'expected 64 hex digits');
   if (ed25519.utils.isValidPublicKey(fromHex(key), false) && !ed25519.Point.fromHex(key).isSmallOrder()) return key;
   throw invalidValue('this is not a usable Ed25519 key. Copy the entry again');
+}
+
+/** Spaces that look like the ordinary one, and letters that show nothing. */
+const BLANK = /[\u00a0\u1680\u2000-\u200a\u202f\u205f\u2800\u115f\u1160\u3164\uffa0]|\u034f/g;
+
+/** An invisible character stays in the name, because files with one have been built before. */
+export function parseName(text: string, place: Pick<Field, 'warn'>): string {
+  const name = profileText('name')(text);
+  const found = new Set<string>();
+  const collect = (character: string): string => {
+    found.add(`U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}`);
+    return character;
+  };
+  replaceInvisible(name, collect).replace(BLANK, collect);
+  if (found.size > 0)
+    place.warn(
+      `the name has an invisible character or an unusual space (${[...found].join(', ')}), which changes the hash. Unless it is intended, type the name again`,
+    );
+  return name;
 }
 
 /** Editors store accents in either of two forms, which must give the same hash. */

@@ -8,6 +8,7 @@ import { PARAM_SPECS } from '../../../../actors/pocket/chain/governance/paramete
 import { findPolicyProblem, MAX_POLICY_BLOCKS } from '../../../../actors/pocket/chain/state/groups/group.ts';
 import { isOwnerParam, paramSince } from '../../../../actors/pocket/chain/state/params.ts';
 import { REFERENDUM_ADDRESS } from '../../../../actors/pocket/chain/state/referenda/referendum.ts';
+import { hintAtParam } from '../../../client/params/cosmos-names.ts';
 import type { Notation } from '../../../lists/payments.ts';
 import { wholeNumber } from '../../../terminal/numbers.ts';
 import { type GenesisOwner, groupOwner } from '../owner.ts';
@@ -68,7 +69,8 @@ export function readParams(field: Field, context: Context, owner: GenesisOwner):
   const parseAddress = (text: string, place: Field): string =>
     (text.toLowerCase() === 'owner' ? owner.address : undefined) ?? parseAuthority(text, place, context);
   const readValue = (name: string, value: Field): string => {
-    if (paramSince(name) === undefined) throw value.invalid('unknown parameter. See docs/reference/parameters.md');
+    if (paramSince(name) === undefined)
+      throw value.invalid(`unknown parameter${hintAtParam(name)}. See docs/reference/parameters.md`);
     if (name === 'acl_owner' || name === 'vote_weight')
       throw value.invalid(`set ${name.replace('acl_', '')} outside params instead`);
     if (isOwnerParam(name)) return value.read(parseAddress);

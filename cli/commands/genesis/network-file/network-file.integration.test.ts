@@ -21,6 +21,7 @@ import { codeBlocks, readPage } from '../../../../test/support/pages.ts';
 import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import { runCommandWith } from '../../../testing/in-process.ts';
 import { rehearsalOptions } from '../../localnet/rehearsal.ts';
+import { formatDerived } from '../derived.ts';
 import { networkWarnings } from '../warnings.ts';
 import { NETWORK_KEYS, readNetwork } from './read-network.ts';
 
@@ -176,6 +177,42 @@ test('the way in which the files are saved does not change the genesis file', ()
   assert.equal(balances.get(MEMBER), 1_125_000_000n);
 });
 
+test('a balance is the same with any separator, notation and place of its column', () => {
+  const notations = [
+    ['point', '1234.5', '1,234.50', '1 234.5', "1'234.5", '1,234.5 POKT'],
+    ['comma', '1234,5', '1.234,50', '1\u00a0234,5', '1.234,5pokt'],
+  ];
+  const orders = [
+    ['address', 'POKT'],
+    ['POKT', 'address'],
+    ['address', 'POKT', 'months'],
+    ['months', 'POKT', 'address'],
+  ];
+  for (const [mark, ...amounts] of notations) {
+    for (const [index, separator] of [',', ';', '\t'].entries()) {
+      for (const order of orders) {
+        const holders = amounts.map((_, row) => `${index + 5}${row}`.repeat(20));
+        const rows = amounts.map((amount, row) => {
+          const values: Record<string, string> = { address: holders[row]!, POKT: amount, months: '120' };
+          // As a spreadsheet does, it quotes only where it must.
+          return order.map((title) => (values[title]!.includes(separator) ? `"${values[title]}"` : values[title]));
+        });
+        const text = [order, ...rows].map((cells) => cells.join(separator)).join('\r\n');
+        const { balances } = readNetwork(save(csv(text), setting(`decimal_mark: ${mark}`)));
+        for (const holder of holders) assert.equal(balances.get(holder), 1_234_500_000n, text);
+      }
+    }
+  }
+});
+
+test('each fix that the message about a split amount offers works', () => {
+  const read = (text: string) => readNetwork(save(csv(text))).balances.get(HOLDER);
+  for (const amount of ['100,120', '100,12', '1,20,000', '1.000,5', '100,5pokt'])
+    assert.throws(() => read(`address,POKT,a,b\n${HOLDER},${amount}`), /one amount.*double quotes.*last column/);
+  for (const text of [`address,POKT,a\n${HOLDER},"100",120`, `address,a,POKT\n${HOLDER},120,100`])
+    assert.equal(read(text), 100_000_000n);
+});
+
 test('a mistake or an ambiguity is refused with its file and line', () => {
   const mistakes: [RegExp, ...Edit[]][] = [
     [/network.yaml: line 1: chain_id/, replace('1e3', 'a b')],
@@ -203,6 +240,7 @@ test('a mistake or an ambiguity is refused with its file and line', () => {
       /network.yaml: line 15: .*evidence/,
       replace(/message_send_fee.*/, 'validator_max_evidence_age_in_blocks: 4 days'),
     ],
+    [/line 15: .*unknown parameter.*validator_unstaking_blocks/, param('unbonding_time: 21 days')],
     [/network.yaml: line 16: .*unknown parameter/, replace('send_fee', 'sent_fee')],
     [/network.yaml: line 16: /, replace('0.02pokt', '101pokt')],
     [/line 15: .*57\.9 days/, replace('3 days', '90 days')],
@@ -265,6 +303,8 @@ test('what is valid but dangerous gets a warning', () => {
     [/csv line 2: .*group that does not exist/, replace(HOLDER, '47726f75703a'.padEnd(40, '1'))],
     [/acme.yaml line 1: .*in quotes/, replace('Café 0', 'Acme #1')],
     [/acme.yaml line 1: .*in quotes/, replace('Café 0', '&Stake Labs')],
+    [/acme.yaml line 1: .*invisible.*U\+00A0/, replace('Café 0', 'Café\u00a00')],
+    [/acme.yaml line 1: .*invisible.*U\+200B, U\+3164/, replace('Café 0', 'Ca\u200bfé\u31640')],
     [/message_send_fee is 0/, replace('0.02pokt', '0')],
     [/fill the state/, param('state_byte_price: 0')],
     [/fork the chain/, param('double_sign_burn_percentage: 0%')],
@@ -335,6 +375,16 @@ test("`init` finds the address of a founder's entry and its peers", async () => 
   assert.match(other.stdout + other.stderr, /peers +4\n.*listen +\/ip4\/127\.0\.0\.1.*starts as a full node/s);
 });
 
+test('`genesis founder` warns of a stake without a unit and of an invisible character, and writes both', async () => {
+  const file = save();
+  const founder = `--home home --commission 5% --unencrypted --announce own.example --output ${toBech32(HOLDER, 'poto')}`;
+  const run = async (line: string) => (await runBeside(file, `genesis founder ${line} ${founder}`)).stderr;
+  assert.match(await run('a.yaml --name A\u00a0B --stake 800000'), /U\+00A0.*means 0\.8 POKT.*--stake 800000pokt/s);
+  assert.match(readFileSync(join(file, '../a.yaml'), 'utf8'), /A\u00a0B.*^stake: 800000upokt$/ms);
+  for (const line of ['b.yaml --name 👩\u200d🚀', 'c.yaml --name Café --stake 800000pokt'])
+    assert.doesNotMatch(await run(line), /warning: --/);
+});
+
 test('a rehearsal keeps every amount, also in a state file, but no key, host or network ID', async () => {
   const rows = Array.from({ length: 10_001 }, (_, index) => `${String(index).padStart(40, 'e')},${index + 1}\n`);
   const file = save(
@@ -398,9 +448,17 @@ test('the summary has the derived values, and the name of the token', async () =
   const { stdout, stderr } = await runBeside(file, 'genesis build network.yaml');
   assert.match(
     stdout,
-    /100,000 GEM.*tx_window_blocks +5,000 blocks.*evidence_age_in_blocks +1,000,000 blocks \(1\.2 days\)/s,
+    /100,000 GEM.*Anyone who stakes.*buy a third.*tx_window_blocks +5,000 blocks.*evidence_age_in_blocks +1,000,000 blocks \(1\.2 days\)/s,
   );
   assert.doesNotMatch(stdout + stderr, /pokt/i);
+});
+
+test('a terminal gets only those periods of relays that the file sets', () => {
+  const network = readNetwork(save(param('app_unstaking_blocks: 9 days')));
+  assert.match(formatDerived(network, false).join(), /servicer_unstaking_blocks/);
+  const brief = formatDerived(network, true).join('\n');
+  assert.doesNotMatch(brief, /servicer|session|claim|proof|fisherman|gateway/);
+  assert.match(brief, /app_unstaking_blocks.*validator_unstaking_blocks.*\d+ periods of relays/s);
 });
 
 test("a group can own a founder's stake, also in a rehearsal", async () => {
