@@ -128,7 +128,7 @@ test('the accounts add up to what the servicer has recorded, and `gateway usage`
       unconfirmed_units: 0,
     },
   );
-  assert.match(table.stdout, new RegExp(`${idOf(FIRST)} +Acme[^]*: ${recorded} compute units`));
+  assert.match(table.stdout, new RegExp(`${idOf(FIRST)} +Café 東京[^]*: ${recorded} compute units`));
   assert.match(invalid.stderr, /Use a date such as/);
   assert.ok(!(json.stdout + (await gateway.metrics.metrics())).includes('-key-'));
 });
