@@ -39,25 +39,31 @@ export interface LatestBlock {
   readonly timestamp_ms: bigint;
 }
 
-export interface ProbeResults {
+interface ConsensusReport {
+  readonly syncing: boolean;
+  readonly quorum: boolean;
+  readonly sync: { readonly state: SyncStatus['state'] | 'unknown' };
+  readonly signer: HealthCause | null;
+  readonly stalledSeconds: number;
+  readonly aloneSeconds: number;
+  readonly clockErrorMs?: number;
+  readonly missingBlock?: string;
+  readonly halt?: HealthCause | null;
+}
+
+/** Each key is also the part of a reason. */
+interface ActorProbes {
   readonly database: ProbeResult<LatestBlock>;
-  readonly consensus: ProbeResult<{
-    readonly syncing: boolean;
-    readonly quorum: boolean;
-    readonly sync: Pick<SyncStatus, 'state'>;
-    readonly signer: HealthCause | null;
-    readonly stalledSeconds: number;
-    readonly aloneSeconds: number;
-    readonly clockErrorMs?: number;
-    readonly missingBlock?: string;
-    readonly halt?: HealthCause | null;
-  }>;
+  readonly consensus: ProbeResult<ConsensusReport>;
   readonly p2p: ProbeResult<{
     readonly peers: readonly { readonly connected: boolean }[];
     readonly problems?: readonly HealthCause[];
   }>;
   readonly persistence: { readonly fault: HealthCause | null };
   readonly supervisor: ProbeResult<{ readonly actors: readonly ActorHealth[] }>;
+}
+
+export interface ProbeResults extends ActorProbes {
   /** The node's own validator; null if it is not staked, or not known yet. */
   readonly validator: OwnValidator | null;
   /** The parameters at the tip; null if persistence did not respond. */
@@ -94,46 +100,13 @@ const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
 /** Computes node health from the probes and the supervisor's status. */
 export function computeHealth(results: ProbeResults): NodeHealth {
   const { validator, params, signer, stateBytes, skipUpgrades, standbys, delivery, ...probes } = results;
-  const causes = new Map<string, HealthCause>();
-  // Keep the first reason for each part: it is the most actionable.
-  const add = (part: string, cause: HealthCause | null | undefined): void => {
-    if (cause && !causes.has(part)) causes.set(part, cause);
-  };
   const consensus = answered(probes.consensus) ?? SILENT;
-  // The supervisor knows why an actor is down, which is more useful than the probe's error.
-  for (const actor of answered(probes.supervisor)?.actors ?? []) {
-    if (actor.phase !== 'running' && actor.name !== SELF) add(actor.name, causeOf(actor));
-  }
-  for (const [part, probe] of Object.entries(probes)) {
-    if ('code' in probe) add(part, { code: probe.code, detail: probe.detail ?? '' });
-  }
-  add('persistence', probes.persistence.fault);
-  const { syncing, sync, stalledSeconds, aloneSeconds, clockErrorMs = 0, missingBlock } = consensus;
-  if (aloneSeconds > 0) add('p2p', { code: 'NO_PEERS_FOR', detail: `${aloneSeconds} s` });
-  if (missingBlock) add('consensus', { code: 'SYNC_BLOCKS_PRUNED', detail: missingBlock });
-  // Syncing is already reported as its own reason.
-  if (stalledSeconds > 0 && !(syncing && sync.state === 'sync_mode'))
-    add('consensus', { code: 'NO_BLOCK_FOR', detail: `${stalledSeconds} s` });
-  const works = ![...causes.keys()].some((part) => NEEDED.has(part));
-  // The node still follows the chain, and votes as long as one of its sentries works.
-  add('route', joinCauses(answered(probes.p2p)?.problems ?? []));
-  // The node serves requests and accepts transactions, but decides nothing until a quorum is back.
-  if (!consensus.quorum) add('validators', { code: 'NO_QUORUM', detail: '' });
-  add('halt', consensus.halt);
-  // The node follows the chain, but a validator that does not sign earns nothing and misses blocks.
-  add('signer', consensus.signer);
-  // While the node syncs, its state is history: a pause in it may have ended long ago.
-  if (validator !== null && !syncing) add('validator', validatorProblem(validator));
-  const unsupported = params && findUnsupported(params, skipUpgrades);
-  if (unsupported !== null) add('protocol', { code: 'UPGRADE_NEEDED', detail: describeUnsupported(unsupported) });
-  const outdated = params && signer?.hasTwoPhases === false ? describeOutdatedSigner(params, skipUpgrades) : null;
-  if (outdated !== null) add('protocol', { code: 'SIGNER_OUTDATED', detail: outdated });
-  const unusable = standbys.filter(({ state, lag_seconds }) => state === 'diverged' || lag_seconds >= STANDBY_GRACE_S);
-  add('standby', joinCauses(unusable.map(({ state, address }) => ({ code: state.toUpperCase(), detail: address }))));
-  if (clockErrorMs !== 0) add('clock', describeClockError(clockErrorMs));
+  const { syncing } = consensus;
+  const outages = [...findActorFaults(probes), ...findStalls(consensus)];
   // Any client can cause these, so they never make the node unready.
   const undelivered = delivery === null ? [] : describeDelivery(delivery, syncing);
-  const reasons = [...[...causes].map(([part, cause]) => ({ part, ...cause })), ...undelivered];
+  const reasons = [...keepFirstOfEachPart([...outages, ...findOtherProblems(results, consensus)]), ...undelivered];
+  const works = !outages.some(({ part }) => NEEDED.has(part));
   const latest = answered(probes.database);
   return {
     live: true,
@@ -150,6 +123,75 @@ export function computeHealth(results: ProbeResults): NodeHealth {
     ...renderStateSize(params, stateBytes),
     ...(standbys.length > 0 && { standbys: [...standbys] }),
   };
+}
+
+/** The first reason of a part is the most actionable. */
+function keepFirstOfEachPart(reasons: readonly HealthReason[]): HealthReason[] {
+  return reasons.filter(({ part }, index) => reasons.findIndex((one) => one.part === part) === index);
+}
+
+function reasonOf(part: string, cause: HealthCause | null | undefined | false): HealthReason[] {
+  return cause ? [{ part, ...cause }] : [];
+}
+
+function findActorFaults(probes: ActorProbes): HealthReason[] {
+  const down = (answered(probes.supervisor)?.actors ?? []).filter(
+    ({ phase, name }) => phase !== 'running' && name !== SELF,
+  );
+  return [
+    // The supervisor knows why an actor is down, which is more useful than the probe's error.
+    ...down.map((actor) => ({ part: actor.name, ...causeOf(actor) })),
+    ...Object.entries(probes).flatMap(([part, probe]) =>
+      reasonOf(part, 'code' in probe && { code: probe.code, detail: probe.detail ?? '' }),
+    ),
+    ...reasonOf('persistence', probes.persistence.fault),
+  ];
+}
+
+function findStalls({
+  syncing,
+  sync,
+  stalledSeconds,
+  aloneSeconds,
+  missingBlock = '',
+}: ConsensusReport): HealthReason[] {
+  // Syncing is already reported as its own reason.
+  const isStalled = stalledSeconds > 0 && !(syncing && sync.state === 'sync_mode');
+  return [
+    ...reasonOf('p2p', aloneSeconds > 0 && { code: 'NO_PEERS_FOR', detail: `${aloneSeconds} s` }),
+    ...reasonOf('consensus', missingBlock !== '' && { code: 'SYNC_BLOCKS_PRUNED', detail: missingBlock }),
+    ...reasonOf('consensus', isStalled && { code: 'NO_BLOCK_FOR', detail: `${stalledSeconds} s` }),
+  ];
+}
+
+/** The problems with which a node stays ready. */
+function findOtherProblems(results: ProbeResults, consensus: ConsensusReport): HealthReason[] {
+  const { validator, params, signer, skipUpgrades, standbys, p2p } = results;
+  const { syncing, clockErrorMs = 0 } = consensus;
+  const unsupported = params && findUnsupported(params, skipUpgrades);
+  const outdated = params && signer?.hasTwoPhases === false ? describeOutdatedSigner(params, skipUpgrades) : null;
+  const unusable = standbys.filter(({ state, lag_seconds }) => state === 'diverged' || lag_seconds >= STANDBY_GRACE_S);
+  return [
+    // The node still follows the chain, and votes as long as one of its sentries works.
+    ...reasonOf('route', joinCauses(answered(p2p)?.problems ?? [])),
+    // The node serves requests and accepts transactions, but decides nothing until a quorum is back.
+    ...reasonOf('validators', !consensus.quorum && { code: 'NO_QUORUM', detail: '' }),
+    ...reasonOf('halt', consensus.halt),
+    // The node follows the chain, but a validator that does not sign earns nothing and misses blocks.
+    ...reasonOf('signer', consensus.signer),
+    // While the node syncs, its state is history: a pause in it may have ended long ago.
+    ...reasonOf('validator', validator !== null && !syncing && validatorProblem(validator)),
+    ...reasonOf(
+      'protocol',
+      unsupported !== null && { code: 'UPGRADE_NEEDED', detail: describeUnsupported(unsupported) },
+    ),
+    ...reasonOf('protocol', outdated !== null && { code: 'SIGNER_OUTDATED', detail: outdated }),
+    ...reasonOf(
+      'standby',
+      joinCauses(unusable.map(({ state, address }) => ({ code: state.toUpperCase(), detail: address }))),
+    ),
+    ...reasonOf('clock', clockErrorMs !== 0 && describeClockError(clockErrorMs)),
+  ];
 }
 
 /** True if the node is ready, or has a chain and lacks only new blocks or peers, as every node does during a halt. */
