@@ -10,11 +10,11 @@ import {
   SYNCING_HEADER,
 } from '../routes/route.ts';
 import { type Abortable, Deadline, sleep } from './abort.ts';
+import { begin, decide, type Observation, type Verdict } from './core/failover.ts';
 import type { Endpoint } from './endpoint.ts';
-import { checkArgument, checkTimeout, isOutage } from './errors.ts';
+import { checkArgument, checkTimeout, retryAfterMs } from './errors.ts';
 import { parseAnswer, responseError } from './node-error.ts';
 import { checkPosition, NodePool } from './node-pool.ts';
-import { Retries } from './retries.ts';
 import {
   fetchTransport,
   headerOf,
@@ -209,7 +209,7 @@ export class Connection {
   }
 
   /**
-   * Yields the text of a response without end, as it arrives. Only its start is retried.
+   * Yields a streaming response as text. A failure before the response begins is retried. A later one ends the stream.
    * @param silenceMs the longest wait for more. The time that the caller takes between two parts does not count.
    */
   async *stream(path: string, silenceMs: number, options: CallOptions = {}): AsyncGenerator<string, void> {
@@ -237,58 +237,72 @@ export class Connection {
     }
   }
 
+  /** Performs what `core/failover.ts` decides. */
   async #request<T>(exchange: Exchange<T>): Promise<T> {
-    const { signal, isBehind, isInsufficient, isMissing, onTry, close } = exchange;
-    const retries = new Retries(checkRetries(exchange.retries ?? this.#retries));
-    const rank = (): Promise<Endpoint[]> => this.#pool.ranked((endpoint) => this.#probe(endpoint));
-    const drop = (outcome: Outcome<T> | undefined): void =>
-      void (outcome && 'value' in outcome && close?.(outcome.value));
-    /** The latest response of a node that is behind. It is the result if no better node responds. */
-    let fallback: Outcome<T> | undefined;
-    let missing: Outcome<T> | undefined;
-    let failure: CodedError | undefined;
-    let objection: CodedError | null = null;
+    let step = begin<Endpoint, Outcome<T>>(checkRetries(exchange.retries ?? this.#retries), !!exchange.isSingleTry);
+    /** The outcomes that may hold a connection. */
+    const open = new Set<Outcome<T>>();
     try {
-      for (let next = retries.next(await rank()); next !== null; next = retries.next(await rank())) {
-        const { endpoint, pauseMs } = next;
-        if (pauseMs > 0) await sleep(pauseMs, signal);
-        const minHeight = this.#pool.height;
-        const outcome: Outcome<T> = await this.#try(endpoint, exchange, objection !== null);
-        const position: NodePosition = outcome.position;
-        const result: unknown = 'value' in outcome ? outcome.value : outcome.error;
-        onTry?.(result, position);
-        const lacking = () => new CodedError('NODE_BEHIND', `${endpoint.name} lacks what is needed.`);
-        const unfit =
-          checkPosition(endpoint.name, position, exchange.requiredNetwork, exchange.requiredHeight) ??
-          (isBehind?.(result) ? lacking() : null);
-        objection =
-          unfit ??
-          this.#pool.check(endpoint.name, position, minHeight) ??
-          (isInsufficient?.(result) || this.#pool.doubts(position) ? lacking() : null);
-        const error = objection ?? ('error' in outcome ? outcome.error : null);
-        if (objection === null && (isMissing?.(result) || this.missingCodes.includes(error?.code ?? ''))) {
-          missing ??= outcome;
-          retries.onMissing(endpoint);
-          continue;
-        }
-        if (error === null || !retries.onFailure(endpoint, error)) return unwrap(outcome);
-        endpoint.isAvoided ||= objection !== null || isOutage(error) || error.code === 'NODE_ANSWER';
-        if (exchange.isSingleTry) throw error;
-        // A node's own reason says more than another URL's silence.
-        if (failure?.data.status === undefined || error.data.status !== undefined) failure = error;
-        const isFallback = objection !== null && unfit === null && this.#pool.canAdopt(position);
-        drop(isFallback ? fallback : outcome);
-        if (isFallback) fallback = outcome;
+      while (step.action.type === 'rank' || step.action.type === 'try') {
+        closeExcept(open, exchange, step.state.missing, step.state.fallback);
+        const observation =
+          step.action.type === 'rank' ? await this.#rank() : await this.#observe(step.action, step.state, exchange);
+        if (observation.type === 'tried') open.add(observation.outcome);
+        step = decide(step.state, observation);
+        if (step.avoided) step.avoided.isAvoided = true;
       }
-      if (missing !== undefined) return unwrap(missing);
-      if (fallback === undefined) throw failure;
-      this.#pool.adopt(fallback.position);
-      const adopted = fallback;
-      fallback = undefined;
-      return unwrap(adopted);
+      const { action } = step;
+      if (action.type === 'throw') throw action.error;
+      if (action.type === 'adopt') this.#pool.adopt(action.outcome.position);
+      open.delete(action.outcome);
+      return unwrap(action.outcome);
     } finally {
-      drop(fallback);
+      closeExcept(open, exchange);
     }
+  }
+
+  async #rank(): Promise<Observation<Endpoint, never>> {
+    const urls = await this.#pool.ranked((endpoint) => this.#probe(endpoint));
+    return { type: 'ranked', urls, nowMs: performance.now() };
+  }
+
+  async #observe<T>(
+    { url, pauseMs }: { url: Endpoint; pauseMs: number },
+    { isLeaving }: { isLeaving: boolean },
+    exchange: Exchange<T>,
+  ): Promise<Observation<Endpoint, Outcome<T>>> {
+    if (pauseMs > 0) await sleep(pauseMs, exchange.signal);
+    const minHeight = this.#pool.height;
+    const outcome = await this.#try(url, exchange, isLeaving);
+    exchange.onTry?.(resultOf(outcome), outcome.position);
+    const verdict = this.#classify(url, outcome, exchange, minHeight);
+    return {
+      type: 'tried',
+      url,
+      outcome,
+      verdict,
+      hasResponded: url.hasResponded,
+      retryAfterMs: verdict.kind === 'failed' ? retryAfterMs(verdict.error) : 0,
+      fraction: 'error' in verdict ? Math.random() : 0,
+      nowMs: performance.now(),
+    };
+  }
+
+  /** Also records the node's position. @param minHeight the pool's height when the request was sent */
+  #classify<T>({ name }: Endpoint, outcome: Outcome<T>, options: CallOptions, minHeight: number): Verdict {
+    const [{ position }, result] = [outcome, resultOf(outcome)];
+    const lacking = () => new CodedError('NODE_BEHIND', `${name} lacks what is needed.`);
+    const ruledOut =
+      checkPosition(name, position, options.requiredNetwork, options.requiredHeight) ??
+      (options.isBehind?.(result) ? lacking() : null);
+    if (ruledOut !== null) return { kind: 'objected', error: ruledOut, isUsable: false };
+    const objection =
+      this.#pool.check(name, position, minHeight) ??
+      (options.isInsufficient?.(result) || this.#pool.doubts(position) ? lacking() : null);
+    if (objection !== null) return { kind: 'objected', error: objection, isUsable: this.#pool.canAdopt(position) };
+    const error = 'error' in outcome ? outcome.error : null;
+    if (options.isMissing?.(result) || this.missingCodes.includes(error?.code ?? '')) return { kind: 'missing' };
+    return error === null ? { kind: 'served' } : { kind: 'failed', error };
   }
 
   /**
@@ -371,6 +385,18 @@ export class Connection {
     // A transport's error may hold the request.
     return new CodedError('NODE_UNREACHABLE', text, data, endpoint.hasSecrets ? {} : { cause: error });
   }
+}
+
+function closeExcept<T>(open: Set<Outcome<T>>, { close }: Exchange<T>, ...kept: (Outcome<T> | undefined)[]): void {
+  for (const outcome of open) {
+    if (kept.includes(outcome)) continue;
+    open.delete(outcome);
+    if ('value' in outcome) close?.(outcome.value);
+  }
+}
+
+function resultOf<T>(outcome: Outcome<T>): T | CodedError {
+  return 'value' in outcome ? outcome.value : outcome.error;
 }
 
 function unwrap<T>(outcome: Outcome<T>): T {

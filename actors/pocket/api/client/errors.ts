@@ -44,3 +44,9 @@ export function isOutage(error: unknown): boolean {
 export function isProxyOutage(error: CodedError): boolean {
   return error.code === 'NODE_ANSWER' && isOutage(error);
 }
+
+/** The wait that the response's Retry-After asks for, or 0. The header holds seconds or a date. */
+export function retryAfterMs({ data }: CodedError): number {
+  const text = String(data.retryAfter);
+  return /^\d+$/.test(text) ? 1_000 * Number(text) : Date.parse(text) - Date.now() || 0;
+}
