@@ -1,6 +1,6 @@
 import { sleep } from '../../../actors/pocket/api/client/abort.ts';
 import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
-import { checkTimeout, isOutage } from '../../../actors/pocket/api/client/errors.ts';
+import { checkTimeout } from '../../../actors/pocket/api/client/errors.ts';
 import { commitWaitMs, timingOf } from '../../../actors/pocket/api/client/lifetime.ts';
 import { scanBlocks, searchedIn } from '../../../actors/pocket/api/client/transaction-search.ts';
 import type { SearchedHeights } from '../../../actors/pocket/api/routes/fields.ts';
@@ -8,37 +8,36 @@ import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
 import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { getTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import {
-  isAccepted,
-  RESULT_COMMITTED,
-  RESULT_EXPIRED,
-  RESULT_MAX_FEE_EXCEEDED,
-} from '../../../actors/pocket/chain/transactions/submission-codes.ts';
+import { RESULT_MAX_FEE_EXCEEDED } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { type Hex, hashToHex } from '../arguments.ts';
 import { toTransaction } from '../queries/results.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
 import { CommitRoute } from './commit-route.ts';
+import {
+  begin,
+  canPollAgain,
+  decide,
+  type Ending,
+  isEnding,
+  lacksBlocks,
+  type Observation,
+  type State,
+  type Task,
+} from './core/following.ts';
 import type { CommitOptions, PendingTransaction } from './pending.ts';
 import { orUnknownOutcome, unknownOutcome } from './unknown-outcome.ts';
 
 export const STALL_MS = 60_000;
 const POLL_MS = 200;
-/** Most transactions are committed sooner, and are never submitted again. */
-const RESUBMIT_BLOCKS = 5n;
-/** A node that responds sooner without a commit does not wait at the moment, and is polled. */
-const MIN_WAIT_MS = 1_000;
-/** A proxy may give any response for a few seconds. One that lasts, such as for a wrong API key, needs the caller. */
-const MAX_FAILED_POLLS = 20;
 
-/** One node's statement that it lacks a transaction. Nodes of earlier releases do not say what they searched. */
-interface Absence {
-  readonly searched: SearchedHeights | undefined;
+interface Found {
+  readonly type: 'found';
+  readonly transaction: CommittedTransaction;
 }
 
 /**
  * Waits until the transaction is committed or has expired. A committed transaction may have failed.
- * Invariant: TX_EXPIRED never rests on one node's height and another node's search.
  * @param isSubmitted false if it may not have reached any node yet
  * @throws TX_EXPIRED, TX_NOT_COMMITTED, ABORTED, and the node's own errors
  */
@@ -51,74 +50,76 @@ export function awaitCommit(
   return orUnknownOutcome(pending, followPending(node, pending, options, isSubmitted));
 }
 
+/** Performs what `core/following.ts` decides. */
 async function followPending(
   node: Connection,
   pending: PendingTransaction,
   options: CommitOptions,
   isSubmitted: boolean,
 ): Promise<CommittedTransaction> {
-  const { hash, firstHeight, lastHeight, bytes } = pending;
+  const { firstHeight, lastHeight, bytes, isCommitted = false } = pending;
   const stallMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
+  const terms = { firstHeight, lastHeight, isCommitted, stallMs, canSubmit: bytes instanceof Uint8Array };
   const ofNetwork = { ...options, requiredNetwork: pending.networkId };
-  const isPruned = ({ from, to }: SearchedHeights): boolean => from > firstHeight && (isCommitted || to >= lastHeight);
-  const absenceIn = ({ from }: SearchedHeights) => (from > firstHeight ? 'pruned' : 'absent');
-  let isCommitted = pending.isCommitted ?? false;
-  let deadline = performance.now() + stallMs;
-  let highest = -1n;
-  let resubmitHeight = isSubmitted ? null : 0n;
-  let refusal: SubmitResult | null = null;
-  let shouldWait = true;
-  let failedPolls = 0;
-  let extraMs: Promise<number> | undefined;
-  const isSlowBlockDue = async (): Promise<boolean> => {
-    extraMs ??= readExtraWaitMs(node, options);
-    return performance.now() < deadline + (await extraMs);
-  };
-  const record = (result: SubmitResult): void => {
-    isCommitted = result.code === RESULT_COMMITTED;
-    shouldWait = isAccepted(result.code);
-    if (isAccepted(result.code) || result.code === RESULT_EXPIRED) return;
-    const isNew = refusal?.code !== result.code;
-    refusal = result;
-    if (isNew) options.onRefused?.(result.message);
-    if (isNew && result.code === RESULT_MAX_FEE_EXCEEDED) options.onMaxFeeExceeded?.(result.message);
-  };
-  do {
-    if (shouldWait && bytes instanceof Uint8Array && !isCommitted) {
+  let { state, action } = begin(terms, isSubmitted, performance.now());
+  while (!isEnding(action)) {
+    const observation = await perform(action, state, node, pending, ofNetwork);
+    if (observation.type === 'found') return observation.transaction;
+    const { refusal } = state;
+    ({ state, action } = decide(state, observation, performance.now()));
+    if (state.refusal !== null && state.refusal.code !== refusal?.code) reportRefusal(state.refusal, options);
+  }
+  throw errorOf(action, state, node, pending);
+}
+
+/** @throws ABORTED, ARGUMENT_INVALID */
+async function perform(
+  task: Task,
+  state: State,
+  node: Connection,
+  pending: PendingTransaction,
+  options: CommitOptions & CallOptions,
+): Promise<Observation | Found> {
+  const failed = (error: unknown): Observation => ({ type: 'failed', error });
+  switch (task.type) {
+    case 'submitAndWait': {
       const sinceMs = performance.now();
-      const result = await CommitRoute.of(node).submit(bytes, ofNetwork);
-      if (result?.committed) return toTransaction(result.committed);
-      if (result !== null) {
-        record(result);
-        resubmitHeight = null;
-      }
-      shouldWait &&= result !== null && performance.now() - sinceMs >= MIN_WAIT_MS;
+      const result = await CommitRoute.of(node).submit(pending.bytes!, options);
+      if (result?.committed) return { type: 'found', transaction: toTransaction(result.committed) };
+      return { type: 'waited', result, tookMs: performance.now() - sinceMs };
     }
-    try {
-      const found = await lookUp(node, hash, ofNetwork, isPruned);
-      if (!('searched' in found)) return found;
-      const { searched } = found;
-      const height = searched ? BigInt(searched.to) : await node.height(ofNetwork);
-      if (height > highest) [highest, deadline] = [height, performance.now() + stallMs];
-      resubmitHeight ??= height + RESUBMIT_BLOCKS;
-      if (height >= lastHeight) {
-        const scan = searched ? absenceIn(searched) : await scanBlocks(node, pending, ofNetwork);
-        if (scan === 'pruned')
-          throw unknownOutcome(pending, `${node.url} does not have block ${firstHeight}`, isCommitted);
-        if (scan === 'absent' && isCommitted) throw unknownOutcome(pending, 'it has another signature there', true);
-        if (scan === 'absent') throw expiredError(pending, refusal);
-      } else if (bytes instanceof Uint8Array && !isCommitted && height >= resubmitHeight) {
-        // The node that accepted it may be gone, or may have dropped it.
-        record(await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, ofNetwork));
-        resubmitHeight = height + RESUBMIT_BLOCKS;
-      }
-      failedPolls = 0;
-    } catch (error) {
-      if (!canPollAgain(error, ++failedPolls)) throw error;
-    }
-    await sleep(POLL_MS, options.signal);
-  } while (performance.now() < deadline || (await isSlowBlockDue()));
-  throw unknownOutcome(pending, `${node.url} reported no new block for ${stallMs / 1_000} s`, isCommitted);
+    case 'lookUp':
+      return lookUp(node, pending.hash, options, (searched) => lacksBlocks(state, searched)).catch(failed);
+    case 'readHeight':
+      return node.height(options).then((height) => ({ type: 'height', height }), failed);
+    case 'scan':
+      return scanBlocks(node, pending, options).then((search) => ({ type: 'scanned', search }), failed);
+    case 'resubmit':
+      return node
+        .call(broadcastTxSync, { raw_hex_bytes: toHex(pending.bytes!) }, options)
+        .then((result) => ({ type: 'resubmitted', result, height: task.height }), failed);
+    case 'pause':
+      await sleep(POLL_MS, options.signal);
+      return { type: 'paused' };
+    case 'readTiming':
+      return { type: 'timing', extraMs: await readExtraWaitMs(node, options) };
+  }
+}
+
+function reportRefusal({ code, message }: SubmitResult, options: CommitOptions): void {
+  options.onRefused?.(message);
+  if (code === RESULT_MAX_FEE_EXCEEDED) options.onMaxFeeExceeded?.(message);
+}
+
+function errorOf(ending: Ending, state: State, { url }: Connection, pending: PendingTransaction): unknown {
+  if (ending.type === 'throw') return ending.error;
+  if (ending.type === 'expired') return expiredError(pending, state.refusal);
+  const causes = {
+    pruned: `${url} does not have block ${state.firstHeight}`,
+    otherSignature: 'it has another signature there',
+    stalled: `${url} reported no new block for ${state.stallMs / 1_000} s`,
+  };
+  return unknownOutcome(pending, causes[ending.reason], state.isCommitted);
 }
 
 /** What a network with slow blocks adds to the default `stallMs`. */
@@ -147,7 +148,7 @@ async function followHash(node: Connection, hash: string, options: CommitOptions
   for (let polls = 0, deadline = performance.now() + waitMs; polls === 0 || performance.now() < deadline; polls++) {
     try {
       const found = await lookUp(node, hash, options, ({ from }) => polls === 0 && from > 1);
-      if (!('searched' in found)) return found;
+      if (found.type === 'found') return found.transaction;
       failedPolls = 0;
     } catch (error) {
       if (!canPollAgain(error, ++failedPolls)) throw error;
@@ -155,15 +156,6 @@ async function followHash(node: Connection, hash: string, options: CommitOptions
     await sleep(POLL_MS, options.signal);
   }
   throw unknownOutcome({ hash }, `${node.url} did not report it within ${waitMs / 1_000} s`);
-}
-
-/** @param failedPolls in a row, with this one */
-function canPollAgain(error: unknown, failedPolls: number): boolean {
-  if (!(error instanceof CodedError)) return false;
-  const { status } = error.data;
-  // With a code of its own, a 400 is a node's verdict on the request.
-  const isBadResponse = error.code === 'NODE_ANSWER' || (status !== undefined && status !== 400);
-  return isOutage(error) || (isBadResponse && failedPolls < MAX_FAILED_POLLS);
 }
 
 /** @throws TX_REFUSED, with the transaction in `data.transaction`, if it failed in its block */
@@ -180,16 +172,17 @@ async function lookUp(
   hash: string,
   options: CallOptions,
   isPruned: (searched: SearchedHeights) => boolean,
-): Promise<CommittedTransaction | Absence> {
+): Promise<Found | Extract<Observation, { type: 'notFound' }>> {
   const isInsufficient = (result: unknown): boolean => {
     const searched = searchedIn(result);
     return searched !== undefined && isPruned(searched);
   };
   try {
-    return toTransaction(await node.call(getTx, { hash }, { ...options, isInsufficient }));
+    const found = await node.call(getTx, { hash }, { ...options, isInsufficient });
+    return { type: 'found', transaction: toTransaction(found) };
   } catch (error) {
     if (!hasCode(error, 'TX_NOT_FOUND')) throw error;
-    return { searched: searchedIn(error) };
+    return { type: 'notFound', searched: searchedIn(error) };
   }
 }
 

@@ -1,0 +1,197 @@
+import { isOutage } from '../../../../actors/pocket/api/client/errors.ts';
+import type { SearchedHeights } from '../../../../actors/pocket/api/routes/fields.ts';
+import type { SubmitResult } from '../../../../actors/pocket/api/routes/transactions/broadcast.ts';
+import {
+  isAccepted,
+  RESULT_COMMITTED,
+  RESULT_EXPIRED,
+} from '../../../../actors/pocket/chain/transactions/submission-codes.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+
+/**
+ * Decides how a transaction is followed until its outcome is known. `await-commit.ts` performs the actions, and stops
+ * as soon as a response has the transaction in its block. Any two observations may come from different nodes.
+ *
+ * A round is: `submitAndWait` if that is promising, `lookUp`, at most one of `scan` and `resubmit`, and `pause`.
+ * Only `conclude` says "expired".
+ */
+
+/** Most transactions are committed sooner, and are never submitted again. */
+const RESUBMIT_BLOCKS = 5n;
+/** A node that answers this quickly without a commit is not holding requests open, so the client polls it. */
+const MIN_WAIT_MS = 1_000;
+/** A proxy may give any response for a few seconds. One that lasts, such as for a wrong API key, needs the caller. */
+const MAX_FAILED_POLLS = 20;
+
+/** What is known when the wait begins. */
+export interface Terms {
+  /** Only the blocks from `firstHeight` to `lastHeight` can contain the transaction, unless `isCommitted` is set. */
+  readonly firstHeight: bigint;
+  readonly lastHeight: bigint;
+  /** True if the client has the transaction's bytes. */
+  readonly canSubmit: boolean;
+  /** True if a node has reported that a block contains it. It never becomes false again. */
+  readonly isCommitted: boolean;
+  /** The wait ends after this long without a new block. */
+  readonly stallMs: number;
+}
+
+export interface State extends Terms {
+  /** The highest height that a node has reported, or -1. It shows progress, and proves nothing about the transaction. */
+  readonly height: bigint;
+  /** When `height` last rose. */
+  readonly progressMs: number;
+  /** What a network with slow blocks adds to `stallMs`. Null until it is needed. */
+  readonly extraMs: number | null;
+  /** The transaction is submitted again from this height on. Null: RESUBMIT_BLOCKS after the next reported height. */
+  readonly resubmitHeight: bigint | null;
+  /** True while a submission that waits for the commit is promising. */
+  readonly shouldWait: boolean;
+  /** The latest refusal of a submission. It ends nothing, because another node may have the transaction. */
+  readonly refusal: SubmitResult | null;
+  /** The rounds in a row that ended in an error. */
+  readonly failedPolls: number;
+}
+
+/** What a search of all heights from `firstHeight` to `lastHeight` has found: the transaction's height, or why not. */
+type Search = bigint | 'absent' | 'pruned' | 'behind';
+
+export type Observation =
+  /** After `submitAndWait`. The result is null if no request was made, or if it failed. */
+  | { readonly type: 'waited'; readonly result: SubmitResult | null; readonly tookMs: number }
+  /** After `lookUp`. Nodes of early releases do not say what they searched. */
+  | { readonly type: 'notFound'; readonly searched: SearchedHeights | undefined }
+  | { readonly type: 'height'; readonly height: bigint }
+  | { readonly type: 'scanned'; readonly search: Search }
+  /** After `resubmit`, with the height of that action. */
+  | { readonly type: 'resubmitted'; readonly result: SubmitResult; readonly height: bigint }
+  /** After `lookUp`, `readHeight`, `scan` or `resubmit`. */
+  | { readonly type: 'failed'; readonly error: unknown }
+  | { readonly type: 'paused' }
+  | { readonly type: 'timing'; readonly extraMs: number };
+
+export type Task =
+  | { readonly type: 'submitAndWait' | 'lookUp' | 'readHeight' | 'scan' | 'pause' | 'readTiming' }
+  | { readonly type: 'resubmit'; readonly height: bigint };
+
+export type Ending =
+  | { readonly type: 'expired' }
+  | { readonly type: 'unknown'; readonly reason: 'pruned' | 'otherSignature' | 'stalled' }
+  | { readonly type: 'throw'; readonly error: unknown };
+
+export interface Step {
+  readonly state: State;
+  readonly action: Task | Ending;
+}
+
+/** @param isSubmitted false if the transaction may not have reached any node yet */
+export function begin(terms: Terms, isSubmitted: boolean, nowMs: number): Step {
+  const progress = { height: -1n, progressMs: nowMs, extraMs: null, failedPolls: 0 };
+  const submissions = { resubmitHeight: isSubmitted ? null : 0n, shouldWait: true, refusal: null };
+  return beginRound({ ...terms, ...progress, ...submissions });
+}
+
+export function decide(state: State, observation: Observation, nowMs: number): Step {
+  switch (observation.type) {
+    case 'waited':
+      return { state: afterWait(state, observation.result, observation.tookMs), action: { type: 'lookUp' } };
+    case 'notFound':
+      return onNotFound(state, observation.searched, nowMs);
+    case 'height':
+      // The node that reports this height may not be the one that lacked the transaction, so the blocks are read.
+      return onHeight(state, observation.height, nowMs, (next) => ({ state: next, action: { type: 'scan' } }));
+    case 'scanned':
+      return conclude(state, observation.search);
+    case 'resubmitted':
+      return endRound({ ...record(state, observation.result), resubmitHeight: observation.height + RESUBMIT_BLOCKS });
+    case 'failed':
+      return onFailure(state, observation.error);
+    case 'paused':
+      return unlessStalled(state, nowMs);
+    case 'timing':
+      return unlessStalled({ ...state, extraMs: observation.extraMs }, nowMs);
+  }
+}
+
+export function isEnding(action: Task | Ending): action is Ending {
+  return action.type === 'expired' || action.type === 'unknown' || action.type === 'throw';
+}
+
+/** True if a node that has searched these heights lacks blocks that matter now, so that another should be asked. */
+export function lacksBlocks({ firstHeight, lastHeight, isCommitted }: State, { from, to }: SearchedHeights): boolean {
+  return from > firstHeight && (isCommitted || to >= lastHeight);
+}
+
+/** @param failedPolls in a row, with this one */
+export function canPollAgain(error: unknown, failedPolls: number): boolean {
+  if (!(error instanceof CodedError)) return false;
+  const { status } = error.data;
+  // With a code of its own, a 400 is a node's verdict on the request.
+  const isBadResponse = error.code === 'NODE_ANSWER' || (status !== undefined && status !== 400);
+  return isOutage(error) || (isBadResponse && failedPolls < MAX_FAILED_POLLS);
+}
+
+/**
+ * Invariant: "expired" needs a search of every block that can contain the transaction. The last of them exists then, so
+ * no submission, not even one whose response was lost, can still be committed.
+ * @param search comes from a single response, or from the blocks themselves, which are the same on every node. It never
+ * combines one node's height with another node's search.
+ */
+function conclude(state: State, search: Search): Step {
+  if (search === 'pruned') return { state, action: { type: 'unknown', reason: 'pruned' } };
+  // A later look-up may reach a node that has the block.
+  if (search !== 'absent') return endRound(state);
+  return { state, action: state.isCommitted ? { type: 'unknown', reason: 'otherSignature' } : { type: 'expired' } };
+}
+
+function onNotFound(state: State, searched: SearchedHeights | undefined, nowMs: number): Step {
+  if (searched === undefined) return { state, action: { type: 'readHeight' } };
+  const search = searched.from > state.firstHeight ? 'pruned' : 'absent';
+  return onHeight(state, BigInt(searched.to), nowMs, (next) => conclude(next, search));
+}
+
+/** @param atLastHeight decides if this node has the last block that can contain the transaction */
+function onHeight(before: State, height: bigint, nowMs: number, atLastHeight: (state: State) => Step): Step {
+  const resubmitHeight = before.resubmitHeight ?? height + RESUBMIT_BLOCKS;
+  const state = { ...before, resubmitHeight, ...(height > before.height && { height, progressMs: nowMs }) };
+  if (height >= state.lastHeight) return atLastHeight(state);
+  // The node that accepted it may be gone, or may have dropped it.
+  if (needsSubmission(state) && height >= resubmitHeight) return { state, action: { type: 'resubmit', height } };
+  return endRound(state);
+}
+
+/** An error says nothing about the transaction. */
+function onFailure(before: State, error: unknown): Step {
+  const state = { ...before, failedPolls: before.failedPolls + 1 };
+  return { state, action: canPollAgain(error, state.failedPolls) ? { type: 'pause' } : { type: 'throw', error } };
+}
+
+function afterWait(state: State, result: SubmitResult | null, tookMs: number): State {
+  if (result === null) return { ...state, shouldWait: false };
+  const recorded = record(state, result);
+  return { ...recorded, resubmitHeight: null, shouldWait: recorded.shouldWait && tookMs >= MIN_WAIT_MS };
+}
+
+/** "Expired" from a submission proves nothing, because an earlier submission may have been committed. */
+function record(state: State, result: SubmitResult): State {
+  const { code } = result;
+  const refusal = isAccepted(code) || code === RESULT_EXPIRED ? state.refusal : result;
+  return { ...state, refusal, isCommitted: code === RESULT_COMMITTED, shouldWait: isAccepted(code) };
+}
+
+function needsSubmission({ canSubmit, isCommitted }: State): boolean {
+  return canSubmit && !isCommitted;
+}
+
+function beginRound(state: State): Step {
+  return { state, action: { type: state.shouldWait && needsSubmission(state) ? 'submitAndWait' : 'lookUp' } };
+}
+
+function endRound(state: State): Step {
+  return { state: { ...state, failedPolls: 0 }, action: { type: 'pause' } };
+}
+
+function unlessStalled(state: State, nowMs: number): Step {
+  if (nowMs < state.progressMs + state.stallMs + (state.extraMs ?? 0)) return beginRound(state);
+  return { state, action: state.extraMs === null ? { type: 'readTiming' } : { type: 'unknown', reason: 'stalled' } };
+}
