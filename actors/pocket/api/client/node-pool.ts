@@ -1,9 +1,9 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { MAX_URLS } from './core/failover.ts';
 import { Endpoint } from './endpoint.ts';
 import { checkArgument } from './errors.ts';
 import type { NodePosition, NodeUrls, ObservedChain } from './transport.ts';
 
-const MAX_URLS = 32;
 /** Several URLs are compared before a request, if the last comparison is older than this. */
 const SURVEY_INTERVAL_MS = 10_000;
 /** Nodes that are in sync differ by this many blocks while their responses travel. */

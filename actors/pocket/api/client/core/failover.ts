@@ -6,7 +6,7 @@ import { isOutage, isProxyOutage, isTimeout } from '../errors.ts';
  * Decides where and when one request is sent again, and which response is its result. `Connection` performs the actions.
  * `Url` identifies a URL, and `Outcome` is the response or error of one try. This file looks into neither.
  *
- * Invariant: a request ends, because each try either ends it or uses up one of its URL's tries.
+ * Invariant: a request ends, because each try either ends it or uses up one of the tries of at most MAX_URLS URLs.
  * Invariant: a response that the caller has ruled out is never the result. One that is only second best is the result
  * only after every URL was given up.
  */
@@ -20,6 +20,8 @@ const MISROUTED_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 10_000;
 /** One more try reaches another node behind a load balancer. */
 const MAX_TIMEOUTS = 2;
+/** A client has at most this many URLs at once, and a request tries no more, even if a function keeps giving new ones. */
+export const MAX_URLS = 32;
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** Behind a load balancer, the same URL may lead to a better node. */
@@ -122,7 +124,7 @@ export function decide<Url, Outcome>(
 
 /** Tries the URL that is due first. Once all are given up, the best candidate is the result. */
 function choose<Url, Outcome>(state: State<Url, Outcome>, urls: readonly Url[], nowMs: number): Action<Url, Outcome> {
-  const dueMs = (url: Url): number => (state.tries.get(url) ?? UNTRIED).dueMs;
+  const dueMs = (url: Url): number => state.tries.get(url)?.dueMs ?? (state.tries.size < MAX_URLS ? 0 : NEVER);
   const url = urls.reduce((best, other) => (dueMs(other) < dueMs(best) ? other : best));
   if (dueMs(url) !== NEVER) return { type: 'try', url, pauseMs: dueMs(url) - nowMs };
   if (state.missing !== undefined) return { type: 'return', outcome: state.missing };
