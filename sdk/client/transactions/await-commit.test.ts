@@ -94,3 +94,13 @@ it('a stored transaction is submitted until it expires, whatever a node refuses'
   for (const damaged of [undefined, { ...stored, hash: 'ab' }, { ...stored, firstHeight: undefined }])
     await assert.rejects(client.submit(damaged), { code: 'ARGUMENT_INVALID' });
 });
+
+it('a wait ends although blocks keep coming, if a node lacks the index of a block that has the transaction', async () => {
+  let height = 999;
+  const client = scriptedNode((path) => {
+    if (path === '/v1/query/height') return { height: height++ };
+    if (path === '/v1/query/tx') return { code: 'TX_NOT_FOUND', message: '' };
+    return [{ height: 10, block_hash: '', state_hash: '', timestamp_ms: 0, hashes: ['ab'] }];
+  });
+  await assert.rejects(client.waitForCommit(PENDING, { stallMs: 300 }), { message: /unknown: .* did not find it/ });
+});

@@ -117,7 +117,7 @@ function errorOf(ending: Ending, state: State, { url }: Connection, pending: Pen
   const causes = {
     pruned: `${url} does not have block ${state.firstHeight}`,
     otherSignature: 'it has another signature there',
-    stalled: `${url} reported no new block for ${state.stallMs / 1_000} s`,
+    stalled: `${url} ${state.height < state.lastHeight ? 'reported no new block' : 'did not find it'} for ${state.stallMs / 1_000} s`,
   };
   return unknownOutcome(pending, causes[ending.reason], state.isCommitted);
 }

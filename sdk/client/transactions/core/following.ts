@@ -37,9 +37,12 @@ export interface Terms {
 }
 
 export interface State extends Terms {
-  /** The highest height that a node has reported, or -1. It shows progress, and proves nothing about the transaction. */
+  /** The highest height reported until `lastHeight` was reached, or -1. It proves nothing about the transaction. */
   readonly height: bigint;
-  /** When `height` last rose. */
+  /**
+   * When `height` last rose towards `lastHeight`. Invariant: the wait ends, because that happens a limited number of
+   * times, and every round takes time. Later blocks cannot have the transaction, so they prolong nothing.
+   */
   readonly progressMs: number;
   /** What a network with slow blocks adds to `stallMs`. Null until it is needed. */
   readonly extraMs: number | null;
@@ -153,7 +156,8 @@ function onNotFound(state: State, searched: SearchedHeights | undefined, nowMs: 
 /** @param atLastHeight decides if this node has the last block that can contain the transaction */
 function onHeight(before: State, height: bigint, nowMs: number, atLastHeight: (state: State) => Step): Step {
   const resubmitHeight = before.resubmitHeight ?? height + RESUBMIT_BLOCKS;
-  const state = { ...before, resubmitHeight, ...(height > before.height && { height, progressMs: nowMs }) };
+  const isProgress = height > before.height && before.height < before.lastHeight;
+  const state = { ...before, resubmitHeight, ...(isProgress && { height, progressMs: nowMs }) };
   if (height >= state.lastHeight) return atLastHeight(state);
   // The node that accepted it may be gone, or may have dropped it.
   if (needsSubmission(state) && height >= resubmitHeight) return { state, action: { type: 'resubmit', height } };
