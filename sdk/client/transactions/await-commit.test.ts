@@ -104,3 +104,16 @@ it('a wait ends although blocks keep coming, if a node lacks the index of a bloc
   });
   await assert.rejects(client.waitForCommit(PENDING, { stallMs: 300 }), { message: /unknown: .* did not find it/ });
 });
+
+it('a transaction has not expired if a node had it with another signature', async () => {
+  const signed = await signUntil(20n);
+  const withTwin = (heights: number[]) =>
+    scriptedNode((path) =>
+      path === '/v1/query/tx' ? notFoundJson(1, heights.shift()!) : { code: 35, hash: 'ef', message: '' },
+    );
+  const unknown = { code: 'TX_NOT_COMMITTED', message: /another signature/ };
+  const stored = { hash: signed.hash, bytes: Buffer.from(signed.bytes).toString('hex'), firstHeight: 8 };
+  await assert.rejects(withTwin([7, 20]).submit(stored), unknown);
+  const client = withTwin([20]);
+  await assert.rejects(client.waitForCommit(await client.broadcast(signed)), unknown);
+});

@@ -9,6 +9,7 @@ import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/r
 import { getTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { RESULT_MAX_FEE_EXCEEDED } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
+import { transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { type Hex, hashToHex } from '../arguments.ts';
 import { toTransaction } from '../queries/results.ts';
@@ -24,6 +25,7 @@ import {
   type Observation,
   type State,
   type Task,
+  type Terms,
 } from './core/following.ts';
 import type { CommitOptions, PendingTransaction } from './pending.ts';
 import { orUnknownOutcome, unknownOutcome } from './unknown-outcome.ts';
@@ -57,11 +59,8 @@ async function followPending(
   options: CommitOptions,
   isSubmitted: boolean,
 ): Promise<CommittedTransaction> {
-  const { firstHeight, lastHeight, bytes, isCommitted = false } = pending;
-  const stallMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
-  const terms = { firstHeight, lastHeight, isCommitted, stallMs, canSubmit: bytes instanceof Uint8Array };
   const ofNetwork = { ...options, requiredNetwork: pending.networkId };
-  let { state, action } = begin(terms, isSubmitted, performance.now());
+  let { state, action } = begin(termsOf(pending, options), isSubmitted, performance.now());
   while (!isEnding(action)) {
     const observation = await perform(action, state, node, pending, ofNetwork);
     if (observation.type === 'found') return observation.transaction;
@@ -70,6 +69,15 @@ async function followPending(
     if (state.refusal !== null && state.refusal.code !== refusal?.code) reportRefusal(state.refusal, options);
   }
   throw errorOf(action, state, node, pending);
+}
+
+function termsOf(pending: PendingTransaction, options: CommitOptions): Terms {
+  const { firstHeight, lastHeight, bytes, isCommitted = false } = pending;
+  const stallMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
+  const [hash, canSubmit] = [String(pending.hash).toLowerCase(), bytes instanceof Uint8Array];
+  // A broadcast returns the hash of the twin that its node has.
+  const hasTwin = canSubmit && toHex(transactionHash(bytes!)) !== hash;
+  return { hash, firstHeight, lastHeight, canSubmit, isCommitted, hasTwin, stallMs };
 }
 
 /** @throws ABORTED, ARGUMENT_INVALID */
@@ -116,7 +124,7 @@ function errorOf(ending: Ending, state: State, { url }: Connection, pending: Pen
   if (ending.type === 'expired') return expiredError(pending, state.refusal);
   const causes = {
     pruned: `${url} does not have block ${state.firstHeight}`,
-    otherSignature: 'it has another signature there',
+    otherSignature: state.isCommitted ? 'it has another signature there' : 'a node had it with another signature',
     stalled: `${url} ${state.height < state.lastHeight ? 'reported no new block' : 'did not find it'} for ${state.stallMs / 1_000} s`,
   };
   return unknownOutcome(pending, causes[ending.reason], state.isCommitted);

@@ -4,6 +4,7 @@ import type { SubmitResult } from '../../../../actors/pocket/api/routes/transact
 import {
   isAccepted,
   RESULT_COMMITTED,
+  RESULT_DUPLICATE,
   RESULT_EXPIRED,
 } from '../../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
@@ -25,6 +26,7 @@ const MAX_FAILED_POLLS = 20;
 
 /** What is known when the wait begins. */
 export interface Terms {
+  readonly hash: string;
   /** Only the blocks from `firstHeight` to `lastHeight` can contain the transaction, unless `isCommitted` is set. */
   readonly firstHeight: bigint;
   readonly lastHeight: bigint;
@@ -32,6 +34,11 @@ export interface Terms {
   readonly canSubmit: boolean;
   /** True if a node has reported that a block contains it. It never becomes false again. */
   readonly isCommitted: boolean;
+  /**
+   * True if a node has had the same transaction with another signature. Either one can be committed, and a search for
+   * `hash` misses the other. It never becomes false again.
+   */
+  readonly hasTwin: boolean;
   /** The wait ends after this long without a new block. */
   readonly stallMs: number;
 }
@@ -144,7 +151,8 @@ function conclude(state: State, search: Search): Step {
   if (search === 'pruned') return { state, action: { type: 'unknown', reason: 'pruned' } };
   // A later look-up may reach a node that has the block.
   if (search !== 'absent') return endRound(state);
-  return { state, action: state.isCommitted ? { type: 'unknown', reason: 'otherSignature' } : { type: 'expired' } };
+  if (state.isCommitted || state.hasTwin) return { state, action: { type: 'unknown', reason: 'otherSignature' } };
+  return { state, action: { type: 'expired' } };
 }
 
 function onNotFound(state: State, searched: SearchedHeights | undefined, nowMs: number): Step {
@@ -178,9 +186,10 @@ function afterWait(state: State, result: SubmitResult | null, tookMs: number): S
 
 /** "Expired" from a submission proves nothing, because an earlier submission may have been committed. */
 function record(state: State, result: SubmitResult): State {
-  const { code } = result;
+  const { code, hash } = result;
+  const hasTwin = state.hasTwin || (code === RESULT_DUPLICATE && hash !== '' && hash !== state.hash);
   const refusal = isAccepted(code) || code === RESULT_EXPIRED ? state.refusal : result;
-  return { ...state, refusal, isCommitted: code === RESULT_COMMITTED, shouldWait: isAccepted(code) };
+  return { ...state, refusal, hasTwin, isCommitted: code === RESULT_COMMITTED, shouldWait: isAccepted(code) };
 }
 
 function needsSubmission({ canSubmit, isCommitted }: State): boolean {
