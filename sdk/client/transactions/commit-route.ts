@@ -39,13 +39,13 @@ export class CommitRoute {
    * @throws ABORTED, ARGUMENT_INVALID
    */
   async submit(bytes: Uint8Array, options: CommitOptions & CallOptions): Promise<CommitResult | null> {
-    const { timeoutMs, connections } = this.#node.limits;
+    const { timeoutMs } = this.#node.limits;
     // A stall is noticed only between waits.
     const checkMs = options.stallMs === undefined ? WAIT_MS : checkTimeout('stallMs', options.stallMs) / 4;
     const waitMs = Math.floor(Math.min(WAIT_MS, checkMs, (options.timeoutMs ?? timeoutMs) / 2));
     const isPaused = this.#failures >= MAX_FAILURES && performance.now() - this.#failedMs < PAUSE_MS;
     // Other requests must not queue behind waits.
-    if (isPaused || this.#waiting + 1 > connections / 2) return null;
+    if (isPaused || this.#waiting >= this.#node.capacity.waits) return null;
     this.#waiting++;
     try {
       const request = { raw_hex_bytes: toHex(bytes), wait_ms: waitMs };

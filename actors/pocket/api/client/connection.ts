@@ -15,6 +15,7 @@ import type { Endpoint } from './endpoint.ts';
 import { checkArgument, checkTimeout, retryAfterMs } from './errors.ts';
 import { parseAnswer, responseError } from './node-error.ts';
 import { checkPosition, NodePool } from './node-pool.ts';
+import { Slots } from './slots.ts';
 import {
   fetchTransport,
   headerOf,
@@ -32,9 +33,15 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 const DEFAULT_RETRIES = 5;
 /** A browser opens six HTTP/1.1 connections to a host, and a program's own transport may have as few. */
 const FEW_CONNECTIONS = 6;
+/** The requests in flight, apart from waits for a commit. By default, a node refuses more queries than this. */
+const MAX_REQUESTS = 64;
+/** The waits for a commit. Each takes a socket, and by default a node holds 10,000 for all of its clients. */
+const MAX_WAITS = 1_000;
 /** The time for the request that compares the heights of several URLs. */
 const PROBE_TIMEOUT_MS = 2_000;
 
+const SUBMIT_PREFIX = '/v1/client/broadcast_';
+const WAIT_PATH = `${SUBMIT_PREFIX}tx_commit`;
 /** The route `getHeight` without its schema, so that a page which only reads the height needs no zod. */
 const HEIGHT_PATH = '/v1/query/height';
 const heightSchema: ResponseSchema<bigint> = {
@@ -60,8 +67,8 @@ export interface ConnectionOptions {
    */
   readonly transport?: Transport | undefined;
   /**
-   * How many requests the transport sends to a URL at once. Half may wait for commits. Default: 6 in a browser or with
-   * a `transport`, else any.
+   * The most requests in flight. Half may wait for commits. Default: 64, and 1,000 waits (3 in a browser or with a
+   * `transport`).
    */
   readonly connections?: number | undefined;
 }
@@ -88,6 +95,8 @@ export interface CallOptions extends RequestOptions {
   readonly isMissing?: ((result: unknown) => boolean) | undefined;
   /** Tries only the best URL, once. The response of a node that is behind is an error. */
   readonly isSingleTry?: boolean | undefined;
+  /** Waits in the line of the submissions instead of behind queries, because a transaction's lifetime is running. */
+  readonly isUrgent?: boolean | undefined;
   /** Called with the response or error of each try, even if another try replaces it. */
   readonly onTry?: ((result: unknown, position: NodePosition) => void) | undefined;
 }
@@ -124,6 +133,10 @@ export class Connection {
   readonly #retries: number;
   readonly #maxBytes: number;
   readonly #connections: number;
+  readonly #maxRequests: number;
+  /** A request needs a slot of both, and a wait for a commit only one of the second. */
+  readonly #requestSlots: Slots;
+  readonly #connectionSlots: Slots;
   readonly #transport: Transport;
 
   /** @param urls each may have a path, and a query or a login for a proxy. @throws ARGUMENT_INVALID */
@@ -139,6 +152,11 @@ export class Connection {
     this.#retries = checkRetries(options.retries ?? DEFAULT_RETRIES);
     this.#maxBytes = maxBytes;
     this.#transport = transport;
+    // FEW_CONNECTIONS is only a guess. It limits the waits, which would block a small pool, and does not slow a large one.
+    const stated = Math.floor(Math.min(options.connections ?? Number.POSITIVE_INFINITY, MAX_REQUESTS + MAX_WAITS));
+    this.#maxRequests = Math.min(stated, MAX_REQUESTS);
+    this.#requestSlots = new Slots(this.#maxRequests, timeoutMs);
+    this.#connectionSlots = new Slots(stated, timeoutMs);
   }
 
   /** The URLs for display, without logins and queries. */
@@ -158,6 +176,11 @@ export class Connection {
   /** These options, or their defaults. */
   get limits(): { readonly timeoutMs: number; readonly connections: number } {
     return { timeoutMs: this.#timeoutMs, connections: this.#connections };
+  }
+
+  /** How many ordinary requests can be in flight, and how many waits for a commit leave room for them. */
+  get capacity(): { readonly requests: number; readonly waits: number } {
+    return { requests: this.#maxRequests, waits: Math.min(Math.floor(this.#connections / 2), MAX_WAITS) };
   }
 
   /** Sends a request to a route of the table, and returns the validated response. */
@@ -237,8 +260,18 @@ export class Connection {
     }
   }
 
+  /**
+   * Waits for a slot, which no timeout counts. A request keeps it during its pauses, so a busy node slows the whole
+   * client down. Submissions have a line of their own, because they expire.
+   */
+  #request<T>(exchange: Exchange<T>): Promise<T> {
+    const { path, signal, isUrgent = path.startsWith(SUBMIT_PREFIX) } = exchange;
+    const send = (): Promise<T> => this.#connectionSlots.run(() => this.#send(exchange), signal, isUrgent);
+    return path === WAIT_PATH ? send() : this.#requestSlots.run(send, signal, isUrgent);
+  }
+
   /** Performs what `core/failover.ts` decides. */
-  async #request<T>(exchange: Exchange<T>): Promise<T> {
+  async #send<T>(exchange: Exchange<T>): Promise<T> {
     let step = begin<Endpoint, Outcome<T>>(checkRetries(exchange.retries ?? this.#retries), !!exchange.isSingleTry);
     /** The outcomes that may hold a connection. */
     const open = new Set<Outcome<T>>();

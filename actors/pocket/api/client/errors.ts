@@ -12,7 +12,7 @@ export const CONNECTION_ERRORS = {
 } as const;
 
 /** The longest delay that a timer accepts. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
+export const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** The codes that begin with HTTP_ come from the actors' transport. */
 const TIMEOUT_CODES = ['NODE_TIMEOUT', 'HTTP_TIMEOUT'];
@@ -38,6 +38,11 @@ export function isOutage(error: unknown): boolean {
   const { status = 0 } = error.data as { status?: number };
   // 408 follows a stall of either side, and 429 comes from a proxy.
   return status >= 500 || status === 408 || status === 429 || OUTAGE_CODES.includes(error.code);
+}
+
+/** True if a node or a proxy has refused the request because it has too many. */
+export function isBusy(error: unknown): error is CodedError {
+  return error instanceof CodedError && (error.code === 'RPC_BUSY' || error.data.status === 429);
 }
 
 /** True if a proxy has responded in place of a node that is down. */

@@ -1,6 +1,6 @@
 import type { CodedError } from '../../../../../runtime/errors.ts';
 import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
-import { isOutage, isProxyOutage, isTimeout } from '../errors.ts';
+import { isBusy, isOutage, isProxyOutage, isTimeout } from '../errors.ts';
 
 /**
  * Decides where and when one request is sent again, and which response is its result. `Connection` performs the actions.
@@ -11,13 +11,13 @@ import { isOutage, isProxyOutage, isTimeout } from '../errors.ts';
  * only after every URL was given up.
  */
 
-/** The first retry is immediate. The pause before each later one doubles, from this. */
+/** The first retry is immediate, unless the node is busy. The pause before each later one doubles, from this. */
 const FIRST_PAUSE_MS = 200;
 /** A node that is behind responds at once and is not overloaded, so such tries are more and closer together. */
 const MISROUTED_TRIES_FACTOR = 3;
 const MISROUTED_PAUSE_MS = 100;
 /** A URL whose Retry-After is longer is given up. */
-const MAX_PAUSE_MS = 10_000;
+export const MAX_PAUSE_MS = 10_000;
 /** One more try reaches another node behind a load balancer. */
 const MAX_TIMEOUTS = 2;
 /** A client has at most this many URLs at once, and a request tries no more, even if a function keeps giving new ones. */
@@ -140,9 +140,12 @@ function countFailure<Url, Outcome>(state: State<Url, Outcome>, tried: Tried<Url
   const misrouted = before.misrouted + Number(isMisrouted);
   const timeouts = before.timeouts + Number(isTimeout(error));
   const [count, limit] = isMisrouted ? [misrouted, MISROUTED_TRIES_FACTOR * state.retries] : [failures, state.retries];
-  const backoffMs = isMisrouted ? MISROUTED_PAUSE_MS : exponentialDelayMs(count - 2, FIRST_PAUSE_MS, MAX_PAUSE_MS);
-  const pauseMs = Math.max(count === 1 ? 0 : backoffMs * (1 - tried.fraction / 4), tried.retryAfterMs);
-  const isSpent = count > limit || timeouts >= MAX_TIMEOUTS || pauseMs > MAX_PAUSE_MS;
+  const pauses = isBusy(error) ? count : count - 1;
+  const backoffMs = isMisrouted ? MISROUTED_PAUSE_MS : exponentialDelayMs(pauses - 1, FIRST_PAUSE_MS, MAX_PAUSE_MS);
+  // Both are random, so that requests which failed together do not return together.
+  const { fraction, retryAfterMs } = tried;
+  const pauseMs = Math.max(pauses === 0 ? 0 : backoffMs * (1 - fraction / 4), retryAfterMs * (1 + fraction / 2));
+  const isSpent = count > limit || timeouts >= MAX_TIMEOUTS || retryAfterMs > MAX_PAUSE_MS;
   // A URL at which nothing has ever listened is probably wrong, and its user should learn that at once.
   const isWrong = !tried.hasResponded && error.data.isRefused === true;
   return { failures, misrouted, timeouts, dueMs: isSpent || isWrong || isLocal(error) ? NEVER : tried.nowMs + pauseMs };
