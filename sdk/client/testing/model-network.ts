@@ -35,6 +35,10 @@ export const FAULTS: Readonly<Record<string, Scripted>> = {
   ),
 };
 
+/** The fields of all routes. */
+type RequestBody = Record<'hash' | 'raw_hex_bytes' | 'to', string> &
+  Record<'wait_ms' | 'height' | 'page' | 'per_page', number> & { from?: string };
+
 /** A model of a chain and its nodes. A URL such as `http://current.pruned.invalid` is a balancer before those two. */
 export class ModelNetwork {
   id = 'test';
@@ -57,14 +61,14 @@ export class ModelNetwork {
   }
 
   readonly transport: Transport = async (request) => {
-    const { hostname, pathname } = new URL(request.url);
+    const { hostname, pathname, searchParams } = new URL(request.url);
     const backends = hostname.split('.').slice(0, -1);
     const backend = backends[Math.floor(this.#random.fraction() * backends.length)]!;
     const route = pathname.split('/').at(-1)!;
     this.requests.push(route);
     const response = this.#isLost()
       ? this.fault()
-      : await this.#respond(backend, route, JSON.parse(String(request.body)));
+      : await this.#respond(backend, route, JSON.parse(String(request.body)) ?? Object.fromEntries(searchParams));
     return scriptedTransport(() => (this.#isLost() ? this.fault() : response))(request);
   };
 
@@ -93,7 +97,27 @@ export class ModelNetwork {
   #find(backend: string, hash: string): object | undefined {
     const { from, to } = this.#blocksOf(backend);
     const height = this.#committed.get(hash)?.height ?? 0;
-    return height >= from && height <= to ? transactionJson(height) : undefined;
+    return height >= from && height <= to ? transactionJson(height, 0, hash) : undefined;
+  }
+
+  #hashesAt(height: number): string[] {
+    return [...this.#committed].filter(([, one]) => one.height === height).map(([hash]) => hash);
+  }
+
+  #readBlocks(backend: string, route: string, body: RequestBody): object {
+    const { from, to } = this.#blocksOf(backend);
+    const first = Number(body.from ?? body.height);
+    if (first < from) return { code: 'HEIGHT_PRUNED', message: '' };
+    if (route === 'tx_hashes') {
+      const heights = Array.from({ length: Math.min(to, Number(body.to)) - first + 1 }, (_, index) => first + index);
+      const block = { block_hash: '', state_hash: '', timestamp_ms: 0 };
+      return heights.map((height) => ({ ...block, height, hashes: this.#hashesAt(height) }));
+    }
+    if (first > to) return { code: 'BLOCK_NOT_FOUND', message: '' };
+    const { page, per_page } = body;
+    const hashes = this.#hashesAt(first);
+    const transactions = hashes.slice((page - 1) * per_page, page * per_page).map((hash) => this.#find(backend, hash));
+    return { transactions, total_txs: hashes.length, page, total_pages: Math.ceil(hashes.length / per_page) };
   }
 
   #check({ networkId, validUntilHeight, maxFee }: SignedTransaction, tip: number): number {
@@ -116,11 +140,7 @@ export class ModelNetwork {
     return code;
   }
 
-  async #respond(
-    backend: string,
-    route: string,
-    body: { hash: string; raw_hex_bytes: string; wait_ms: number },
-  ): Promise<Scripted> {
+  async #respond(backend: string, route: string, body: RequestBody): Promise<Scripted> {
     const { from, to } = this.#blocksOf(backend);
     const reply = (json: object, height = to) => ({
       headers: {
@@ -135,6 +155,7 @@ export class ModelNetwork {
     if (route === 'all_chain_params')
       return reply([{ parameter_name: 'message_send_fee', parameter_value: `${this.fee}` }]);
     if (route === 'tx') return reply(this.#find(backend, body.hash) ?? notFoundJson(from, to));
+    if (route === 'tx_hashes' || route === 'block_txs') return reply(this.#readBlocks(backend, route, body));
     const waits = route === 'broadcast_tx_commit';
     if (waits && backend === 'released') return reply(ROUTE_NOT_FOUND);
     if (waits && backend === 'refusing') return { status: 403, parts: ['Forbidden'] };

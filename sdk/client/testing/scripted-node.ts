@@ -37,7 +37,7 @@ export function healthJson(fields: object = {}): object {
 }
 
 /** A response of /v1/query/tx. */
-export function transactionJson(height: number, resultCode = 0): object {
+export function transactionJson(height: number, resultCode = 0, hash = 'ef'): object {
   const txMsg = {
     fee: { amount: '10000', denom: 'upokt' },
     message: { to_addr: 'cd', amount: String(2n ** 100n) },
@@ -53,7 +53,7 @@ export function transactionJson(height: number, resultCode = 0): object {
     result_code: resultCode,
     error: '',
     ...parties,
-    tx: { hash: 'ef', height, index: 0, txMsg },
+    tx: { hash, height, index: 0, txMsg },
   };
 }
 

@@ -1,4 +1,3 @@
-import { sleep } from '../../../actors/pocket/api/client/abort.ts';
 import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { checkTimeout } from '../../../actors/pocket/api/client/errors.ts';
 import { commitWaitMs, timingOf } from '../../../actors/pocket/api/client/lifetime.ts';
@@ -14,6 +13,7 @@ import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { type Hex, hashToHex } from '../arguments.ts';
 import { toTransaction } from '../queries/results.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
+import { BlockWatch } from './block-watch.ts';
 import { CommitRoute } from './commit-route.ts';
 import {
   begin,
@@ -31,7 +31,6 @@ import type { CommitOptions, PendingTransaction } from './pending.ts';
 import { orUnknownOutcome, unknownOutcome } from './unknown-outcome.ts';
 
 export const STALL_MS = 60_000;
-const POLL_MS = 200;
 
 interface Found {
   readonly type: 'found';
@@ -49,7 +48,8 @@ export function awaitCommit(
   options: CommitOptions = {},
   isSubmitted = true,
 ): Promise<CommittedTransaction> {
-  return orUnknownOutcome(pending, followPending(node, pending, options, isSubmitted));
+  const followed = BlockWatch.of(node).follow(() => followPending(node, pending, options, isSubmitted));
+  return orUnknownOutcome(pending, followed);
 }
 
 /** Performs what `core/following.ts` decides. */
@@ -60,7 +60,8 @@ async function followPending(
   isSubmitted: boolean,
 ): Promise<CommittedTransaction> {
   const ofNetwork = { ...options, requiredNetwork: pending.networkId };
-  let { state, action } = begin(termsOf(pending, options), isSubmitted, performance.now());
+  const watchedAt = BlockWatch.of(node).isShared ? BigInt(node.observed.height) : null;
+  let { state, action } = begin(termsOf(pending, options), isSubmitted, watchedAt, performance.now());
   while (!isEnding(action)) {
     const observation = await perform(action, state, node, pending, ofNetwork);
     if (observation.type === 'found') return observation.transaction;
@@ -72,7 +73,9 @@ async function followPending(
 }
 
 function termsOf(pending: PendingTransaction, options: CommitOptions): Terms {
-  const { firstHeight, lastHeight, bytes, isCommitted = false } = pending;
+  const { lastHeight, bytes, isCommitted = false } = pending;
+  // A JavaScript program may have stored it as JSON.
+  const firstHeight = BigInt(pending.firstHeight ?? 1);
   const stallMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
   const [hash, canSubmit] = [String(pending.hash).toLowerCase(), bytes instanceof Uint8Array];
   // A broadcast returns the hash of the twin that its node has.
@@ -88,7 +91,6 @@ async function perform(
   pending: PendingTransaction,
   options: CommitOptions & CallOptions,
 ): Promise<Observation | Found> {
-  const failed = (error: unknown): Observation => ({ type: 'failed', error });
   switch (task.type) {
     case 'submitAndWait': {
       const sinceMs = performance.now();
@@ -106,9 +108,10 @@ async function perform(
       return node
         .call(broadcastTxSync, { raw_hex_bytes: toHex(pending.bytes!) }, options)
         .then((result) => ({ type: 'resubmitted', result, height: task.height }), failed);
-    case 'pause':
-      await sleep(POLL_MS, options.signal);
-      return { type: 'paused' };
+    case 'pause': {
+      const committed = await BlockWatch.of(node).pause(state.hash, task, options.signal);
+      return committed ? { type: 'found', transaction: toTransaction(committed) } : { type: 'paused' };
+    }
     case 'readTiming':
       return { type: 'timing', extraMs: await readExtraWaitMs(node, options) };
   }
@@ -147,23 +150,31 @@ export async function awaitHash(
   options: CommitOptions = {},
 ): Promise<CommittedTransaction> {
   const hash = hashToHex(given);
-  return orUnknownOutcome({ hash }, followHash(node, hash, options));
+  return orUnknownOutcome(
+    { hash },
+    BlockWatch.of(node).follow(() => followHash(node, hash, options)),
+  );
 }
 
 async function followHash(node: Connection, hash: string, options: CommitOptions): Promise<CommittedTransaction> {
   const waitMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
-  let failedPolls = 0;
-  for (let polls = 0, deadline = performance.now() + waitMs; polls === 0 || performance.now() < deadline; polls++) {
-    try {
-      const found = await lookUp(node, hash, options, ({ from }) => polls === 0 && from > 1);
-      if (found.type === 'found') return found.transaction;
-      failedPolls = 0;
-    } catch (error) {
-      if (!canPollAgain(error, ++failedPolls)) throw error;
-    }
-    await sleep(POLL_MS, options.signal);
+  const deadlineMs = performance.now() + waitMs;
+  for (let polls = 0, failedPolls = 0; ; polls++) {
+    const seen = await lookUp(node, hash, options, ({ from }) => polls === 0 && from > 1).catch(failed);
+    if (seen.type === 'found') return seen.transaction;
+    const { error, searched }: { error?: unknown; searched?: SearchedHeights | undefined } = seen;
+    failedPolls = seen.type === 'failed' ? failedPolls + 1 : 0;
+    if (failedPolls > 0 && !canPollAgain(error, failedPolls)) throw error;
+    const maxMs = deadlineMs - performance.now();
+    if (maxMs <= 0) throw unknownOutcome({ hash }, `${node.url} did not report it within ${waitMs / 1_000} s`);
+    const pause = { searchedTo: searched ? BigInt(searched.to) : null, untilHeight: null, maxMs, error };
+    const committed = await BlockWatch.of(node).pause(hash, pause, options.signal);
+    if (committed) return toTransaction(committed);
   }
-  throw unknownOutcome({ hash }, `${node.url} did not report it within ${waitMs / 1_000} s`);
+}
+
+function failed(error: unknown): Extract<Observation, { type: 'failed' }> {
+  return { type: 'failed', error };
 }
 
 /** @throws TX_REFUSED, with the transaction in `data.transaction`, if it failed in its block */

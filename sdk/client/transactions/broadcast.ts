@@ -1,5 +1,6 @@
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { MAX_TX_WINDOW_BLOCKS } from '../../../actors/pocket/api/client/lifetime.ts';
+import type { Release } from '../../../actors/pocket/api/client/slots.ts';
 import type { NodePosition } from '../../../actors/pocket/api/client/transport.ts';
 import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -16,6 +17,7 @@ import type { QueryClient } from '../queries/query-client.ts';
 import { toTransaction } from '../queries/results.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
 import { awaitCommit, STALL_MS } from './await-commit.ts';
+import { BlockWatch } from './block-watch.ts';
 import { type CommitResult, CommitRoute } from './commit-route.ts';
 import type { CommitOptions, PendingTransaction } from './pending.ts';
 import { RecentChain } from './recent-chain.ts';
@@ -59,6 +61,7 @@ export async function broadcastTransaction(
 
 /**
  * Broadcasts a transaction and waits for its block, in one request if the node can.
+ * @param onSubmitted called when the first submission has ended, with its error if it failed
  * @throws the errors of broadcastTransaction and awaitCommit
  */
 export async function commitTransaction(
@@ -66,9 +69,18 @@ export async function commitTransaction(
   signed: SignedTransaction,
   options: CommitOptions = {},
   isNew = false,
+  onSubmitted?: Release,
 ): Promise<CommittedTransaction> {
   const submission = await beginSubmission(node, signed, options, isNew);
-  const committed = submit(submission, CommitRoute.of(node)).then(
+  const submitted = submit(submission, CommitRoute.of(node));
+  const failure = await submitted.then(
+    () => undefined,
+    (error: unknown) => error,
+  );
+  onSubmitted?.(failure);
+  // It never left the client's queue, so its outcome is known.
+  if (isNew && submission.tries.size === 0) throw failure;
+  const committed = submitted.then(
     async (answer) =>
       answer.committed
         ? toTransaction(answer.committed)
@@ -109,7 +121,8 @@ async function submit({ node, pending, options, tries }: Submission, route: Comm
   const waited = await route?.submit(pending.bytes, recording);
   if (waited) return waited;
   const [failedWait] = [...tries.keys()].filter(mayBeAccepted);
-  const answer = await node.call(broadcastTxSync, { raw_hex_bytes: toHex(pending.bytes) }, recording);
+  const request = { raw_hex_bytes: toHex(pending.bytes) };
+  const answer = await BlockWatch.of(node).follow(() => node.call(broadcastTxSync, request, recording));
   // Otherwise no refusal would be final behind a proxy with a list of routes.
   if (!isAccepted(answer.code) && (await route?.isClosedBy(failedWait, options))) tries.delete(failedWait);
   return answer;

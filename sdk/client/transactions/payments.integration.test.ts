@@ -299,3 +299,102 @@ test('a client never signs for a network that has replaced its first one', async
   }
   assert.equal(await client.networkId(), first);
 });
+
+/** Counts the requests in flight. Each takes `latencyMs`, and a node refuses those that `isBusy` selects. */
+function metered(served: Transport, latencyMs = TICK_MS, isBusy = () => false) {
+  const counts = { inFlight: 0, most: 0, total: 0 };
+  const busy = { status: 503, headers: { 'retry-after': '1' }, json: { code: 'RPC_BUSY', message: '' } };
+  const transport: Transport = async (request) => {
+    counts.total++;
+    counts.most = Math.max(counts.most, ++counts.inFlight);
+    try {
+      await sleep(latencyMs, request.signal);
+      return await (isBusy() ? scriptedTransport(() => busy) : served)(request);
+    } finally {
+      counts.inFlight--;
+    }
+  };
+  return { transport, counts };
+}
+
+const burst = <T>(count: number, work: () => Promise<T>): Promise<T[]> =>
+  Promise.all(Array.from({ length: count }, work));
+
+test('a burst through any transport takes about one request for each payment, and a limited number at once', async (context) => {
+  const { network, connect, run } = setUp(context);
+  for (const [backend, connections, payments, most] of [
+    ['current', undefined, 500, 64 + 3],
+    ['released', undefined, 500, 64 + 3],
+    ['current', 6, 200, 6],
+    ['current', Infinity, 1_200, 64 + 1_000],
+  ] as const) {
+    const { transport, counts } = metered(network.transport);
+    const [client, memo] = [connect([backend], { transport, connections }), `${backend} ${connections}`];
+    const paid = await run(burst(payments, () => client.send(key, message, { memo })));
+    assert.deepEqual([network.timesPaid(memo), new Set(paid.map(({ hash }) => hash)).size], [payments, payments]);
+    assert.ok(counts.most <= most && counts.total < 1.25 * payments, `${memo}: ${JSON.stringify(counts)}`);
+  }
+});
+
+test('every way to pay shares its polls while no block comes, and manages without that route', async (context) => {
+  const { network, connect, run } = setUp(context);
+  const commitBlock = network.commitBlock.bind(network);
+  for (const [name, pay] of Object.entries(WAYS)) {
+    const resumeMs = performance.now() + 20_000;
+    network.commitBlock = () => void (performance.now() > resumeMs && commitBlock());
+    const { transport, counts } = metered(network.transport);
+    const client = connect(['released'], { transport });
+    await run(burst(100, () => pay(client, {})));
+    // `prepare` makes three requests. A poll of its own would add 60 for each payment.
+    assert.ok(counts.most <= 64 + 3 && counts.total < 100 * 7, `${name}: ${JSON.stringify(counts)}`);
+    for (const route of ['tx_hashes', 'block_txs']) {
+      const refusing: Transport = (request) =>
+        (request.url.includes(route) ? scriptedTransport(() => ({ status: 403 })) : network.transport)(request);
+      const proxied = connect(['current'], { transport: refusing });
+      await run(burst(20, () => pay(proxied, {})));
+    }
+  }
+});
+
+test('a burst backs off from a busy node', async (context) => {
+  const { network, connect, run } = setUp(context);
+  let refused = 0;
+  const isBusy = (): boolean => performance.now() > 500 && performance.now() < 4_500 && ++refused > 0;
+  const client = connect(['current'], { transport: metered(network.transport, TICK_MS, isBusy).transport });
+  await run(burst(500, () => client.send(key, message)));
+  // Each slot tries at most once a second. Payments that find the waiting route busy go on to the other.
+  assert.ok(refused > 0 && refused <= 4 * 64 + 2 * 64, `${refused} requests were refused`);
+});
+
+test('a payment does not expire or time out in the queue, also behind queries', async (context) => {
+  const { network, connect, run } = setUp(context);
+  const client = connect(['current'], { transport: metered(network.transport, 500).transport, connections: 2 });
+  const pay = () => client.send(key, message, { memo: 'queued' });
+  await run(pay());
+  // Each burst takes longer than a transaction's lifetime.
+  const query = () => client.height();
+  await run(Promise.all([burst(300, pay), burst(300, query), sleep(100_000, undefined).then(() => burst(300, query))]));
+  assert.equal(network.timesPaid('queued'), 301);
+});
+
+test('a payment that never left the queue has no unknown outcome', async (context) => {
+  const { network, connect, run } = setUp(context);
+  const lostSubmissions: Transport = (request) =>
+    (request.url.includes('broadcast') ? scriptedTransport(() => undefined) : network.transport)(request);
+  for (const isAborted of [false, true]) {
+    const sent = new Set<unknown>();
+    const transport: Transport = (request) => {
+      if (request.url.includes('broadcast')) sent.add(JSON.parse(String(request.body)).raw_hex_bytes);
+      return lostSubmissions(request);
+    };
+    const client = connect(['current'], { transport, connections: 4 });
+    const pay = () => {
+      const controller = new AbortController();
+      if (isAborted) setTimeout(() => controller.abort(), 1_000);
+      return reportedTimes(client.send(key, message, { signal: controller.signal }));
+    };
+    const unknown = (await run(burst(200, pay))).filter(({ times }) => times.includes(1));
+    assert.equal(unknown.length, sent.size);
+    assert.ok(sent.size < 50, `${sent.size} payments met the outage`);
+  }
+});

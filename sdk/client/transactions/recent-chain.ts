@@ -1,4 +1,4 @@
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import type { CallOptions, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
 import { orNull } from '../../../runtime/errors.ts';
 import { errorWithFix } from '../errors.ts';
@@ -45,7 +45,7 @@ export class RecentChain {
     const { height, heightAgeMs } = this.#node.observed;
     return heightAgeMs < HEIGHT_AGE_MS
       ? BigInt(height)
-      : this.#height.get(0, options, () => this.#node.height(options));
+      : this.#height.get(0, options, () => this.#node.height(urgent(options)));
   }
 
   /** The health of a node that is ready. @throws NODE_SYNCING */
@@ -57,7 +57,7 @@ export class RecentChain {
     const { paramsHeight } = this.#node.observed;
     if (paramsHeight !== this.#paramsHeight) this.#params.forget();
     this.#paramsHeight = paramsHeight;
-    return this.#params.get(this.#maxAgeMs(), options, () => this.#node.params(options));
+    return this.#params.get(this.#maxAgeMs(), options, () => this.#node.params(urgent(options)));
   }
 
   /** Call it when the health or the parameters may be out of date. Reading them again also renews the height. */
@@ -84,4 +84,9 @@ export class RecentChain {
     const problem = `${node.url} has no block to read the network ID from yet.`;
     throw errorWithFix('NETWORK_UNKNOWN', problem, 'Set the option networkId.');
   }
+}
+
+/** For a read that may come after a transaction's last valid height is fixed. */
+function urgent(options: RequestOptions): CallOptions {
+  return { ...options, isUrgent: true };
 }

@@ -1,4 +1,5 @@
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
+import { type Release, Slots } from '../../../actors/pocket/api/client/slots.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { carriedBy } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
@@ -26,16 +27,37 @@ export { dryRunTransaction } from './dry-run.ts';
 export { feeOf, fetchNetworkId, prepareTransaction } from './prepare.ts';
 export { waitUntilReady } from './readiness.ts';
 
-/** Invariant: it signs once. A node that refuses a transaction has its signature, and could still get it committed. */
-export async function sendTransaction(
+/** For each client, the transactions between their signing and the end of their first submission. */
+const submitting = new WeakMap<QueryClient, Slots>();
+
+/** A transaction of a burst is signed only when it can soon be sent, so its lifetime does not pass in a queue. */
+export function sendTransaction(
   node: QueryClient,
   message: Message,
   signer: Signer,
   options: PrepareOptions & CommitOptions,
 ): Promise<CommittedTransaction> {
+  // For each request in flight, the next transaction is being signed.
+  const { requests, waits } = node.capacity;
+  if (!submitting.has(node)) submitting.set(node, new Slots(waits + 2 * requests, node.limits.timeoutMs));
+  return submitting.get(node)!.run((release) => signAndCommit(node, message, signer, options, release), options.signal);
+}
+
+/** Invariant: it signs once. A node that refuses a transaction has its signature, and could still get it committed. */
+async function signAndCommit(
+  node: QueryClient,
+  message: Message,
+  signer: Signer,
+  options: PrepareOptions & CommitOptions,
+  onSubmitted: Release,
+): Promise<CommittedTransaction> {
   const signed = await signFor(node, await prepareFromRecent(node, message, signer, options), signer, options);
   try {
-    const committed = await forgetIfOutdated(node, message, commitTransaction(node, signed, options, true));
+    const committed = await forgetIfOutdated(
+      node,
+      message,
+      commitTransaction(node, signed, options, true, onSubmitted),
+    );
     checkSucceeded(committed);
     return committed;
   } catch (error) {

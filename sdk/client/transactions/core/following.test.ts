@@ -91,7 +91,7 @@ const known = new Map<string, Observation[]>();
 
 /** Many nodes give the same response, and many states ask the same. */
 function observations(task: Task, world: World): Observation[] {
-  const key = `${Object.values(task)} ${world.fate?.height} ${world.fate?.hash} ${world.step.state.height}`;
+  const key = `${task.type} ${'height' in task && task.height} ${world.fate?.height} ${world.fate?.hash} ${world.step.state.height}`;
   if (!known.has(key)) {
     const all = NODES.flatMap((node) => responses(task, node, world));
     const canFail = ['lookUp', 'readHeight', 'scan', 'resubmit'].includes(task.type);
@@ -100,7 +100,10 @@ function observations(task: Task, world: World): Observation[] {
   return known.get(key)!;
 }
 
-/** Heights beyond the last, and times beyond the longest wait, are all alike. The count of failures has its own test. */
+/**
+ * Heights beyond the last, and times beyond the longest wait, are all alike. `searchedTo` decides nothing, and the count of
+ * failures has its own test.
+ */
 function keyOf({ fate, isTwinShown, nowMs, step: { state, action } }: World): string {
   const clamp = (height: bigint | null) => height && Math.min(Number(height), BEYOND);
   const age = (sinceMs: number) => Math.min(nowMs - sinceMs, STALL_MS + SLOW_BLOCKS_MS + 1);
@@ -108,22 +111,26 @@ function keyOf({ fate, isTwinShown, nowMs, step: { state, action } }: World): st
     height: clamp(state.height),
     resubmitHeight: clamp(state.resubmitHeight),
     progressMs: age(state.progressMs),
+    // Every round sets it anew before it is read.
+    heardMs: action.type === 'pause' || action.type === 'readTiming' ? age(state.heardMs) : 0,
+    searchedTo: null,
     refusal: state.refusal?.code,
     failedPolls: 0,
   };
-  return `${fate?.hash}@${fate?.height} ${isTwinShown} ${Object.values(action)}: ${Object.values({ ...state, ...alike })}`;
+  return `${fate?.hash}@${fate?.height} ${isTwinShown} ${action.type} ${'height' in action && action.height}: ${Object.values({ ...state, ...alike })}`;
 }
 
 function starts(): World[] {
   const commits = range(FIRST - 1, LAST).flatMap((height) => [OWN, TWIN].map((hash) => ({ height, hash })));
   const flags = range(0, 7).map((bits) => [1, 2, 4].map((bit) => (bits & bit) > 0) as [boolean, boolean, boolean]);
-  return [null, ...commits].flatMap((fate) =>
+  return [...commits, null].flatMap((fate) =>
     flags.flatMap(([canSubmit, isCommitted, isSubmitted]) => {
       // Only a payment that is known to be committed can be in a block before the first.
       if (isCommitted ? fate === null : fate !== null && fate.height < FIRST) return [];
       const heights = { firstHeight: BigInt(FIRST), lastHeight: BigInt(LAST) };
       const terms = { ...heights, hash: OWN, hasTwin: false, canSubmit, isCommitted, stallMs: STALL_MS };
-      return [{ fate, isTwinShown: isCommitted, nowMs: 0, step: begin(terms, isSubmitted, 0) }];
+      const steps = [null, 0n].map((watchedAt) => begin(terms, isSubmitted, watchedAt, 0));
+      return steps.map((step) => ({ fate, isTwinShown: isCommitted, nowMs: 0, step }));
     }),
   );
 }
@@ -188,4 +195,11 @@ test("an outage is waited out, and a proxy's refusal only for 20 polls in a row"
     [actionAfter(18, FORBIDDEN), actionAfter(19, FORBIDDEN), actionAfter(999, BUSY)],
     ['pause', 'throw', 'pause'],
   );
+});
+
+test("time in the client's own queue is no stall", () => {
+  const longAfterMs = 100 * STALL_MS;
+  const { state } = starts()[0]!.step;
+  const looked = decide(state, { type: 'notFound', searched: { from: 1, to: 1 } }, 0);
+  assert.equal(decide({ ...looked.state, extraMs: 0 }, { type: 'paused' }, longAfterMs).action.type, 'lookUp');
 });

@@ -1,6 +1,7 @@
 import { isOutage } from '../../../../actors/pocket/api/client/errors.ts';
 import type { SearchedHeights } from '../../../../actors/pocket/api/routes/fields.ts';
 import type { SubmitResult } from '../../../../actors/pocket/api/routes/transactions/broadcast.ts';
+import { max } from '../../../../actors/pocket/chain/encoding/bigint.ts';
 import {
   isAccepted,
   RESULT_COMMITTED,
@@ -51,6 +52,10 @@ export interface State extends Terms {
    * times, and every round takes time. Later blocks cannot have the transaction, so they prolong nothing.
    */
   readonly progressMs: number;
+  /** When a node last reported a height, or a request failed. */
+  readonly heardMs: number;
+  /** No block up to this one has the transaction. Null if no node has said so. It only goes into a `Pause`. */
+  readonly searchedTo: bigint | null;
   /** What a network with slow blocks adds to `stallMs`. Null until it is needed. */
   readonly extraMs: number | null;
   /** The transaction is submitted again from this height on. Null: RESUBMIT_BLOCKS after the next reported height. */
@@ -80,8 +85,21 @@ export type Observation =
   | { readonly type: 'paused' }
   | { readonly type: 'timing'; readonly extraMs: number };
 
+/**
+ * It may be short. If `searchedTo` is set, it may also last until a later block has the transaction, the chain reaches
+ * `untilHeight`, or `maxMs` have passed.
+ */
+export interface Pause {
+  readonly searchedTo: bigint | null;
+  readonly untilHeight: bigint | null;
+  readonly maxMs: number;
+  /** What ended the round, if it failed. */
+  readonly error?: unknown;
+}
+
 export type Task =
-  | { readonly type: 'submitAndWait' | 'lookUp' | 'readHeight' | 'scan' | 'pause' | 'readTiming' }
+  | { readonly type: 'submitAndWait' | 'lookUp' | 'readHeight' | 'scan' | 'readTiming' }
+  | ({ readonly type: 'pause' } & Pause)
   | { readonly type: 'resubmit'; readonly height: bigint };
 
 export type Ending =
@@ -94,11 +112,16 @@ export interface Step {
   readonly action: Task | Ending;
 }
 
-/** @param isSubmitted false if the transaction may not have reached any node yet */
-export function begin(terms: Terms, isSubmitted: boolean, nowMs: number): Step {
-  const progress = { height: -1n, progressMs: nowMs, extraMs: null, failedPolls: 0 };
-  const submissions = { resubmitHeight: isSubmitted ? null : 0n, shouldWait: true, refusal: null };
-  return beginRound({ ...terms, ...progress, ...submissions });
+/**
+ * @param isSubmitted false if the transaction may not have reached any node yet
+ * @param watchedAt the client's height if a pause watches the blocks, which saves the first look-up. Otherwise null.
+ */
+export function begin(terms: Terms, isSubmitted: boolean, watchedAt: bigint | null, nowMs: number): Step {
+  const progress = { height: -1n, progressMs: nowMs, heardMs: nowMs, searchedTo: null, extraMs: null, failedPolls: 0 };
+  const state = { ...terms, ...progress, resubmitHeight: isSubmitted ? null : 0n, shouldWait: true, refusal: null };
+  if (!isSubmitted || watchedAt === null) return beginRound(state);
+  const searchedTo = terms.firstHeight - 1n;
+  return pause({ ...state, searchedTo, resubmitHeight: max(watchedAt, searchedTo) + RESUBMIT_BLOCKS });
 }
 
 export function decide(state: State, observation: Observation, nowMs: number): Step {
@@ -115,11 +138,11 @@ export function decide(state: State, observation: Observation, nowMs: number): S
     case 'resubmitted':
       return endRound({ ...record(state, observation.result), resubmitHeight: observation.height + RESUBMIT_BLOCKS });
     case 'failed':
-      return onFailure(state, observation.error);
+      return onFailure({ ...state, heardMs: nowMs }, observation.error);
     case 'paused':
-      return unlessStalled(state, nowMs);
+      return unlessStalled(state);
     case 'timing':
-      return unlessStalled({ ...state, extraMs: observation.extraMs }, nowMs);
+      return unlessStalled({ ...state, extraMs: observation.extraMs });
   }
 }
 
@@ -156,16 +179,18 @@ function conclude(state: State, search: Search): Step {
 }
 
 function onNotFound(state: State, searched: SearchedHeights | undefined, nowMs: number): Step {
-  if (searched === undefined) return { state, action: { type: 'readHeight' } };
+  if (searched === undefined) return { state: { ...state, searchedTo: null }, action: { type: 'readHeight' } };
   const search = searched.from > state.firstHeight ? 'pruned' : 'absent';
-  return onHeight(state, BigInt(searched.to), nowMs, (next) => conclude(next, search));
+  const height = BigInt(searched.to);
+  const searchedTo = search === 'absent' ? height : null;
+  return onHeight({ ...state, searchedTo }, height, nowMs, (next) => conclude(next, search));
 }
 
 /** @param atLastHeight decides if this node has the last block that can contain the transaction */
 function onHeight(before: State, height: bigint, nowMs: number, atLastHeight: (state: State) => Step): Step {
   const resubmitHeight = before.resubmitHeight ?? height + RESUBMIT_BLOCKS;
   const isProgress = height > before.height && before.height < before.lastHeight;
-  const state = { ...before, resubmitHeight, ...(isProgress && { height, progressMs: nowMs }) };
+  const state = { ...before, resubmitHeight, heardMs: nowMs, ...(isProgress && { height, progressMs: nowMs }) };
   if (height >= state.lastHeight) return atLastHeight(state);
   // The node that accepted it may be gone, or may have dropped it.
   if (needsSubmission(state) && height >= resubmitHeight) return { state, action: { type: 'resubmit', height } };
@@ -175,7 +200,7 @@ function onHeight(before: State, height: bigint, nowMs: number, atLastHeight: (s
 /** An error says nothing about the transaction. */
 function onFailure(before: State, error: unknown): Step {
   const state = { ...before, failedPolls: before.failedPolls + 1 };
-  return { state, action: canPollAgain(error, state.failedPolls) ? { type: 'pause' } : { type: 'throw', error } };
+  return canPollAgain(error, state.failedPolls) ? pause(state, error) : { state, action: { type: 'throw', error } };
 }
 
 function afterWait(state: State, result: SubmitResult | null, tookMs: number): State {
@@ -201,10 +226,25 @@ function beginRound(state: State): Step {
 }
 
 function endRound(state: State): Step {
-  return { state: { ...state, failedPolls: 0 }, action: { type: 'pause' } };
+  return pause({ ...state, failedPolls: 0 });
 }
 
-function unlessStalled(state: State, nowMs: number): Step {
-  if (nowMs < state.progressMs + state.stallMs + (state.extraMs ?? 0)) return beginRound(state);
+function pause(state: State, error?: unknown): Step {
+  const { lastHeight, resubmitHeight, isCommitted } = state;
+  const isDueSooner = needsSubmission(state) && resubmitHeight !== null && resubmitHeight < lastHeight;
+  const untilHeight = isDueSooner ? resubmitHeight : lastHeight;
+  // A committed transaction may be in a block before `firstHeight`.
+  const searchedTo = isCommitted ? null : state.searchedTo;
+  return { state, action: { type: 'pause', searchedTo, untilHeight, maxMs: patienceMs(state), error } };
+}
+
+/** What was left of the time without a new block, when the client last heard from a node. */
+function patienceMs({ progressMs, stallMs, extraMs, heardMs }: State): number {
+  return progressMs + stallMs + (extraMs ?? 0) - heardMs;
+}
+
+/** Only a response or a failure shows a stall. Time in a pause, or in the client's own queue, does not. */
+function unlessStalled(state: State): Step {
+  if (patienceMs(state) > 0) return beginRound(state);
   return { state, action: state.extraMs === null ? { type: 'readTiming' } : { type: 'unknown', reason: 'stalled' } };
 }
