@@ -371,9 +371,11 @@ test('a payment does not expire or time out in the queue, also behind queries', 
   const client = connect(['current'], { transport: metered(network.transport, 500).transport, connections: 2 });
   const pay = () => client.send(key, message, { memo: 'queued' });
   await run(pay());
+  // The next payment must read the parameters again, after it has fixed its last valid height.
+  network.paramsHeight = network.height;
+  await run(client.height());
   // Each burst takes longer than a transaction's lifetime.
-  const query = () => client.height();
-  await run(Promise.all([burst(300, pay), burst(300, query), sleep(100_000, undefined).then(() => burst(300, query))]));
+  await run(Promise.all([burst(300, () => client.height()), burst(300, pay)]));
   assert.equal(network.timesPaid('queued'), 301);
 });
 

@@ -113,3 +113,12 @@ test('a request ends although a function gives another URL for each try', () => 
     if (step.action.type === 'try') step = respond(step, step.action.url, 'hanging');
   }
 });
+
+test('the pause after a busy node is random, and at least what it asks for', () => {
+  const pauseMs = (retryAfterMs: number, fraction: number): number | undefined => {
+    const facts = { url: 'a', outcome: 'busy', verdict: VERDICTS.busy, hasResponded: true, nowMs: 0 };
+    return decide(begin(5, false).state, { type: 'tried', ...facts, retryAfterMs, fraction }).state.tries.get('a')
+      ?.dueMs;
+  };
+  assert.deepEqual([pauseMs(0, 0), pauseMs(0, 0.5), pauseMs(1_000, 0), pauseMs(1_000, 0.5)], [200, 175, 1_000, 1_250]);
+});

@@ -81,7 +81,7 @@ export type Observation<Url, Outcome> =
   /** The current URLs, best first. */
   { readonly type: 'ranked'; readonly urls: readonly Url[]; readonly nowMs: number } | Tried<Url, Outcome>;
 
-export type Action<Url, Outcome> =
+type Action<Url, Outcome> =
   | { readonly type: 'rank' }
   | { readonly type: 'try'; readonly url: Url; readonly pauseMs: number }
   /** `adopt` also makes the client follow that node's chain. */
