@@ -109,7 +109,7 @@ export class BlockWatch {
     const blocks = await this.#node.call(listTxHashes, { from, to: from + MAX_HASH_BLOCKS - 1 }, { signal });
     const byHash = new Map<string, Waiter[]>();
     for (const waiter of waiters) byHash.set(waiter.hash, [...(byHash.get(waiter.hash) ?? []), waiter]);
-    await Promise.all(blocks.flatMap((block) => this.#reportBlock(block, byHash, signal)));
+    await Promise.all(blocks.flatMap((block) => this.#reportBlock(block, byHash)));
     for (const waiter of waiters) {
       waiter.height = Math.max(waiter.height, blocks.at(-1)?.height ?? 0);
       if (waiter.height >= waiter.untilHeight) waiter.wake();
@@ -117,18 +117,18 @@ export class BlockWatch {
   }
 
   /** Wakes the waiters whose transactions are in the block. */
-  #reportBlock(
-    { height, hashes }: BlockHashes,
-    byHash: ReadonlyMap<string, Waiter[]>,
-    signal: Signal,
-  ): Promise<void>[] {
+  #reportBlock({ height, hashes }: BlockHashes, byHash: ReadonlyMap<string, Waiter[]>): Promise<void>[] {
     return Array.from({ length: Math.ceil(hashes.length / PAGE_SIZE) }, async (_, index) => {
       const found = hashes.slice(index * PAGE_SIZE, (index + 1) * PAGE_SIZE).flatMap((hash) => byHash.get(hash) ?? []);
-      const request = { height, page: index + 1, per_page: PAGE_SIZE, sort: 'asc' } as const;
-      const page =
-        found.length < MIN_PER_PAGE ? null : await this.#node.call(listBlockTxs, request, { signal }).catch(() => null);
-      for (const { hash, wake } of found) wake(page?.transactions.find(({ tx }) => tx.hash === hash));
+      const transactions = found.length < MIN_PER_PAGE ? [] : await this.#readPage(height, index + 1);
+      for (const { hash, wake } of found) wake(transactions.find(({ tx }) => tx.hash === hash));
     });
+  }
+
+  /** Empty after a failure. It takes no signal, because Node.js warns of more than ten listeners. */
+  async #readPage(height: number, page: number): Promise<CommittedTx[]> {
+    const request = { height, page, per_page: PAGE_SIZE, sort: 'asc' } as const;
+    return (await this.#node.call(listBlockTxs, request, { retries: 1 }).catch(() => null))?.transactions ?? [];
   }
 }
 
