@@ -10,11 +10,12 @@ import {
   SYNCING_HEADER,
 } from '../routes/route.ts';
 import { type Abortable, Deadline, sleep } from './abort.ts';
+import { begin, decide, type Observation, type Verdict } from './core/failover.ts';
 import type { Endpoint } from './endpoint.ts';
-import { checkArgument, checkTimeout, isOutage } from './errors.ts';
+import { checkArgument, checkTimeout, retryAfterMs } from './errors.ts';
 import { parseAnswer, responseError } from './node-error.ts';
 import { checkPosition, NodePool } from './node-pool.ts';
-import { Retries } from './retries.ts';
+import { Slots } from './slots.ts';
 import {
   fetchTransport,
   headerOf,
@@ -32,9 +33,15 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 const DEFAULT_RETRIES = 5;
 /** A browser opens six HTTP/1.1 connections to a host, and a program's own transport may have as few. */
 const FEW_CONNECTIONS = 6;
+/** The requests in flight, apart from waits for a commit. By default, a node refuses more queries than this. */
+const MAX_REQUESTS = 64;
+/** The waits for a commit. Each takes a socket, and by default a node holds 10,000 for all of its clients. */
+const MAX_WAITS = 1_000;
 /** The time for the request that compares the heights of several URLs. */
 const PROBE_TIMEOUT_MS = 2_000;
 
+const SUBMIT_PREFIX = '/v1/client/broadcast_';
+const WAIT_PATH = `${SUBMIT_PREFIX}tx_commit`;
 /** The route `getHeight` without its schema, so that a page which only reads the height needs no zod. */
 const HEIGHT_PATH = '/v1/query/height';
 const heightSchema: ResponseSchema<bigint> = {
@@ -60,8 +67,8 @@ export interface ConnectionOptions {
    */
   readonly transport?: Transport | undefined;
   /**
-   * How many requests the transport sends to a URL at once. Half may wait for commits. Default: 6 in a browser or with
-   * a `transport`, else any.
+   * The most requests in flight. Half may wait for commits. Default: 64, and 1,000 waits (3 in a browser or with a
+   * `transport`).
    */
   readonly connections?: number | undefined;
 }
@@ -88,6 +95,8 @@ export interface CallOptions extends RequestOptions {
   readonly isMissing?: ((result: unknown) => boolean) | undefined;
   /** Tries only the best URL, once. The response of a node that is behind is an error. */
   readonly isSingleTry?: boolean | undefined;
+  /** Waits in the line of the submissions instead of behind queries, because a transaction's lifetime is running. */
+  readonly isUrgent?: boolean | undefined;
   /** Called with the response or error of each try, even if another try replaces it. */
   readonly onTry?: ((result: unknown, position: NodePosition) => void) | undefined;
 }
@@ -124,6 +133,10 @@ export class Connection {
   readonly #retries: number;
   readonly #maxBytes: number;
   readonly #connections: number;
+  readonly #maxRequests: number;
+  /** A request needs a slot of both, and a wait for a commit only one of the second. */
+  readonly #requestSlots: Slots;
+  readonly #connectionSlots: Slots;
   readonly #transport: Transport;
 
   /** @param urls each may have a path, and a query or a login for a proxy. @throws ARGUMENT_INVALID */
@@ -139,6 +152,11 @@ export class Connection {
     this.#retries = checkRetries(options.retries ?? DEFAULT_RETRIES);
     this.#maxBytes = maxBytes;
     this.#transport = transport;
+    // FEW_CONNECTIONS is only a guess. It limits the waits, which would block a small pool, and does not slow a large one.
+    const stated = Math.floor(Math.min(options.connections ?? Number.POSITIVE_INFINITY, MAX_REQUESTS + MAX_WAITS));
+    this.#maxRequests = Math.min(stated, MAX_REQUESTS);
+    this.#requestSlots = new Slots(this.#maxRequests, timeoutMs);
+    this.#connectionSlots = new Slots(stated, timeoutMs);
   }
 
   /** The URLs for display, without logins and queries. */
@@ -158,6 +176,11 @@ export class Connection {
   /** These options, or their defaults. */
   get limits(): { readonly timeoutMs: number; readonly connections: number } {
     return { timeoutMs: this.#timeoutMs, connections: this.#connections };
+  }
+
+  /** How many ordinary requests can be in flight, and how many waits for a commit leave room for them. */
+  get capacity(): { readonly requests: number; readonly waits: number } {
+    return { requests: this.#maxRequests, waits: Math.min(Math.floor(this.#connections / 2), MAX_WAITS) };
   }
 
   /** Sends a request to a route of the table, and returns the validated response. */
@@ -209,7 +232,7 @@ export class Connection {
   }
 
   /**
-   * Yields the text of a response without end, as it arrives. Only its start is retried.
+   * Yields a streaming response as text. A failure before the response begins is retried. A later one ends the stream.
    * @param silenceMs the longest wait for more. The time that the caller takes between two parts does not count.
    */
   async *stream(path: string, silenceMs: number, options: CallOptions = {}): AsyncGenerator<string, void> {
@@ -237,58 +260,82 @@ export class Connection {
     }
   }
 
-  async #request<T>(exchange: Exchange<T>): Promise<T> {
-    const { signal, isBehind, isInsufficient, isMissing, onTry, close } = exchange;
-    const retries = new Retries(checkRetries(exchange.retries ?? this.#retries));
-    const rank = (): Promise<Endpoint[]> => this.#pool.ranked((endpoint) => this.#probe(endpoint));
-    const drop = (outcome: Outcome<T> | undefined): void =>
-      void (outcome && 'value' in outcome && close?.(outcome.value));
-    /** The latest response of a node that is behind. It is the result if no better node responds. */
-    let fallback: Outcome<T> | undefined;
-    let missing: Outcome<T> | undefined;
-    let failure: CodedError | undefined;
-    let objection: CodedError | null = null;
+  /**
+   * Waits for a slot, which no timeout counts. A request keeps it during its pauses, so a busy node slows the whole
+   * client down. Submissions have a line of their own, because they expire.
+   */
+  #request<T>(exchange: Exchange<T>): Promise<T> {
+    const { path, signal, isUrgent = path.startsWith(SUBMIT_PREFIX) } = exchange;
+    const send = (): Promise<T> => this.#connectionSlots.run(() => this.#send(exchange), signal, isUrgent);
+    return path === WAIT_PATH ? send() : this.#requestSlots.run(send, signal, isUrgent);
+  }
+
+  /** Performs what `core/failover.ts` decides. */
+  async #send<T>(exchange: Exchange<T>): Promise<T> {
+    let step = begin<Endpoint, Outcome<T>>(checkRetries(exchange.retries ?? this.#retries), !!exchange.isSingleTry);
+    /** The outcomes that may hold a connection. */
+    const open = new Set<Outcome<T>>();
     try {
-      for (let next = retries.next(await rank()); next !== null; next = retries.next(await rank())) {
-        const { endpoint, pauseMs } = next;
-        if (pauseMs > 0) await sleep(pauseMs, signal);
-        const minHeight = this.#pool.height;
-        const outcome: Outcome<T> = await this.#try(endpoint, exchange, objection !== null);
-        const position: NodePosition = outcome.position;
-        const result: unknown = 'value' in outcome ? outcome.value : outcome.error;
-        onTry?.(result, position);
-        const lacking = () => new CodedError('NODE_BEHIND', `${endpoint.name} lacks what is needed.`);
-        const unfit =
-          checkPosition(endpoint.name, position, exchange.requiredNetwork, exchange.requiredHeight) ??
-          (isBehind?.(result) ? lacking() : null);
-        objection =
-          unfit ??
-          this.#pool.check(endpoint.name, position, minHeight) ??
-          (isInsufficient?.(result) || this.#pool.doubts(position) ? lacking() : null);
-        const error = objection ?? ('error' in outcome ? outcome.error : null);
-        if (objection === null && (isMissing?.(result) || this.missingCodes.includes(error?.code ?? ''))) {
-          missing ??= outcome;
-          retries.onMissing(endpoint);
-          continue;
-        }
-        if (error === null || !retries.onFailure(endpoint, error)) return unwrap(outcome);
-        endpoint.isAvoided ||= objection !== null || isOutage(error) || error.code === 'NODE_ANSWER';
-        if (exchange.isSingleTry) throw error;
-        // A node's own reason says more than another URL's silence.
-        if (failure?.data.status === undefined || error.data.status !== undefined) failure = error;
-        const isFallback = objection !== null && unfit === null && this.#pool.canAdopt(position);
-        drop(isFallback ? fallback : outcome);
-        if (isFallback) fallback = outcome;
+      while (step.action.type === 'rank' || step.action.type === 'try') {
+        closeExcept(open, exchange, step.state.missing, step.state.fallback);
+        const observation =
+          step.action.type === 'rank' ? await this.#rank() : await this.#observe(step.action, step.state, exchange);
+        if (observation.type === 'tried') open.add(observation.outcome);
+        step = decide(step.state, observation);
+        if (step.avoided) step.avoided.isAvoided = true;
       }
-      if (missing !== undefined) return unwrap(missing);
-      if (fallback === undefined) throw failure;
-      this.#pool.adopt(fallback.position);
-      const adopted = fallback;
-      fallback = undefined;
-      return unwrap(adopted);
+      const { action } = step;
+      if (action.type === 'throw') throw action.error;
+      if (action.type === 'adopt') this.#pool.adopt(action.outcome.position);
+      open.delete(action.outcome);
+      return unwrap(action.outcome);
     } finally {
-      drop(fallback);
+      closeExcept(open, exchange);
     }
+  }
+
+  async #rank(): Promise<Observation<Endpoint, never>> {
+    const urls = await this.#pool.ranked((endpoint) => this.#probe(endpoint));
+    return { type: 'ranked', urls, nowMs: performance.now() };
+  }
+
+  async #observe<T>(
+    { url, pauseMs }: { url: Endpoint; pauseMs: number },
+    { isLeaving }: { isLeaving: boolean },
+    exchange: Exchange<T>,
+  ): Promise<Observation<Endpoint, Outcome<T>>> {
+    if (pauseMs > 0) await sleep(pauseMs, exchange.signal);
+    const minHeight = this.#pool.height;
+    const outcome = await this.#try(url, exchange, isLeaving);
+    exchange.onTry?.(resultOf(outcome), outcome.position);
+    const verdict = this.#classify(url, outcome, exchange, minHeight);
+    return {
+      type: 'tried',
+      url,
+      outcome,
+      verdict,
+      hasResponded: url.hasResponded,
+      retryAfterMs: verdict.kind === 'failed' ? retryAfterMs(verdict.error) : 0,
+      fraction: 'error' in verdict ? Math.random() : 0,
+      nowMs: performance.now(),
+    };
+  }
+
+  /** Also records the node's position. @param minHeight the pool's height when the request was sent */
+  #classify<T>({ name }: Endpoint, outcome: Outcome<T>, options: CallOptions, minHeight: number): Verdict {
+    const [{ position }, result] = [outcome, resultOf(outcome)];
+    const lacking = () => new CodedError('NODE_BEHIND', `${name} lacks what is needed.`);
+    const ruledOut =
+      checkPosition(name, position, options.requiredNetwork, options.requiredHeight) ??
+      (options.isBehind?.(result) ? lacking() : null);
+    if (ruledOut !== null) return { kind: 'objected', error: ruledOut, isUsable: false };
+    const objection =
+      this.#pool.check(name, position, minHeight) ??
+      (options.isInsufficient?.(result) || this.#pool.doubts(position) ? lacking() : null);
+    if (objection !== null) return { kind: 'objected', error: objection, isUsable: this.#pool.canAdopt(position) };
+    const error = 'error' in outcome ? outcome.error : null;
+    if (options.isMissing?.(result) || this.missingCodes.includes(error?.code ?? '')) return { kind: 'missing' };
+    return error === null ? { kind: 'served' } : { kind: 'failed', error };
   }
 
   /**
@@ -371,6 +418,18 @@ export class Connection {
     // A transport's error may hold the request.
     return new CodedError('NODE_UNREACHABLE', text, data, endpoint.hasSecrets ? {} : { cause: error });
   }
+}
+
+function closeExcept<T>(open: Set<Outcome<T>>, { close }: Exchange<T>, ...kept: (Outcome<T> | undefined)[]): void {
+  for (const outcome of open) {
+    if (kept.includes(outcome)) continue;
+    open.delete(outcome);
+    if ('value' in outcome) close?.(outcome.value);
+  }
+}
+
+function resultOf<T>(outcome: Outcome<T>): T | CodedError {
+  return 'value' in outcome ? outcome.value : outcome.error;
 }
 
 function unwrap<T>(outcome: Outcome<T>): T {
