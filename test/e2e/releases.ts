@@ -6,6 +6,8 @@ import { ROOT } from '../support/pages.ts';
 
 /** The highest protocol version of the latest release. */
 export const RELEASED_VERSION = 5;
+/** The version from which the upgrade tests switch to the latest one. It is the highest of `PREVIOUS_VERSION_RELEASE`. */
+export const PREVIOUS_VERSION = 5;
 
 const keyOf = (commit: string): string => join('releases', commit);
 

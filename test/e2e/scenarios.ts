@@ -19,6 +19,8 @@ const RELEASE_0_1: Release = { commit: '836d28e9', ignoresReservedPorts: true };
 const RELEASE_0_5: Release = { commit: 'f55cd62b', ignoresReservedPorts: true };
 const RELEASE_0_6: Release = { commit: '10af3116', ignoresReservedPorts: true };
 const RELEASE_0_7: Release = { commit: '5cf04651' };
+/** The last release that lacks the latest protocol version, and so must stop at the switch to it. */
+const PREVIOUS_VERSION_RELEASE: Release = { commit: '847d6c34' };
 /** Its programs must keep working, and benchmarks compare with it. */
 export const LATEST_RELEASE: Release = { commit: '847d6c34' };
 const OLDER_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6];
@@ -247,10 +249,10 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'ibc-upgrade',
-    summary: 'Channels to ibc-go that the latest release has opened survive the next protocol version',
+    summary: 'Channels to ibc-go that an earlier release has opened survive the next protocol version',
     command: ['dist/test/ibc/cosmos/main.js'],
     cpuSeconds: 29,
-    short: ['transfers', '--released', LATEST_RELEASE],
+    short: ['transfers', '--released', PREVIOUS_VERSION_RELEASE],
     needs: [programs('go')],
     prepare: [ibcGo('ics23check'), ibcGo('chain10')],
   },
@@ -323,16 +325,16 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'A network of an earlier release crosses every later protocol version beside released peers',
     command: ['dist/test/upgrade/main.js'],
     cpuSeconds: 114,
-    short: [LATEST_RELEASE, '--client', LATEST_RELEASE, '--latest', LATEST_RELEASE],
+    short: [PREVIOUS_VERSION_RELEASE, '--client', PREVIOUS_VERSION_RELEASE, '--previous', PREVIOUS_VERSION_RELEASE],
     // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
-    full: [RELEASE_0_1, ...OLDER_PROGRAMS, '--client', RELEASE_0_5, '--latest', LATEST_RELEASE],
+    full: [RELEASE_0_1, ...OLDER_PROGRAMS, '--client', RELEASE_0_5, '--previous', PREVIOUS_VERSION_RELEASE],
   },
   {
     name: 'upgrade-0.7',
     summary: 'The same upgrade from 0.6.0, beside a node of 0.7.0',
     command: ['dist/test/upgrade/main.js'],
     cpuSeconds: 114,
-    short: [RELEASE_0_6, ...OLDER_PROGRAMS, '--latest', RELEASE_0_7],
+    short: [RELEASE_0_6, ...OLDER_PROGRAMS, '--previous', RELEASE_0_7],
     isFullOnly: true,
   },
   {

@@ -11,7 +11,7 @@ import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { localnetLayout } from '../../local-network/files.ts';
 import { prepareNetwork } from '../../local-network/setup/network.ts';
-import { RELEASED_VERSION } from '../e2e/releases.ts';
+import { PREVIOUS_VERSION } from '../e2e/releases.ts';
 import { setConfig } from '../support/edit-config.ts';
 import { WITH_OUTAGES } from '../support/networks/chain-driver.ts';
 import { TestNetwork } from '../support/networks/test-network.ts';
@@ -22,16 +22,16 @@ import { runScenario, type ScenarioContext } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
 import { run } from './commands.ts';
 import { haltBeforeUnknownVersion, restartFromExport, skipMistypedFeature, syncFromGenesis } from './halts.ts';
+import { switchWithOutdatedSigner } from './outdated-signer.ts';
 import {
   assertBroadcasts,
   relayAcrossVersions,
   separateRelayRoles,
-  startLatestRelease,
+  startPreviousRelease,
   startRelayRoles,
   upgradeLastNode,
   upgradeNodeByNode,
-} from './latest-release.ts';
-import { switchWithOutdatedSigner } from './outdated-signer.ts';
+} from './previous-release.ts';
 import { assertPaid, relayDuring, SERVICE, serveBodies } from './relays.ts';
 import { stakeAnotherKey, transferDuring, transferThroughEach } from './released-clients.ts';
 import { RELEASED_NODE, ReleasedValidator } from './released-validator.ts';
@@ -52,24 +52,25 @@ const GENESIS = {
     servicer_unstaking_blocks: '60',
   },
 };
-const USAGE = 'usage: npm run test:e2e -- upgrade -- CHECKOUT --latest CHECKOUT [--peer CHECKOUT] [--client CHECKOUT]…';
+const USAGE =
+  'usage: npm run test:e2e -- upgrade -- CHECKOUT --previous CHECKOUT [--peer CHECKOUT] [--client CHECKOUT]…';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     peer: { type: 'string' },
-    latest: { type: 'string' },
+    previous: { type: 'string' },
     client: { type: 'string', multiple: true, default: [ROOT] },
   },
 });
-assert.ok(positionals.length === 1 && values.latest !== undefined, USAGE);
+assert.ok(positionals.length === 1 && values.previous !== undefined, USAGE);
 const locate = (path: string): string => resolve(process.env.INIT_CWD ?? '.', path);
 /** The checkouts whose `potoroo/client` is used. */
 const clients = values.client.map(locate);
-const latest = locate(values.latest);
-const latestBin = join(latest, 'bin', 'potoroo');
-/** A network of the latest release goes on with it. An older one continues with the current code at once. */
-const isOfLatest = locate(positionals[0]!) === latest;
+const previous = locate(values.previous);
+const previousBin = join(previous, 'bin', 'potoroo');
+/** A network of the `--previous` release goes on with it. An older one continues with the current code at once. */
+const isOfPrevious = locate(positionals[0]!) === previous;
 
 async function writeOlderChain(context: ScenarioContext): Promise<TestNetwork> {
   const [directory, genesis] = [join(context.directory, 'net'), join(context.directory, 'entries.json')];
@@ -93,7 +94,7 @@ async function writeOlderChain(context: ScenarioContext): Promise<TestNetwork> {
   return TestNetwork.adopt(
     directory,
     await prepareNetwork(localnetLayout(directory), { tree: 'always' }),
-    isOfLatest ? { script: latestBin } : 'shared',
+    isOfPrevious ? { script: previousBin } : 'shared',
   );
 }
 
@@ -113,30 +114,30 @@ await runScenario('upgrade', async (context) => {
   const version = protocolVersion(readGenesis(network.home(1).genesis).genesis.params);
   const owner = version > 1 ? network.layout.ownerKey : network.accounts[0]!;
 
-  const deposits = isOfLatest ? await installWebhook(context, network, latest) : undefined;
+  const deposits = isOfPrevious ? await installWebhook(context, network, previous) : undefined;
   const roles: RunningProcess[] = [];
   const endRoles = () => Promise.all(roles.map((role) => role.end()));
   context.defer(endRoles);
 
-  await step(`${isOfLatest ? 'that release' : 'the current code'} continues it`, async () => {
+  await step(`${isOfPrevious ? 'that release' : 'the current code'} continues it`, async () => {
     if (version === 1) {
       for (const number of network.numbers)
         setConfig(network.home(number), { upgrade_v2: { height: UPGRADE_HEIGHT, owner } });
     }
     separateRelayRoles(network);
     await network.control('start', ...network.numbers);
-    roles.push(...startRelayRoles(network, latestBin));
+    roles.push(...startRelayRoles(network, previousBin));
     assert.ok(version > 1 || (await network.height(1)) < UPGRADE_HEIGHT);
     await peer?.start();
   });
-  if (isOfLatest) await step('three nodes get the current code, one by one', () => upgradeNodeByNode(network));
+  if (isOfPrevious) await step('three nodes get the current code, one by one', () => upgradeNodeByNode(network));
   // A servicer can miss a window while its node restarts.
-  const since = isOfLatest ? await network.height(1) : undefined;
-  let answered = await step(`its rules change, up to version ${RELEASED_VERSION}`, () =>
+  const since = isOfPrevious ? await network.height(1) : undefined;
+  let answered = await step(`its rules change, up to version ${PREVIOUS_VERSION}`, () =>
     underLoad(network, 0, () => Promise.all([crossVersions(network, owner, version), peer?.upgradeAtSwitch()])),
   );
-  await step('the latest release validates and broadcasts with the current code', async () => {
-    if (!isOfLatest) await startLatestRelease(network, latestBin);
+  await step('the release of that version validates and broadcasts with the current code', async () => {
+    if (!isOfPrevious) await startPreviousRelease(network, previousBin);
     await assertTextRefused(network);
     await transferThroughEach(network);
     await stakeAnotherKey(network, clients[0]!);
@@ -150,9 +151,9 @@ await runScenario('upgrade', async (context) => {
   });
   await step('released programs work on blocks with signed texts and rewards, and all relays are paid', async () => {
     answered += await relayAcrossVersions(network);
-    const hash = await readTextsWithRelease(network, latest);
+    const hash = await readTextsWithRelease(network, previous);
     if (deposits) await network.until('the extension reports the deposit', () => deposits.includes(hash));
-    await readRewardsWithRelease(network, owner, latest);
+    await readRewardsWithRelease(network, owner, previous);
     await assertPaid(network, answered, since);
     for (const role of roles) role.assertRunning();
     await endRoles();
@@ -165,5 +166,5 @@ await runScenario('upgrade', async (context) => {
   await step('all nodes stop before an unknown version', () => haltBeforeUnknownVersion(network, owner));
   await stop();
   await step('the exported state starts a new chain', () => restartFromExport(network));
-  await step('a released signer is reported before the switch', () => switchWithOutdatedSigner(context, latestBin));
+  await step('a released signer is reported before the switch', () => switchWithOutdatedSigner(context, previousBin));
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
-import { RELEASED_VERSION } from '../e2e/releases.ts';
+import { PREVIOUS_VERSION } from '../e2e/releases.ts';
 import { wipeHome } from '../support/edit-config.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
@@ -15,7 +15,7 @@ const RECENT_BLOCKS = 8;
 /** The API's largest page. */
 const PAGE_BLOCKS = 100;
 
-/** A validator that runs an older release until RELEASED_VERSION begins. Its signer keeps that release for longer. */
+/** A validator that runs an older release until PREVIOUS_VERSION begins. Its signer keeps that release for longer. */
 export class ReleasedValidator {
   readonly #network: TestNetwork;
   readonly #bin: string;
@@ -43,7 +43,7 @@ export class ReleasedValidator {
   async upgradeAtSwitch(): Promise<void> {
     const [network, node] = [this.#network, this.#node!];
     await node.exit;
-    const needed = new RegExp(`UPGRADE_NEEDED: Block (\\d+) needs protocol version ${RELEASED_VERSION}`);
+    const needed = new RegExp(`UPGRADE_NEEDED: Block (\\d+) needs protocol version ${PREVIOUS_VERSION}`);
     const height = Number(needed.exec(node.output)?.[1] ?? assert.fail(node.output));
     assert.ok(
       await hasProposedAbove(network, height - 1 - RECENT_BLOCKS),

@@ -5,7 +5,7 @@ import { hasRule } from '../../actors/pocket/chain/governance/versions.ts';
 import { transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { send, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
-import { RELEASED_VERSION } from '../e2e/releases.ts';
+import { PREVIOUS_VERSION } from '../e2e/releases.ts';
 import { postJson } from '../support/http.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
 import { govern, pay } from './commands.ts';
@@ -57,7 +57,7 @@ export async function switchTo(
   console.log(`the network switched to version ${version} at height ${upgrade.activation_height}, and refuses replays`);
 }
 
-/** Changes parameters and a feature, and goes through every later version that the latest release has. */
+/** Changes parameters and a feature, and goes through every later version up to the previous one. */
 export async function crossVersions(network: TestNetwork, owner: string, from: number): Promise<void> {
   if (from === 1) await network.reaches(UPGRADE_HEIGHT);
   for (const [name, value] of Object.entries(CHANGES))
@@ -65,12 +65,12 @@ export async function crossVersions(network: TestNetwork, owner: string, from: n
   const feature = await govern(network, owner, 'feature', 'burn_fees', 'on', 'next');
   await pay(network, network.node(1).address, HOLDER_FUNDS);
   if (!hasRule(from, 'delegation')) await assertHolderMessagesRefused(network);
-  for (let version = Math.max(from, 2) + 1; version <= RELEASED_VERSION; version++)
+  for (let version = Math.max(from, 2) + 1; version <= PREVIOUS_VERSION; version++)
     await switchTo(network, owner, version);
   await sendHolderMessages(network);
   await network.reaches(feature.activation_height, network.running);
   const { protocol_version, features } = await network.json('query', 'params');
-  assert.deepEqual([protocol_version, features[0].enabled], [RELEASED_VERSION, true]);
+  assert.deepEqual([protocol_version, features[0].enabled], [PREVIOUS_VERSION, true]);
   assert.equal((await pay(network, testKey(1).hex, 1)).fee, 20_000);
-  console.log(`the network runs version ${RELEASED_VERSION}, with another fee, session length and feature`);
+  console.log(`the network runs version ${PREVIOUS_VERSION}, with another fee, session length and feature`);
 }

@@ -3,7 +3,7 @@ import { type LoadedKey, loadKey } from '../../../actors/pocket/keys/keystore.ts
 import type { LocalnetLayout } from '../../../local-network/files.ts';
 import type { Actor } from '../../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { RELEASED_VERSION } from '../../e2e/releases.ts';
+import { PREVIOUS_VERSION } from '../../e2e/releases.ts';
 import { ON_DEMAND } from '../../support/networks/chain-driver.ts';
 import { TestNetwork } from '../../support/networks/test-network.ts';
 import { cli } from './cli.ts';
@@ -29,11 +29,11 @@ export class Network {
     this.client = chain.client(chain.nodes.length);
   }
 
-  /** @param released the `potoroo` script of the latest release, which then runs the nodes at its protocol version */
+  /** @param released the `potoroo` script of a release of the previous protocol version, which then runs the nodes */
   static async start(directory: string, validators: number, released?: string): Promise<Network> {
     const older = released && {
       mode: { script: released },
-      genesis: { ...GENESIS, protocol_version: RELEASED_VERSION },
+      genesis: { ...GENESIS, protocol_version: PREVIOUS_VERSION },
     };
     // The release cannot name its token.
     const options = older || { genesis: { ...GENESIS, token: 'ACME' } };

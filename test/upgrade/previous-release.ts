@@ -1,6 +1,6 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RELEASED_VERSION } from '../e2e/releases.ts';
+import { PREVIOUS_VERSION } from '../e2e/releases.ts';
 import { usesTree } from '../raintree/tree-metrics.ts';
 import { setConfig, wipeHome } from '../support/edit-config.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
@@ -8,7 +8,7 @@ import { RunningProcess } from '../support/running-command.ts';
 import { countRelays, readSessions, relayBodies, SERVICE } from './relays.ts';
 import { hasProposedAbove, RELEASED_NODE } from './released-validator.ts';
 
-/** The node whose servicer, and a second gateway, run the latest release in processes of their own. */
+/** The node whose servicer, and a second gateway, run a release in processes of their own. */
 const RELAY_NODE = 2;
 
 /** Call it before the node starts. */
@@ -27,8 +27,8 @@ export function startRelayRoles(network: TestNetwork, bin: string): RunningProce
   );
 }
 
-/** Runs a node with the latest release. It syncs, because its database may be too new. */
-export async function startLatestRelease(network: TestNetwork, bin: string): Promise<void> {
+/** Runs a node with a release. It syncs, because its database may be too new. */
+export async function startPreviousRelease(network: TestNetwork, bin: string): Promise<void> {
   await network.control('stop', RELEASED_NODE);
   wipeHome(network.node(RELEASED_NODE).home);
   await network.restartAs(RELEASED_NODE, { script: bin });
@@ -45,9 +45,9 @@ export async function upgradeNodeByNode(network: TestNetwork): Promise<void> {
   }
 }
 
-/** Waits until the latest release stops at the next version, and continues its home, with any extension. */
+/** Waits until the release stops at the next version, and continues its home, with any extension. */
 export async function upgradeLastNode(network: TestNetwork): Promise<void> {
-  const needed = new RegExp(`Block (\\d+) needs protocol version ${RELEASED_VERSION + 1}`);
+  const needed = new RegExp(`Block (\\d+) needs protocol version ${PREVIOUS_VERSION + 1}`);
   const log = join(network.home(RELEASED_NODE).logs, 'node.log');
   const height = await network.until('the release stops', () => needed.exec(readFileSync(log, 'utf8'))?.[1]);
   await network.restartAs(RELEASED_NODE, 'product');
