@@ -10,9 +10,6 @@ import { ROOT, readPage } from '../../test/support/pages.ts';
 const LAST_RELEASE = LATEST_RELEASE.commit;
 const skip = !hasCommit(ROOT, LAST_RELEASE) && `it needs commit ${LAST_RELEASE} in the Git history`;
 
-/** A second named enum with this value made a generated Go client fail to compile. Its field and value remain. */
-const CORRECTED = ['.components.schemas.NewestFirst=desc'];
-
 const captures = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map((match) => match[1]!);
 
 /** Each command, alone and with each of its options. Earlier releases have all of them in the index. */
@@ -72,7 +69,7 @@ for (const [file, listNames] of Object.entries({
     assert.ok(released.size > 50, `only ${released.size} names were found`);
     const current = new Set(listNames(readPage(file), readPage));
     assert.deepEqual(
-      [...released].filter((name) => !current.has(name) && !CORRECTED.includes(name)),
+      [...released].filter((name) => !current.has(name)),
       [],
     );
   });

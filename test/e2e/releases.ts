@@ -5,7 +5,7 @@ import { withExtraCertificates } from '../support/environment.ts';
 import { ROOT } from '../support/pages.ts';
 
 /** The highest protocol version of the latest release. */
-export const RELEASED_VERSION = 5;
+export const RELEASED_VERSION = 6;
 /** The version from which the upgrade tests switch to the latest one. It is the highest of `PREVIOUS_VERSION_RELEASE`. */
 export const PREVIOUS_VERSION = 5;
 

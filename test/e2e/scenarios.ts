@@ -22,8 +22,9 @@ const RELEASE_0_7: Release = { commit: '5cf04651' };
 /** The last release that lacks the latest protocol version, and so must stop at the switch to it. */
 const PREVIOUS_VERSION_RELEASE: Release = { commit: '847d6c34' };
 /** Its programs must keep working, and benchmarks compare with it. */
-export const LATEST_RELEASE: Release = { commit: '847d6c34' };
+export const LATEST_RELEASE: Release = { commit: '2ed9500c' };
 const OLDER_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6];
+const RECENT_PROGRAMS = ['--latest', LATEST_RELEASE, '--client', PREVIOUS_VERSION_RELEASE, '--client', LATEST_RELEASE];
 
 const INTEGRATION_FILES = ['scripts/test.mjs', '--integration'];
 /** Short sizes inject the same faults in every run, so that no commit fails by bad luck. Full sizes draw a seed. */
@@ -325,7 +326,7 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'A network of an earlier release crosses every later protocol version beside released peers',
     command: ['dist/test/upgrade/main.js'],
     cpuSeconds: 114,
-    short: [PREVIOUS_VERSION_RELEASE, '--client', PREVIOUS_VERSION_RELEASE, '--previous', PREVIOUS_VERSION_RELEASE],
+    short: [PREVIOUS_VERSION_RELEASE, '--previous', PREVIOUS_VERSION_RELEASE, ...RECENT_PROGRAMS],
     // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
     full: [RELEASE_0_1, ...OLDER_PROGRAMS, '--client', RELEASE_0_5, '--previous', PREVIOUS_VERSION_RELEASE],
   },
@@ -338,8 +339,17 @@ export const SCENARIOS: readonly Scenario[] = [
     isFullOnly: true,
   },
   {
+    name: 'upgrade-latest',
+    summary: 'A network of the last release gets this build node by node, and keeps its signer, extension and gateway',
+    command: ['dist/test/upgrade/latest-network.js'],
+    cpuSeconds: 90,
+    short: [LATEST_RELEASE],
+    isFullOnly: true,
+  },
+  {
     name: 'compatibility',
-    summary: "The last release's library tests, examples and recipes pass unchanged on this build",
+    summary:
+      "The last release's tests, examples and recipes pass unchanged on this build, and its defaults and bursts hold",
     command: ['dist/test/compatibility/main.js'],
     cpuSeconds: 108,
     short: [LATEST_RELEASE],

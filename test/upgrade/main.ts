@@ -1,65 +1,48 @@
 /** Takes a network that an earlier release wrote through every kind of upgrade. See README.md. */
 
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { protocolVersion } from '../../actors/pocket/chain/governance/protocol-state.ts';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
-import { localnetLayout } from '../../local-network/files.ts';
-import { prepareNetwork } from '../../local-network/setup/network.ts';
 import { PREVIOUS_VERSION } from '../e2e/releases.ts';
 import { setConfig } from '../support/edit-config.ts';
-import { WITH_OUTAGES } from '../support/networks/chain-driver.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
+import type { TestNetwork } from '../support/networks/test-network.ts';
 import { ROOT } from '../support/pages.ts';
-import { startBackend } from '../support/relays/fixture.ts';
 import type { RunningProcess } from '../support/running-command.ts';
-import { runScenario, type ScenarioContext } from '../support/scenario.ts';
+import { runScenario } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
-import { run } from './commands.ts';
 import { haltBeforeUnknownVersion, restartFromExport, skipMistypedFeature, syncFromGenesis } from './halts.ts';
 import { switchWithOutdatedSigner } from './outdated-signer.ts';
 import {
   assertBroadcasts,
+  LATEST_NODE,
   relayAcrossVersions,
   separateRelayRoles,
   startPreviousRelease,
   startRelayRoles,
   upgradeLastNode,
+  upgradeNode,
   upgradeNodeByNode,
 } from './previous-release.ts';
-import { assertPaid, relayDuring, SERVICE, serveBodies } from './relays.ts';
+import { assertPaid, relayDuring } from './relays.ts';
+import { writeReleasedChain } from './released-chain.ts';
 import { stakeAnotherKey, transferDuring, transferThroughEach } from './released-clients.ts';
-import { RELEASED_NODE, ReleasedValidator } from './released-validator.ts';
+import { awaitProposal, RELEASED_NODE, ReleasedValidator } from './released-validator.ts';
 import { readRewardsWithRelease } from './rewards.ts';
 import { assertTextRefused, installWebhook, readTextsWithRelease } from './signed-texts.ts';
 import { crossVersions, switchTo, UPGRADE_HEIGHT } from './versions.ts';
 
-/** The miners run in the validators, so blocks are slow whenever they are. They look for a new one every second. */
-const GENESIS = {
-  ...WITH_OUTAGES,
-  block_interval_ms: 500,
-  // The local network of 0.1.0 has no treasury.
-  pools: [{ address: toHex(POOL_DAO), amount: '100000000000000' }],
-  params: {
-    claim_window_close_offset: '8',
-    proof_window_close_offset: '8',
-    app_unstaking_blocks: '60',
-    servicer_unstaking_blocks: '60',
-  },
-};
 const USAGE =
-  'usage: npm run test:e2e -- upgrade -- CHECKOUT --previous CHECKOUT [--peer CHECKOUT] [--client CHECKOUT]…';
+  'usage: npm run test:e2e -- upgrade -- CHECKOUT --previous CHECKOUT [--latest CHECKOUT] [--peer CHECKOUT] [--client CHECKOUT]…';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     peer: { type: 'string' },
     previous: { type: 'string' },
+    latest: { type: 'string' },
     client: { type: 'string', multiple: true, default: [ROOT] },
   },
 });
@@ -67,36 +50,12 @@ assert.ok(positionals.length === 1 && values.previous !== undefined, USAGE);
 const locate = (path: string): string => resolve(process.env.INIT_CWD ?? '.', path);
 /** The checkouts whose `potoroo/client` is used. */
 const clients = values.client.map(locate);
+const binOf = (checkout: string): string => join(locate(checkout), 'bin', 'potoroo');
 const previous = locate(values.previous);
-const previousBin = join(previous, 'bin', 'potoroo');
+const [writerBin, previousBin] = [binOf(positionals[0]!), binOf(previous)];
+const latestBin = values.latest === undefined ? undefined : binOf(values.latest);
 /** A network of the `--previous` release goes on with it. An older one continues with the current code at once. */
-const isOfPrevious = locate(positionals[0]!) === previous;
-
-async function writeOlderChain(context: ScenarioContext): Promise<TestNetwork> {
-  const [directory, genesis] = [join(context.directory, 'net'), join(context.directory, 'entries.json')];
-  writeFileSync(genesis, JSON.stringify(GENESIS));
-  const service = `${SERVICE}=${await startBackend(context, serveBodies)}`;
-  const bin = join(locate(positionals[0]!), 'bin', 'potoroo');
-  await run(
-    bin,
-    'localnet',
-    '--dir',
-    directory,
-    '--genesis',
-    genesis,
-    '--service',
-    service,
-    '--blocks',
-    '8',
-    '--load',
-    '5',
-  );
-  return TestNetwork.adopt(
-    directory,
-    await prepareNetwork(localnetLayout(directory), { tree: 'always' }),
-    isOfPrevious ? { script: previousBin } : 'shared',
-  );
-}
+const isOfPrevious = writerBin === previousBin;
 
 /** Returns the number of relays. @param firstKey differs between calls, so that each client gets new accounts */
 function underLoad(network: TestNetwork, firstKey: number, start: () => Promise<unknown>): Promise<number> {
@@ -107,7 +66,9 @@ function underLoad(network: TestNetwork, firstKey: number, start: () => Promise<
 }
 
 await runScenario('upgrade', async (context) => {
-  const network = await step('the earlier release writes a chain', () => writeOlderChain(context));
+  const network = await step('the earlier release writes a chain', () =>
+    writeReleasedChain(context, writerBin, isOfPrevious ? { script: writerBin } : 'shared'),
+  );
   const peer = values.peer === undefined ? undefined : new ReleasedValidator(network, locate(values.peer));
   const stop = () => Promise.all([network.stop(), peer?.end()]);
   context.defer(stop);
@@ -130,7 +91,7 @@ await runScenario('upgrade', async (context) => {
     assert.ok(version > 1 || (await network.height(1)) < UPGRADE_HEIGHT);
     await peer?.start();
   });
-  if (isOfPrevious) await step('three nodes get the current code, one by one', () => upgradeNodeByNode(network));
+  if (isOfPrevious) await step('three nodes get newer code, one by one', () => upgradeNodeByNode(network, latestBin));
   // A servicer can miss a window while its node restarts.
   const since = isOfPrevious ? await network.height(1) : undefined;
   let answered = await step(`its rules change, up to version ${PREVIOUS_VERSION}`, () =>
@@ -161,10 +122,17 @@ await runScenario('upgrade', async (context) => {
     await network.restartAs(RELEASED_NODE, 'shared');
     await network.reaches(await network.advance());
   });
+  if (isOfPrevious && latestBin)
+    await step('the latest release proposes, and the current code continues its home', async () => {
+      await awaitProposal(network, LATEST_NODE);
+      await upgradeNode(network, LATEST_NODE);
+    });
   await step('the chain stops for a mistyped feature, and skips it', () => skipMistypedFeature(network, owner));
   await step('a new node syncs from genesis to its halt height', () => syncFromGenesis(network));
   await step('all nodes stop before an unknown version', () => haltBeforeUnknownVersion(network, owner));
   await stop();
   await step('the exported state starts a new chain', () => restartFromExport(network));
-  await step('a released signer is reported before the switch', () => switchWithOutdatedSigner(context, previousBin));
+  await step('a released signer is reported before the switch', () =>
+    switchWithOutdatedSigner(context, previousBin, latestBin),
+  );
 });

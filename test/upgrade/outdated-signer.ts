@@ -3,14 +3,21 @@ import { join } from 'node:path';
 import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { getHealth } from '../../actors/pocket/api/routes/node.ts';
 import { RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
-import { potoroo } from '../support/command.ts';
+import { BIN, potoroo } from '../support/command.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
 import { TestNetwork } from '../support/networks/test-network.ts';
 import type { ScenarioContext } from '../support/scenario.ts';
 import { govern } from './commands.ts';
 
-/** Switches a validator to two phases while its remote signer runs a release without them. */
-export async function switchWithOutdatedSigner(context: ScenarioContext, bin: string): Promise<void> {
+/**
+ * Switches a validator to two phases while its remote signer runs a release without them.
+ * @param latestBin a release with two phases, which the signer gets before the current code
+ */
+export async function switchWithOutdatedSigner(
+  context: ScenarioContext,
+  bin: string,
+  latestBin?: string,
+): Promise<void> {
   const directory = join(context.directory, 'outdated-signer');
   const network = await TestNetwork.create(directory, {
     validators: 2,
@@ -41,8 +48,10 @@ export async function switchWithOutdatedSigner(context: ScenarioContext, bin: st
   await network.advanceTo(upgrade.activation_height);
   assert.ok((await nextRound()) > 0, 'the chain goes on with three phases');
 
-  await signer.upgrade();
-  await network.until('the end of the report', async () => !(await reports(/SIGNER_OUTDATED/)));
-  await network.advanceUntil('a decision in round 0', async () => (await nextRound()) === 0);
+  for (const newer of latestBin ? [latestBin, BIN] : [BIN]) {
+    await signer.upgrade(newer);
+    await network.until('the end of the report', async () => !(await reports(/SIGNER_OUTDATED/)));
+    await network.advanceUntil('a decision in round 0', async () => (await nextRound()) === 0);
+  }
   await stop();
 }

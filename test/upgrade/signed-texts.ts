@@ -32,9 +32,13 @@ export async function installWebhook(fixture: Fixture, network: TestNetwork, che
   return hashes;
 }
 
+export async function fundWallet(network: TestNetwork): Promise<void> {
+  await pay(network, WALLET.address, 10 * Number(AMOUNT));
+}
+
 /** Funds the wallet. Before version 6, every node refuses its payment, whatever its release. */
 export async function assertTextRefused(network: TestNetwork): Promise<void> {
-  await pay(network, WALLET.address, 10 * Number(AMOUNT));
+  await fundWallet(network);
   const client = new Client(network.node(1).rpc_url);
   const { bytes } = await signTransaction(
     { ...(await client.prepare(PAYMENT)), signsText: true },

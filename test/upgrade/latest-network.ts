@@ -1,0 +1,63 @@
+/** Upgrades a network that the latest release has created, with no change of its protocol version. See README.md. */
+import assert from 'node:assert/strict';
+import { join, resolve } from 'node:path';
+import { MovedSigner } from '../support/faults/moved-signer.ts';
+import { runScenario } from '../support/scenario.ts';
+import { step } from '../support/step.ts';
+import { syncFromGenesis } from './halts.ts';
+import {
+  assertBroadcasts,
+  relayAcrossVersions,
+  separateRelayRoles,
+  startRelayRoles,
+  upgradeNodeByNode,
+} from './previous-release.ts';
+import { assertPaid, relayDuring } from './relays.ts';
+import { writeReleasedChain } from './released-chain.ts';
+import { stakeAnotherKey, transferDuring, transferThroughEach } from './released-clients.ts';
+import { awaitProposal, RELEASED_NODE } from './released-validator.ts';
+import { readRewardsWithRelease } from './rewards.ts';
+import { fundWallet, installWebhook, readTextsWithRelease } from './signed-texts.ts';
+
+assert.ok(process.argv[2], 'usage: npm run test:e2e -- upgrade-latest -- CHECKOUT');
+const release = resolve(process.env.INIT_CWD ?? '.', process.argv[2]);
+const bin = join(release, 'bin', 'potoroo');
+
+await runScenario('upgrade-latest', async (context) => {
+  const network = await step('the release writes a chain', () => writeReleasedChain(context, bin, { script: bin }));
+  context.defer(() => network.stop());
+  const deposits = await installWebhook(context, network, release);
+  const signer = await MovedSigner.from(network.home(RELEASED_NODE), join(context.directory, 'signer'), bin);
+  context.defer(() => signer.process.end());
+  separateRelayRoles(network);
+  await network.control('start', ...network.numbers);
+  const roles = startRelayRoles(network, bin);
+  context.defer(() => Promise.all(roles.map((role) => role.end())));
+
+  await step('three nodes get the current code, one by one', () => upgradeNodeByNode(network));
+  await step('the release validates and broadcasts with the current code', async () => {
+    await transferThroughEach(network);
+    await assertBroadcasts(network);
+    await awaitProposal(network, RELEASED_NODE);
+  });
+  await step('the last node gets it too, and keeps its signer and its extension', async () => {
+    await network.restartAs(RELEASED_NODE, 'product');
+    await awaitProposal(network, RELEASED_NODE);
+    await stakeAnotherKey(network, release);
+    await fundWallet(network);
+    const hash = await readTextsWithRelease(network, release);
+    await network.until('the extension reports the deposit', () => deposits.includes(hash));
+  });
+  await step('the released client, gateway and servicer work, and all relays are paid', async () => {
+    const since = await network.height(1);
+    const rewards = () => readRewardsWithRelease(network, network.layout.ownerKey, release);
+    const answered = await relayDuring(network, () => transferDuring(network, release, 0, rewards()));
+    await assertPaid(network, answered + (await relayAcrossVersions(network)), since);
+    for (const role of roles) role.assertRunning();
+  });
+  await step("the current code continues the signer's home", async () => {
+    await signer.upgrade();
+    await awaitProposal(network, RELEASED_NODE);
+  });
+  await step('a new node syncs from genesis to its halt height', () => syncFromGenesis(network));
+});
