@@ -9,8 +9,8 @@ import type * as Pages from '../support/pages.ts';
 import { pasteIntoShell } from '../support/pages.ts';
 import { RunningProcess } from '../support/running-command.ts';
 import type * as SqlPage from '../support/sql-page.ts';
+import { importFrom } from './import-from.ts';
 import type { FailedTest } from './verdict.ts';
-import { importFrom } from './workspace.ts';
 
 const ADDRESS = 'b7'.repeat(20);
 

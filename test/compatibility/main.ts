@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { runScenario } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
+import { CHANGED_DEFAULTS } from './defaults/changes.ts';
 import { EXCEPTIONS } from './exceptions.ts';
 import { listSuites } from './suites.ts';
 import { type Failure, findProblems } from './verdict.ts';
@@ -17,7 +18,7 @@ const release = resolve(process.env.INIT_CWD ?? '.', checkout);
 await runScenario('compatibility', async ({ directory }) => {
   const workspace = join(directory, 'release');
   const files = await step("compile the release's tests", () => createWorkspace(release, workspace));
-  const suites = listSuites(workspace, files);
+  const suites = listSuites(release, workspace, files);
   const chosen = suites.filter(({ name, isFullOnly }) =>
     parts.length > 0 ? parts.some((part) => name.includes(part)) : values.full || !isFullOnly,
   );
@@ -30,8 +31,9 @@ await runScenario('compatibility', async ({ directory }) => {
     failures.push(...failed.map((failure) => ({ suite: name, ...failure })));
   }
   const leftOut = suites.filter((suite) => !chosen.includes(suite)).map(({ name }) => name);
-  const problems = findProblems(failures, EXCEPTIONS, leftOut);
+  const changes = CHANGED_DEFAULTS.map(({ name, change }) => ({ suite: 'defaults', test: name, error: change }));
+  const problems = findProblems(failures, [...EXCEPTIONS, ...changes], leftOut);
   for (const problem of problems) console.error(`\n${problem}`);
   assert.ok(problems.length === 0, 'The build differs from the release. See test/compatibility/README.md.');
-  console.log(`Failures that have an exception: ${failures.length}`);
+  console.log(`Differences that are listed with a reason: ${failures.length}`);
 });

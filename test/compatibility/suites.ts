@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { checkDefaults } from './defaults/suite.ts';
 import { runExamples } from './examples.ts';
+import { runUnderLoad } from './load/suite.ts';
 import { runManual, runTestFile } from './run-tests.ts';
 import { checkTypes } from './types.ts';
 import type { FailedTest } from './verdict.ts';
@@ -29,7 +31,7 @@ const FULL_ONLY_TESTS = ['test/node/extensions'];
 const SHORT_RECIPES = ['readme', 'keys', 'offline', 'pay', 'governance', 'start'];
 
 /** @param files the release's source files */
-export function listSuites(workspace: string, files: readonly string[]): Suite[] {
+export function listSuites(release: string, workspace: string, files: readonly string[]): Suite[] {
   const testsAt = (start: string): string[] => {
     const found = files.filter((file) => file.startsWith(start) && file.endsWith('.test.ts'));
     assert.ok(found.length > 0, `The release has no test at ${start}. Update test/compatibility/suites.ts.`);
@@ -44,6 +46,8 @@ export function listSuites(workspace: string, files: readonly string[]): Suite[]
       isFullOnly: fullOnly.includes(name),
       run: () => runTestFile(join(workspace, 'dist', name.replace(/\.ts$/, '.js'))),
     })),
+    { name: 'defaults', run: () => checkDefaults(release, workspace) },
+    { name: 'load', run: () => runUnderLoad(workspace) },
     { name: 'examples', run: () => runExamples(workspace) },
     { name: 'recipes', run: () => runManual(workspace, SHORT_RECIPES) },
     { name: 'manual', isFullOnly: true, run: () => runManual(workspace, []) },

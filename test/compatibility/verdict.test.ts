@@ -19,3 +19,11 @@ test('an exception without a failure is a problem, unless its suite was left out
   assert.deepEqual(problemsOf([]), ['STALE']);
   assert.deepEqual(problemsOf([], [failure.suite]), []);
 });
+
+test('a listed change of a default excuses no other value', () => {
+  const listed = { suite: 'defaults', test: 'retries', error: '5 -> 6' };
+  const verdicts = (error: string) =>
+    findProblems([{ ...listed, error }], [listed], []).map((one) => one.split(' ')[0]);
+  assert.deepEqual(verdicts('5 -> 6'), []);
+  assert.deepEqual(verdicts('5 -> 60'), ['BROKEN', 'STALE']);
+});

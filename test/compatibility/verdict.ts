@@ -8,16 +8,20 @@ export interface Failure extends FailedTest {
   readonly suite: string;
 }
 
+interface ExpectedFailure extends Omit<Failure, 'error'> {
+  /** A pattern or the whole text. Another failure of the same test is not excused. */
+  readonly error: RegExp | string;
+}
+
 /** A test of the release that must fail, because it expects a wrong result. */
-export interface Exception extends Omit<Failure, 'error'> {
-  /** Another failure of the same test is not excused. */
-  readonly error: RegExp;
+export interface Exception extends ExpectedFailure {
   /** What the release did wrong. */
   readonly wrongResult: string;
 }
 
-function excuses({ suite, test, error }: Exception, failure: Failure): boolean {
-  return suite === failure.suite && test === failure.test && error.test(failure.error);
+function excuses({ suite, test, error }: ExpectedFailure, failure: Failure): boolean {
+  const isSameError = typeof error === 'string' ? error === failure.error : error.test(failure.error);
+  return suite === failure.suite && test === failure.test && isSameError;
 }
 
 /**
@@ -26,7 +30,7 @@ function excuses({ suite, test, error }: Exception, failure: Failure): boolean {
  */
 export function findProblems(
   failures: readonly Failure[],
-  exceptions: readonly Exception[],
+  exceptions: readonly ExpectedFailure[],
   leftOut: readonly string[],
 ): string[] {
   const breaks = failures.filter((failure) => !exceptions.some((exception) => excuses(exception, failure)));
@@ -35,6 +39,6 @@ export function findProblems(
   );
   return [
     ...breaks.map(({ suite, test, error }) => `BROKEN ${suite}: ${test}\n${error}`),
-    ...stale.map(({ suite, test }) => `STALE ${suite}: ${test}\nNo failure matches this exception. Remove it.`),
+    ...stale.map(({ suite, test }) => `STALE ${suite}: ${test}\nNo failure matches this row. Remove it.`),
   ];
 }

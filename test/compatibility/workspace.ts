@@ -1,7 +1,6 @@
 /** A workspace has the sources, tests and manual of a release, around the product of this checkout. */
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { listDirectory } from '../../runtime/util/list-directory.ts';
 import { RELEASED_VERSION } from '../e2e/releases.ts';
@@ -13,10 +12,6 @@ import { redirectExports } from './redirect.ts';
 const NOT_COPIED = /^(\.git|bin|dist|(.*\/)?node_modules)$/;
 const PRODUCT = ['bin', 'dist/threads', 'dist/client', 'dist/types'];
 export const TSC = 'node_modules/typescript-native/bin/tsc';
-
-export function importFrom<Module>(workspace: string, path: string): Promise<Module> {
-  return import(pathToFileURL(join(workspace, path)).href);
-}
 
 /** Returns the paths of the release's source files. @param release an installed and built checkout */
 export async function createWorkspace(release: string, workspace: string): Promise<string[]> {

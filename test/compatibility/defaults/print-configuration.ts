@@ -1,0 +1,41 @@
+/** Prints what a build makes of empty configurations, on the machine that `POTOROO_MACHINE` describes. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { homeLayout } from '../../../actors/home-layout.ts';
+import type * as Byron from '../../../config/byron.ts';
+import type * as Ibc from '../../../config/ibc.ts';
+import type * as Load from '../../../config/load.ts';
+import type * as MachineDefaults from '../../../config/machine-defaults.ts';
+import type * as Postgres from '../../../runtime/io/postgres/embedded/settings.ts';
+import { thisMachine } from '../../../runtime/io/process/machine.ts';
+import { importFrom } from '../import-from.ts';
+import { flatten } from './compare.ts';
+
+/** The first argument has the build's compiled sources in dist/. The second is an empty directory. */
+const [build, home] = process.argv.slice(2) as [string, string];
+const POSTGRES_VERSION = 18;
+
+const { parseConfig } = await importFrom<typeof Load>(build, 'dist/config/load.js');
+const { ibcConfigSchema } = await importFrom<typeof Ibc>(build, 'dist/config/ibc.js');
+const { loadByronConfig } = await importFrom<typeof Byron>(build, 'dist/config/byron.js');
+const { serverSettings } = await importFrom<typeof Postgres>(build, 'dist/runtime/io/postgres/embedded/settings.js');
+// The configuration already has the memory limits. Every other function there takes a machine.
+const { memoryLimits: _, ...rules } = await importFrom<typeof MachineDefaults>(
+  build,
+  'dist/config/machine-defaults.js',
+);
+
+const machine = thisMachine();
+const byMachine = Object.entries(rules).map(([name, rule]) => [
+  name,
+  typeof rule === 'function' ? rule(machine) : rule,
+]);
+writeFileSync(join(home, 'config.json'), '{ "forge": {} }');
+const defaults = {
+  ...flatten('config ', parseConfig('{}')),
+  ...flatten('ibc-config ', ibcConfigSchema.parse({ chains: {} })),
+  ...flatten('byron-config ', loadByronConfig(homeLayout(home))),
+  ...flatten('postgres ', serverSettings(POSTGRES_VERSION, machine)),
+  ...flatten('machine ', Object.fromEntries(byMachine)),
+};
+console.log(JSON.stringify(defaults).replaceAll(home, 'HOME'));
