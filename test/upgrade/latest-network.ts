@@ -38,11 +38,11 @@ await runScenario('upgrade-latest', async (context) => {
   await step('the release validates and broadcasts with the current code', async () => {
     await transferThroughEach(network);
     await assertBroadcasts(network);
-    await awaitProposal(network, RELEASED_NODE);
+    await awaitProposal(network);
   });
   await step('the last node gets it too, and keeps its signer and its extension', async () => {
     await network.restartAs(RELEASED_NODE, 'product');
-    await awaitProposal(network, RELEASED_NODE);
+    await awaitProposal(network);
     await stakeAnotherKey(network, release);
     await fundWallet(network);
     const hash = await readTextsWithRelease(network, release);
@@ -57,7 +57,7 @@ await runScenario('upgrade-latest', async (context) => {
   });
   await step("the current code continues the signer's home", async () => {
     await signer.upgrade();
-    await awaitProposal(network, RELEASED_NODE);
+    await awaitProposal(network);
   });
   await step('a new node syncs from genesis to its halt height', () => syncFromGenesis(network));
 });

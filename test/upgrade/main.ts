@@ -17,19 +17,17 @@ import { haltBeforeUnknownVersion, restartFromExport, skipMistypedFeature, syncF
 import { switchWithOutdatedSigner } from './outdated-signer.ts';
 import {
   assertBroadcasts,
-  LATEST_NODE,
   relayAcrossVersions,
   separateRelayRoles,
   startPreviousRelease,
   startRelayRoles,
   upgradeLastNode,
-  upgradeNode,
   upgradeNodeByNode,
 } from './previous-release.ts';
 import { assertPaid, relayDuring } from './relays.ts';
 import { writeReleasedChain } from './released-chain.ts';
 import { stakeAnotherKey, transferDuring, transferThroughEach } from './released-clients.ts';
-import { awaitProposal, RELEASED_NODE, ReleasedValidator } from './released-validator.ts';
+import { RELEASED_NODE, ReleasedValidator } from './released-validator.ts';
 import { readRewardsWithRelease } from './rewards.ts';
 import { assertTextRefused, installWebhook, readTextsWithRelease } from './signed-texts.ts';
 import { crossVersions, switchTo, UPGRADE_HEIGHT } from './versions.ts';
@@ -42,7 +40,7 @@ const { values, positionals } = parseArgs({
   options: {
     peer: { type: 'string' },
     previous: { type: 'string' },
-    latest: { type: 'string' },
+    latest: { type: 'string', default: ROOT },
     client: { type: 'string', multiple: true, default: [ROOT] },
   },
 });
@@ -52,8 +50,7 @@ const locate = (path: string): string => resolve(process.env.INIT_CWD ?? '.', pa
 const clients = values.client.map(locate);
 const binOf = (checkout: string): string => join(locate(checkout), 'bin', 'potoroo');
 const previous = locate(values.previous);
-const [writerBin, previousBin] = [binOf(positionals[0]!), binOf(previous)];
-const latestBin = values.latest === undefined ? undefined : binOf(values.latest);
+const [writerBin, previousBin, latestBin] = [binOf(positionals[0]!), binOf(previous), binOf(values.latest)];
 /** A network of the `--previous` release goes on with it. An older one continues with the current code at once. */
 const isOfPrevious = writerBin === previousBin;
 
@@ -91,7 +88,7 @@ await runScenario('upgrade', async (context) => {
     assert.ok(version > 1 || (await network.height(1)) < UPGRADE_HEIGHT);
     await peer?.start();
   });
-  if (isOfPrevious) await step('three nodes get newer code, one by one', () => upgradeNodeByNode(network, latestBin));
+  if (isOfPrevious) await step('three nodes get the current code, one by one', () => upgradeNodeByNode(network));
   // A servicer can miss a window while its node restarts.
   const since = isOfPrevious ? await network.height(1) : undefined;
   let answered = await step(`its rules change, up to version ${PREVIOUS_VERSION}`, () =>
@@ -122,11 +119,6 @@ await runScenario('upgrade', async (context) => {
     await network.restartAs(RELEASED_NODE, 'shared');
     await network.reaches(await network.advance());
   });
-  if (isOfPrevious && latestBin)
-    await step('the latest release proposes, and the current code continues its home', async () => {
-      await awaitProposal(network, LATEST_NODE);
-      await upgradeNode(network, LATEST_NODE);
-    });
   await step('the chain stops for a mistyped feature, and skips it', () => skipMistypedFeature(network, owner));
   await step('a new node syncs from genesis to its halt height', () => syncFromGenesis(network));
   await step('all nodes stop before an unknown version', () => haltBeforeUnknownVersion(network, owner));

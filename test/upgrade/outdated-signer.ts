@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { getHealth } from '../../actors/pocket/api/routes/node.ts';
 import { RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
-import { BIN, potoroo } from '../support/command.ts';
+import { potoroo } from '../support/command.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
 import { TestNetwork } from '../support/networks/test-network.ts';
 import type { ScenarioContext } from '../support/scenario.ts';
@@ -11,16 +11,18 @@ import { govern } from './commands.ts';
 
 /**
  * Switches a validator to two phases while its remote signer runs a release without them.
- * @param latestBin a release with two phases, which the signer gets before the current code
+ * @param latestBin a release with two phases. It runs the other validator, which every block needs, and later the
+ * signer. The current code then continues both homes.
  */
 export async function switchWithOutdatedSigner(
   context: ScenarioContext,
   bin: string,
-  latestBin?: string,
+  latestBin: string,
 ): Promise<void> {
   const directory = join(context.directory, 'outdated-signer');
   const network = await TestNetwork.create(directory, {
     validators: 2,
+    mode: (number) => (number === 2 ? { script: latestBin } : 'shared'),
     genesis: { protocol_version: RULES_SINCE.twoPhases - 1 },
   });
   const signer = await MovedSigner.from(network.home(1), join(directory, 'signer'), bin);
@@ -48,10 +50,13 @@ export async function switchWithOutdatedSigner(
   await network.advanceTo(upgrade.activation_height);
   assert.ok((await nextRound()) > 0, 'the chain goes on with three phases');
 
-  for (const newer of latestBin ? [latestBin, BIN] : [BIN]) {
-    await signer.upgrade(newer);
-    await network.until('the end of the report', async () => !(await reports(/SIGNER_OUTDATED/)));
-    await network.advanceUntil('a decision in round 0', async () => (await nextRound()) === 0);
-  }
+  const decideInRoundZero = () => network.advanceUntil('a decision in round 0', async () => (await nextRound()) === 0);
+  await signer.upgrade(latestBin);
+  await network.until('the end of the report', async () => !(await reports(/SIGNER_OUTDATED/)));
+  await decideInRoundZero();
+
+  await Promise.all([signer.upgrade(), network.restartAs(2, 'shared')]);
+  await decideInRoundZero();
+  await network.assertAgreement();
   await stop();
 }

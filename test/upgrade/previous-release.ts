@@ -4,15 +4,12 @@ import { PREVIOUS_VERSION } from '../e2e/releases.ts';
 import { usesTree } from '../raintree/tree-metrics.ts';
 import { setConfig, wipeHome } from '../support/edit-config.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
-import type { Mode } from '../support/networks/test-node.ts';
 import { RunningProcess } from '../support/running-command.ts';
 import { countRelays, readSessions, relayBodies, SERVICE } from './relays.ts';
 import { hasProposedAbove, RELEASED_NODE } from './released-validator.ts';
 
 /** The node whose servicer, and a second gateway, run a release in processes of their own. */
 const RELAY_NODE = 2;
-/** The node that crosses the switch with the latest release. */
-export const LATEST_NODE = 3;
 
 /** Call it before the node starts. */
 export function separateRelayRoles(network: TestNetwork): void {
@@ -38,18 +35,14 @@ export async function startPreviousRelease(network: TestNetwork, bin: string): P
   await network.reaches(await network.advance());
 }
 
-/** Continues a home with newer code. The other three validators make a block meanwhile. */
-export async function upgradeNode(network: TestNetwork, number: number, mode: Mode = 'shared'): Promise<void> {
-  await network.control('stop', number);
-  await network.advance();
-  await network.restartAs(number, mode);
-  await network.reaches(await network.advance(1, { via: RELEASED_NODE }));
-}
-
-/** Upgrades all nodes but the last. @param latestBin the release that LATEST_NODE gets in place of the current code */
-export async function upgradeNodeByNode(network: TestNetwork, latestBin?: string): Promise<void> {
-  for (const number of network.numbers.filter((one) => one !== RELEASED_NODE))
-    await upgradeNode(network, number, number === LATEST_NODE && latestBin ? { script: latestBin } : 'shared');
+/** Continues all homes but the last with the current code. The other three validators make a block during each restart. */
+export async function upgradeNodeByNode(network: TestNetwork): Promise<void> {
+  for (const number of network.numbers.filter((one) => one !== RELEASED_NODE)) {
+    await network.control('stop', number);
+    await network.advance();
+    await network.restartAs(number, 'shared');
+    await network.reaches(await network.advance(1, { via: RELEASED_NODE }));
+  }
 }
 
 /** Waits until the release stops at the next version, and continues its home, with any extension. */

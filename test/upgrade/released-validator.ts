@@ -66,13 +66,13 @@ export class ReleasedValidator {
   }
 }
 
-export async function hasProposedAbove(network: TestNetwork, least: number, number = RELEASED_NODE): Promise<boolean> {
+export async function hasProposedAbove(network: TestNetwork, least: number): Promise<boolean> {
   const { blocks } = await network.client(1).call(listBlocks, { per_page: PAGE_BLOCKS, sort: 'desc' });
-  return blocks.some(({ height, proposer }) => height > least && proposer === network.node(number).address);
+  return blocks.some(({ height, proposer }) => height > least && proposer === network.node(RELEASED_NODE).address);
 }
 
-/** Advances the chain until this node has proposed a new block. */
-export async function awaitProposal(network: TestNetwork, number: number): Promise<void> {
+/** Advances the chain until RELEASED_NODE has proposed a new block. */
+export async function awaitProposal(network: TestNetwork): Promise<void> {
   const height = await network.height(1);
-  await network.advanceUntil(`a block of node ${number}`, () => hasProposedAbove(network, height, number));
+  await network.advanceUntil('a block of the last node', () => hasProposedAbove(network, height));
 }
