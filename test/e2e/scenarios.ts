@@ -24,7 +24,7 @@ const PREVIOUS_VERSION_RELEASE: Release = { commit: '847d6c34' };
 /** Its programs must keep working, and benchmarks compare with it. */
 export const LATEST_RELEASE: Release = { commit: '2ed9500c' };
 const OLDER_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6];
-const RECENT_PROGRAMS = ['--latest', LATEST_RELEASE, '--client', PREVIOUS_VERSION_RELEASE, '--client', LATEST_RELEASE];
+const RECENT_PROGRAMS = ['--previous', PREVIOUS_VERSION_RELEASE, '--latest', LATEST_RELEASE];
 
 const INTEGRATION_FILES = ['scripts/test.mjs', '--integration'];
 /** Short sizes inject the same faults in every run, so that no commit fails by bad luck. Full sizes draw a seed. */
@@ -326,9 +326,16 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'A network of an earlier release crosses every later protocol version beside released peers',
     command: ['dist/test/upgrade/main.js'],
     cpuSeconds: 114,
-    short: [PREVIOUS_VERSION_RELEASE, '--previous', PREVIOUS_VERSION_RELEASE, ...RECENT_PROGRAMS],
+    short: [
+      PREVIOUS_VERSION_RELEASE,
+      ...RECENT_PROGRAMS,
+      '--client',
+      PREVIOUS_VERSION_RELEASE,
+      '--client',
+      LATEST_RELEASE,
+    ],
     // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
-    full: [RELEASE_0_1, ...OLDER_PROGRAMS, '--client', RELEASE_0_5, '--previous', PREVIOUS_VERSION_RELEASE],
+    full: [RELEASE_0_1, ...OLDER_PROGRAMS, '--client', RELEASE_0_5, ...RECENT_PROGRAMS],
   },
   {
     name: 'upgrade-0.7',
@@ -342,7 +349,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'upgrade-latest',
     summary: 'A network of the last release gets this build node by node, and keeps its signer, extension and gateway',
     command: ['dist/test/upgrade/latest-network.js'],
-    cpuSeconds: 90,
+    cpuSeconds: 76,
     short: [LATEST_RELEASE],
     isFullOnly: true,
   },
@@ -351,7 +358,7 @@ export const SCENARIOS: readonly Scenario[] = [
     summary:
       "The last release's tests, examples and recipes pass unchanged on this build, and its defaults and bursts hold",
     command: ['dist/test/compatibility/main.js'],
-    cpuSeconds: 108,
+    cpuSeconds: 147,
     short: [LATEST_RELEASE],
     full: [LATEST_RELEASE, '--full'],
     needs: [python],

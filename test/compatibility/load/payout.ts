@@ -5,12 +5,11 @@ import { parseArgs } from 'node:util';
 import type * as Sdk from '../../../sdk/client.ts';
 import { importLibrary } from '../import-from.ts';
 
-/** Ten times the connections that a node accepts. A client that does not bound its requests fails with that many. */
-const PAYMENTS = 5_000;
 const RECIPIENTS = 100;
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { transport: { type: 'boolean' } } });
-const [nodeUrl, seed] = positionals as [string, string];
+const [nodeUrl, seed, count] = positionals as [string, string, string];
+const payments = Number(count);
 const { Client, messages, signerFromKey } = await importLibrary<typeof Sdk>(process.env.CHECKOUT!, 'potoroo/client');
 
 const statuses: Record<number, number> = {};
@@ -30,15 +29,15 @@ const payer = signerFromKey(seed);
 const recipients = Array.from({ length: RECIPIENTS }, (_, index) => payer.address.slice(3) + (100 + index));
 const pay = (index: number) =>
   client.send(payer, messages.send({ from: payer.address, to: recipients[index % RECIPIENTS]!, amount: 1n }));
-const results = await Promise.allSettled(Array.from({ length: PAYMENTS }, (_, index) => pay(index)));
+const results = await Promise.allSettled(Array.from({ length: payments }, (_, index) => pay(index)));
 const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
 const responses = `The responses by status: ${JSON.stringify(statuses)}`;
 
 assert.ok(
   errors.length === 0,
-  `${errors.length} of ${PAYMENTS} payments failed. ${responses}. The first: ${errors[0]}`,
+  `${errors.length} of ${payments} payments failed. ${responses}. The first: ${errors[0]}`,
 );
-// On a fast machine, the payments get through although the client overloads the node.
-assert.ok(statuses[200]! > 0 && (statuses[503] ?? 0) <= PAYMENTS / 2, `The node was overloaded. ${responses}`);
-for (const recipient of recipients) assert.equal(await client.balance(recipient), BigInt(PAYMENTS / RECIPIENTS));
-console.log(`${PAYMENTS} payments were each made once. ${responses}`);
+// A small burst, or one on a fast machine, gets through although the client overloads the node.
+assert.ok(statuses[200]! > 0 && (statuses[503] ?? 0) <= payments / 2, `The node was overloaded. ${responses}`);
+for (const recipient of recipients) assert.equal(await client.balance(recipient), BigInt(payments / RECIPIENTS));
+console.log(`${payments} payments were each made once. ${responses}`);

@@ -11,8 +11,11 @@ const PROGRAM_LIMIT_MS = 600_000;
 /** Several times the fees of a payout. */
 const FUNDS = '1000pokt';
 
-/** @param workspace its package is that of this checkout */
-export async function runUnderLoad(workspace: string): Promise<FailedTest[]> {
+/**
+ * @param workspace its package is that of this checkout
+ * @param payments of each payout: several times the 512 connections that a node accepts, and a multiple of 100
+ */
+export async function runUnderLoad(workspace: string, payments: number): Promise<FailedTest[]> {
   const failures: FailedTest[] = [];
   const run = async (test: string, name: string, ...args: string[]): Promise<void> => {
     const program = fileURLToPath(new URL(`./${name}.js`, import.meta.url));
@@ -23,11 +26,11 @@ export async function runUnderLoad(workspace: string): Promise<FailedTest[]> {
   };
   await run('jobs for an actor', 'jobs');
 
-  const network = new LocalNetwork(join(workspace, 'load-network'), '--validators', '1', '--no-relays');
+  const network = new LocalNetwork(join(workspace, `load-${payments}`), '--validators', '1', '--no-relays');
   const payOut = async (test: string, keyIndex: number, ...flags: string[]): Promise<void> => {
     const { hex, seed } = testKey(keyIndex);
     await network.json('account', 'send', 'alice', hex, FUNDS, '--wait');
-    await run(test, 'payout', network.node(1).rpc_url, toHex(seed), ...flags);
+    await run(test, 'payout', network.node(1).rpc_url, toHex(seed), String(payments), ...flags);
   };
   try {
     await network.allRunning();
