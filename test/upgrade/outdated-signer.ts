@@ -9,11 +9,20 @@ import { TestNetwork } from '../support/networks/test-network.ts';
 import type { ScenarioContext } from '../support/scenario.ts';
 import { govern } from './commands.ts';
 
-/** Switches a validator to two phases while its remote signer runs a release without them. */
-export async function switchWithOutdatedSigner(context: ScenarioContext, bin: string): Promise<void> {
+/**
+ * Switches a validator to two phases while its remote signer runs a release without them.
+ * @param latestBin a release with two phases. It runs the other validator, which every block needs, and later the
+ * signer. The current code then continues both homes.
+ */
+export async function switchWithOutdatedSigner(
+  context: ScenarioContext,
+  bin: string,
+  latestBin: string,
+): Promise<void> {
   const directory = join(context.directory, 'outdated-signer');
   const network = await TestNetwork.create(directory, {
     validators: 2,
+    mode: (number) => (number === 2 ? { script: latestBin } : 'shared'),
     genesis: { protocol_version: RULES_SINCE.twoPhases - 1 },
   });
   const signer = await MovedSigner.from(network.home(1), join(directory, 'signer'), bin);
@@ -41,8 +50,13 @@ export async function switchWithOutdatedSigner(context: ScenarioContext, bin: st
   await network.advanceTo(upgrade.activation_height);
   assert.ok((await nextRound()) > 0, 'the chain goes on with three phases');
 
-  await signer.upgrade();
+  const decideInRoundZero = () => network.advanceUntil('a decision in round 0', async () => (await nextRound()) === 0);
+  await signer.upgrade(latestBin);
   await network.until('the end of the report', async () => !(await reports(/SIGNER_OUTDATED/)));
-  await network.advanceUntil('a decision in round 0', async () => (await nextRound()) === 0);
+  await decideInRoundZero();
+
+  await Promise.all([signer.upgrade(), network.restartAs(2, 'shared')]);
+  await decideInRoundZero();
+  await network.assertAgreement();
   await stop();
 }
