@@ -10,6 +10,16 @@ interface ChangedDefault {
 /** The defaults that differ from those of the last release. See ../README.md. */
 export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [
   {
+    name: 'client requests in flight, of 1000 reads',
+    change: '1000 -> 64',
+    reason: 'A node refuses more queries at once. The others wait in the client, where no timeout runs.',
+  },
+  {
+    name: 'client CallOptions.isUrgent',
+    change: 'a new option without a probe',
+    reason: "It orders the client's own queue, which the release did not have.",
+  },
+  {
     name: 'config consensus.early_blocks',
     change: 'none -> true',
     reason: 'A quiet chain commits a transaction at once. The mean block rate keeps its limit, and old nodes follow.',
