@@ -2,14 +2,14 @@
 
 /** Words of which hosts, paths and error messages are commonly made. Only a name made of these is surely no key. */
 const COMMON_WORDS: ReadonlySet<string> = new Set(
-  `abci amoy api aptos arb arbitrum archival archive aurora avalanche avax backend backup base beacon berachain besu
+  `abci amoy api aptos arb arbitrum archival archive aurora avalanche avax backend backup balance base beacon berachain besu
   beta bitcoin blast block blocks bnb bsc call celo chain chains chat client cloud code comet cometbft completions core
   cosmos cosmoshub cronos data debug default dev devnet east endpoint endpoints erigon error eth ethereum eu evm
   execution ext false fantom fast filecoin free fuji full fullnode gateway geth gnosis goerli grpc holesky hoodi http
   https id internal json jsonrpc latest lb lcd light limit linea live local main mainnet mantle matic message method
-  models moonbeam near net nethermind network node nodes nova null one op openai opt optimism osmosis params polygon
+  models moonbeam near net nethermind network node nodes nonce nova null one op openai opt optimism osmosis params polygon
   primary private prod proxy pruned public query range request rest result reth rpc scroll secondary sepolia server
-  sol solana sonic staging state status sui svc tendermint test testnet timeout trace tron true unichain us v wallet
+  sol solana sonic staging state status sui svc tendermint test testnet timeout trace transaction tron true unichain us v wallet
   websocket west ws wss zkevm zksync`.split(/\s+/),
 );
 /** A shorter text cannot protect anything. */

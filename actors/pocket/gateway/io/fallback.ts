@@ -7,7 +7,7 @@ import { type HttpCallResult, HttpClient } from '../../../../runtime/io/http/cli
 import { decodeBody, decodeStream } from '../../../../runtime/io/http/content-coding.ts';
 import { findSecrets } from '../../../../runtime/io/http/upstream/backend-secrets.ts';
 import { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
-import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/io/http/upstream/response-masks.ts';
+import { ResponseMasks } from '../../../../runtime/io/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
 import { splitBatch } from '../../relay/wire/json-rpc.ts';
 import { streamPolicyFor } from '../../relay/wire/stream-policy.ts';
@@ -103,7 +103,7 @@ class Endpoint {
     const headers = Object.entries(received).flatMap(([name, values]): HttpHeader[] =>
       [values ?? []].flat().flatMap((text) => {
         const value = LINK_HEADERS.has(name) ? this.#url.toClientLink(text, path) : text;
-        if (value === null || DROPPED_HEADERS.has(name) || UPSTREAM_HEADER.test(name)) return [];
+        if (value === null || DROPPED_HEADERS.has(name) || this.#masks.hidesHeader(name)) return [];
         return { name, value: this.#masks.strict.text(value) };
       }),
     );

@@ -8,8 +8,8 @@ import { ResponseFilter } from './response-filter.ts';
 const CALL = { method: 'POST', path: '/', body: Buffer.from('{"jsonrpc":"2.0","id":1,"method":"m"}') };
 
 /** Keys that no result contains by chance, and then those that look like a name. */
-const DISTINCT_KEYS = ['k3yOfTheProvider0123', 'zXqTwLmPbRsD', '4815162342108', 'correct-horse-battery', 'a1b2c3d4'];
-const KEYS = [...DISTINCT_KEYS, 'swordfish', 'Hunter2', 'x7Qp', '918273'];
+const DISTINCT_KEYS = ['k3yOfTheProvider0123', 'zXqTwLmPbRsD', '4815162342108', 'qwertyuiopasdfghjklz', 'a1b2c3d4'];
+const KEYS = [...DISTINCT_KEYS, 'correct-horse-battery', 'swordfish', 'Hunter2', 'x7Qp', '918273'];
 const PLACES: readonly ((key: string) => string)[] = [
   (key) => `https://rpc.example.com/${key}`,
   (key) => `https://rpc.example.com/v2/${key}/eth`,
@@ -18,7 +18,8 @@ const PLACES: readonly ((key: string) => string)[] = [
   (key) => `https://rpc.example.com/?chain=eth&${key}`,
   (key) => `https://${key}:pw@rpc.example.com`,
   (key) => `https://me:${key}@rpc.example.com`,
-  (key) => `https://${key.toLowerCase()}.rpc.example.com`,
+  (key) => `https://rpc.example.com/?${key}==`,
+  (key) => `https://${key}.rpc.example.com`,
 ];
 
 function createFilter(url: string) {
@@ -34,7 +35,7 @@ function listErrors(message: string): [status: number, body: string][] {
   const error = { code: -32_000, message };
   const bodies = [
     ...[1, 'result', 'x'.repeat(200), { result: 1 }].map((id) => ({ jsonrpc: '2.0', id, error })),
-    { result: null, error, id: 1 },
+    ...[null, false, ''].map((result) => ({ result, error, id: 1 })),
     { message },
     [
       { id: 1, result: '0x1' },
@@ -49,7 +50,7 @@ test('no key reaches a client or a log, whatever it looks like, wherever it stan
     for (const url of PLACES.map((place) => place(key))) {
       const { filter, pass } = createFilter(url);
       const shown = [maskUrl(url)];
-      for (const quoted of [url, `key '${url.includes(key) ? key : key.toLowerCase()}' is wrong`, key.toUpperCase()]) {
+      for (const quoted of [url, `key '${key}' is wrong`, key.toUpperCase()]) {
         shown.push(...listErrors(quoted).map(([status, body]) => pass(status, body)));
         shown.push(pass(200, '{"result":1}', { 'x-reason': quoted }), filter.logText(quoted));
         shown.push(String(filter.message(Buffer.from(JSON.stringify({ id: 1, error: quoted })), false)));
@@ -58,6 +59,16 @@ test('no key reaches a client or a log, whatever it looks like, wherever it stan
       for (const text of shown) assert.ok(!text.toLowerCase().includes(key.toLowerCase()), `${url}: ${text}`);
     }
   }
+});
+
+test('a long key is masked inside a part of the URL, in the name of a header, and if only a piece is quoted', () => {
+  const [key, uuid] = ['Qk7Zr2Lm9Xw4Tt8Vv1Bn5Hs3', '0f8fad5b-d9cb-469f-a165-70867728950e'];
+  for (const place of [`a.example/v2/${key}.json`, `a.example/?${key}=1`, `eth-${key}.a.example`]) {
+    const { pass } = createFilter(`https://${place}`);
+    const shown = pass(403, `${key} ${key.slice(0, 20)}… …${key.slice(-16)}`, { [`x-${key.toLowerCase()}`]: 'seen' });
+    assert.match(shown, /^[* …]+$/, place);
+  }
+  assert.match(createFilter(`https://a.example/${uuid}`).pass(403, uuid.replaceAll('-', '')), /^\*+$/);
 });
 
 test('a key is also masked as a backend decodes or escapes it', () => {
@@ -69,7 +80,8 @@ test('a key is also masked as a backend decodes or escapes it', () => {
 test('the names in a URL change no result, and its common words no error', () => {
   const urls = {
     'https://11155111.rpc.example.com/main/evm/11155111': '11155111',
-    'https://rpc.example.com/injective-1': 'injective-1',
+    'https://gravity-bridge-3.example.com/api/tokenBalances': 'gravity-bridge-3 tokenBalances',
+    'https://rpc.example.com/v1/projects/demo?network=injective-1': '/v1/projects/demo?network=injective-1&page=2',
     'http://127.0.0.1:8332/wallet/savings': 'savings',
     'http://127.0.0.1:8000/v1/chat/completions?stream=true': 'POST /v1/chat/completions is true',
   };

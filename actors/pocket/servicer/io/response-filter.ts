@@ -4,7 +4,7 @@ import type { HttpCallResult } from '../../../../runtime/io/http/client.ts';
 import { findSecrets } from '../../../../runtime/io/http/upstream/backend-secrets.ts';
 import type { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
 import { Redactor } from '../../../../runtime/io/http/upstream/redactor.ts';
-import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/io/http/upstream/response-masks.ts';
+import { ResponseMasks } from '../../../../runtime/io/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
 import type { BackendConfig } from '../../relay/backend/config.ts';
 import { BYTE_HEADER, filterResponseHeaders, LINK_HEADER, rewriteLinks } from '../../relay/wire/http-policy.ts';
@@ -34,7 +34,7 @@ export class ResponseFilter {
     const isChanged = isDecoded || (!hasNoBody && body !== result.body);
     const headers: HttpHeader[] = [];
     for (const { name, value } of filterResponseHeaders(toHeaderList(result.headers))) {
-      if ((isChanged && BYTE_HEADER.test(name)) || UPSTREAM_HEADER.test(name)) continue;
+      if ((isChanged && BYTE_HEADER.test(name)) || this.#masks.hidesHeader(name)) continue;
       const rewritten =
         isChanged && name === 'etag' ? value.replace(/^"/, 'W/"') : this.#rewriteLinks(name, value, path);
       if (rewritten !== null) headers.push({ name, value: this.#masks.strict.text(rewritten) });

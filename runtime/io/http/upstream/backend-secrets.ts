@@ -6,8 +6,11 @@ const CREDENTIAL_NAME = /key|token|secret|auth|pass|sig|cred|cookie|session|jwt/
 const KEY_LIKE = /^(?=.*[0-9])(?=.*[a-z])[\w.~+=%-]{16,}$/i;
 /** A shorter credential, such as `test`, may also occur in a correct result. */
 const MIN_DISTINCT_LENGTH = 8;
-/** The name or number of a chain, wallet or model, such as `injective-1` or `11155111`, which results contain too. */
-const NAME_LIKE = /^(?=.{0,15}$)(?:\d{1,11}|[A-Za-z][a-z]*\d{0,2}(?:[-_.](?:[A-Za-z][a-z]*\d{0,2}|\d{1,5}))*)$/;
+/** A word in a name such as `gravity-bridge-3`, `tokenBalances` or `11155111`. Results contain such names too. */
+const WORD = /^(?:\d{0,11}|[A-Za-z][a-z]{0,14}(?:(?<=[a-z]{2})[A-Z][a-z]{2,14})*\d{0,2})$/;
+/** A backend may quote only a part of a long key. `Redactor` finds a text of this length even inside a word. */
+const EXCERPT_LENGTH = 16;
+const EXCERPT_STEP = 4;
 const LOOPBACK = /^(?:localhost|127\.[0-9.]+|\[::1\])$/;
 
 /** The texts in a backend's configuration that must not reach a client, with one character per byte. */
@@ -31,9 +34,10 @@ export function findSecrets(urls: readonly string[], headers: Readonly<Record<st
   const found = [...urls.map(searchUrl), ...Object.entries(headers).map(searchHeader)];
   const certain = found.flatMap((one) => one.certain).filter(Boolean);
   const possible = found.flatMap((one) => one.possible);
-  const distinct = [...certain, ...possible.filter((text) => !NAME_LIKE.test(text))];
+  const distinct = [...certain, ...possible.filter((text) => !isName(text))];
   const credentials = new Set(distinct.flatMap(spellingsOf).filter(({ length }) => length >= MIN_DISTINCT_LENGTH));
-  const all = new Set([...certain, ...possible].flatMap(rareSpellingsOf).flatMap(spellingsOf));
+  const rare = [...certain, ...possible].flatMap((text) => [...rareSpellingsOf(text), ...listExcerpts(text)]);
+  const all = new Set(rare.flatMap(spellingsOf));
   return {
     credentials: [...credentials],
     shortCredentials: [...all].filter((text) => !credentials.has(text)),
@@ -43,7 +47,7 @@ export function findSecrets(urls: readonly string[], headers: Readonly<Record<st
 }
 
 function searchUrl(text: string): Candidates {
-  const { username, password, hostname, pathname, search } = new URL(text);
+  const { username, password, host, hostname, pathname, search } = new URL(text);
   const login = password === '' ? [username] : [password, `${username}:${password}`];
   const basic = new BackendUrl(text).authorization?.split(' ')[1] ?? '';
   const segments = pathname.split('/').filter(Boolean);
@@ -54,18 +58,37 @@ function searchUrl(text: string): Candidates {
     ...keyPairs.flatMap(({ name, value }) => [value, name + value]),
     ...segments.filter((segment) => KEY_LIKE.test(segment)),
   ];
-  const parts = [username, ...segments, ...pairs.map(({ value }) => value)];
-  // A segment such as `key=abc;v=1` or `user:abc` is quoted in pieces.
-  const pieces = [...parts, ...parts.flatMap((part) => part.split(/[;:,=@]/))].filter(mayBeKey);
-  // A result may contain a word by chance, but not in its place in the URL.
-  const inPlace = [
-    ...(segments.length > 1 && segments.some(mayBeKey) ? [`/${segments.join('/')}`] : []),
-    ...pairs.filter(({ value }) => mayBeKey(value)).map(({ name, value }) => name + value),
-  ];
-  return {
-    certain: [...withDecoded(certain), basic],
-    possible: [...withDecoded([...pieces, ...inPlace]), ...findKeyLabels(hostname)],
-  };
+  // Without a value, the name of a parameter is the key, perhaps with the padding of Base64.
+  const names = pairs.flatMap(({ name, value }) =>
+    /^=*$/.test(value) || !isName(name.slice(0, -1)) ? name.slice(0, -1) : [],
+  );
+  // The parser has put the host into lower case.
+  const labels = findKeyLabels(hostname).flatMap((label) => [label, findAsWritten(text, label)]);
+  const parts = [username, ...segments, ...pairs.map(({ value }) => value), ...names, ...labels];
+  // A part such as `project:abc;v=1` or `key-abc123.json` is quoted in pieces.
+  const fields = parts.flatMap((part) => part.split(/[;:,=@]/));
+  const pieces = fields.flatMap((field) => field.split(/[-_.]/)).filter((piece) => !isName(piece));
+  const possible = [...parts, ...fields, ...pieces].filter(mayBeKey);
+  // A result may contain a name by chance, but not the whole URL.
+  const whole = possible.length > 0 && pathname + search !== '/' ? [host + pathname + search] : [];
+  return { certain: [...withDecoded(certain), basic], possible: withDecoded([...possible, ...whole]) };
+}
+
+function isName(text: string): boolean {
+  return text.split(/[-_.]/).every((word) => WORD.test(word));
+}
+
+function findAsWritten(text: string, lowerCase: string): string {
+  const at = text.toLowerCase().indexOf(lowerCase);
+  return at < 0 ? lowerCase : text.slice(at, at + lowerCase.length);
+}
+
+function listExcerpts(key: string): string[] {
+  const count = /^[\w-]+$/.test(key) && !isName(key) ? Math.ceil((key.length - EXCERPT_LENGTH) / EXCERPT_STEP) + 1 : 0;
+  const starts = Array.from({ length: Math.max(0, count) }, (_, i) =>
+    Math.min(i * EXCERPT_STEP, key.length - EXCERPT_LENGTH),
+  );
+  return starts.filter((at) => at >= 0).map((at) => key.slice(at, at + EXCERPT_LENGTH));
 }
 
 /** The name includes the equals sign. A parameter without one is all value. */
@@ -91,7 +114,7 @@ function spellingsOf(secret: string): string[] {
   return [secret, percentEncode(secret), inJson, inJson.replaceAll('/', '\\/')];
 }
 
-/** An error may also change the letter case, or escape the text for HTML or as the JSON of Go, Python or PHP does. */
+/** An error may also change the letter case, drop a UUID's dashes, or escape the text for HTML or as the JSON of Go, Python or PHP does. */
 function rareSpellingsOf(secret: string): string[] {
   const hex = (char: string): string => char.charCodeAt(0).toString(16).padStart(4, '0');
   const escaped = Buffer.from(secret, 'latin1')
@@ -105,6 +128,7 @@ function rareSpellingsOf(secret: string): string[] {
     secret.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;'),
     secret.replace(/[&<>]/g, (char) => `\\u${hex(char)}`),
     escaped,
+    ...(isName(secret) ? [] : [secret.replaceAll('-', '')]),
   ];
 }
 

@@ -2,11 +2,14 @@ import type { BackendSecrets } from './backend-secrets.ts';
 import { Redactor } from './redactor.ts';
 
 /** These name the backend's machines by addresses that the configuration does not contain. */
-export const UPSTREAM_HEADER = /^(?:via|x-served-by|x-(?:backend|upstream|forwarded)(?:-.*)?|x-real-ip|forwarded)$/;
+const UPSTREAM_HEADER = /^(?:via|x-served-by|x-(?:backend|upstream|forwarded)(?:-.*)?|x-real-ip|forwarded)$/;
 /** The `result` or `error` of a JSON-RPC response follows only its version and id, which is usually short. */
 const START_BYTES = 96;
 /** A client chooses the id, so an id that contains `"result"` must not match. Bitcoin's errors have a null result. */
 const RESULT_START = /^\s*\{(?:\s*"(?:jsonrpc|id)"\s*:\s*(?:[\w.+-]+|"[^"\\]*")\s*,)*\s*"result"\s*:\s*[^\sn]/;
+const ERROR_NAME = Buffer.from('"error"');
+/** A header's name with so many masked characters has a key in it, and not a word of the URL's path. */
+const MASKED_KEY = /\*{12}/;
 const BATCH_START = /^\s*\[\s*\{/;
 
 /** Chooses how strictly each part of a backend's response is masked. */
@@ -29,13 +32,18 @@ export class ResponseMasks {
   body(status: number, body: Uint8Array, request?: Uint8Array): Uint8Array {
     if (status >= 300) return this.strict.bytes(body);
     const start = toText(body.subarray(0, START_BYTES));
-    if (RESULT_START.test(start)) return this.results.bytes(body);
+    if (RESULT_START.test(start) && !toBuffer(body).includes(ERROR_NAME)) return this.results.bytes(body);
     const asError = this.strict.bytes(body);
     if (asError === body) return body;
     // Only a body that contains a secret is taken apart.
     const isRpcCall = request !== undefined && toText(request).includes('"jsonrpc"');
     if (BATCH_START.test(start)) return this.#maskBatch(body, asError, isRpcCall);
     return this.#isError(toText(body), isRpcCall) ? asError : this.results.bytes(body);
+  }
+
+  /** True if no client may see the header. */
+  hidesHeader(name: string): boolean {
+    return UPSTREAM_HEADER.test(name) || MASKED_KEY.test(this.strict.text(name));
   }
 
   /** Like `Redactor.stream`. A JSON error that is slow enough to become a stream is still masked as an error. */
@@ -81,6 +89,10 @@ function mayBeginError(start: string): boolean {
   return isUndecided || /[{,]\s*"error"\s*:\s*[^\sn]/.test(start);
 }
 
+function toBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+}
+
 function toText(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
+  return toBuffer(bytes).toString('latin1');
 }
