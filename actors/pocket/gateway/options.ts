@@ -7,6 +7,8 @@ import type { Decision } from './tracker/core/rules.ts';
 
 /** What the path of a call tells and asks the checks of `gateway local`. Other services and servicers are ignored. */
 export interface OwnUrlObserver {
+  /** How often a URL was found to have left the chain. Answers from before then must not be reused. */
+  readonly chainChanges: number;
   /** The servicer's URL, without secrets. */
   nameOf(service: string, servicer: string): string | undefined;
   /** True if the checks keep calls away from the servicer. */
@@ -14,6 +16,7 @@ export interface OwnUrlObserver {
   /** If no URL gets calls, checks them all again, and resolves when that is done. */
   awaitRecovery(service: string): Promise<void> | undefined;
   noteCall(service: string, servicer: string, isServed: boolean): void;
+  noteHeight(service: string, servicer: string, height: bigint | undefined): void;
   noteFailure(service: string, servicer: string, code: string): void;
 }
 

@@ -198,6 +198,7 @@ export class RoutePicker {
   /** Logs a backend that the tracker has set aside, or a tie between chains. */
   reportChain(seat: Seat): void {
     const { view, tracker } = seat;
+    this.#options.ownUrls?.noteHeight(seat.service, seat.address, view.height);
     if (view.isCredible && !tracker.isSplit) return;
     const details = { chain_id: view.chainId?.toString(), height: view.height?.toString() };
     if (!view.isCredible) this.#warn(seat, view.isForeign ? 'BACKEND_WRONG_CHAIN' : 'BACKEND_TOO_FAR_AHEAD', details);

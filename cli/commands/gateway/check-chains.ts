@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { homeLayout } from '../../../actors/home-layout.ts';
 import { type Chain, formatChain, PROTOCOLS } from '../../../actors/pocket/gateway/own-urls/core/protocols.ts';
 import { nameUrls } from '../../../actors/pocket/gateway/own-urls/core/url-list.ts';
-import { readChainRecord } from '../../../actors/pocket/gateway/own-urls/io/chain-record.ts';
+import { ChainRecord } from '../../../actors/pocket/gateway/own-urls/io/chain-record.ts';
 import { checkUrl } from '../../../actors/pocket/gateway/own-urls/io/check-url.ts';
 import { BackendClient } from '../../../actors/pocket/relay/backend/backend-client.ts';
 import { type BackendConfig, backendSchema } from '../../../actors/pocket/relay/backend/config.ts';
@@ -32,9 +32,12 @@ export async function checkChains(
   const findings = (await Promise.all(backends.map(askBackend))).flat();
   const chains = new Set(findings.flatMap(({ chain }) => chain ?? []));
   if (chains.size <= 1) return findings.every(({ isSocket, chain }) => isSocket || chain !== undefined);
-  // If the right chain is known, one provider's mistake must not keep the gateway from starting after a reboot.
+  // A URL that has left the known chain is no typing error, and must not keep the gateway from starting after a reboot.
   const urls = findings.map(({ url }) => url);
-  const isKnownList = readChainRecord(layout.urlChain, urls)?.hasNewUrls === false;
+  const record = new ChainRecord(layout.urlChain, urls);
+  const isKnownList = findings.every(
+    ({ url, chain }) => chain === undefined || chain === record.chain || record.hasShown(url),
+  );
   if (isKnownList || config?.gateway.services[service]?.chain_id !== undefined) return false;
   const names = nameUrls(urls);
   const lines = findings.flatMap(({ chain }, i) =>

@@ -20,24 +20,25 @@ const ACCOUNT = `0x${'44'.repeat(20)}`;
 /** It looks like a word, and the faulty provider quotes it. */
 const KEY = 'swordfish';
 const CLIENTS = 6;
+const FOREIGN_FACTOR = 1_000;
 /** The time within which a fault must be named, with the default interval of the checks. */
 const LIMIT_MS = 30_000;
 
-/** A node of the chain in which the account's balance is the height. Equal heights have equal hashes. */
-async function startNode(fixture: Fixture, name: string, ...options: string[]) {
-  const { url } = await startAnvil(fixture, name, ...options);
+/** A node on which the account's balance is the height times a factor. Equal chains have equal hashes. */
+async function startNode(fixture: Fixture, name: string, chainId = 31_337, factor = 1) {
+  const { url } = await startAnvil(fixture, name, '--chain-id', String(chainId));
   await callEthereum(url, 'anvil_setBlockTimestampInterval', 1);
   let height = 0;
   const mineTo = async (target: number): Promise<void> => {
     for (; height < target; await callEthereum(url, 'evm_mine'))
-      await callEthereum(url, 'anvil_setBalance', ACCOUNT, `0x${(++height).toString(16)}`);
+      await callEthereum(url, 'anvil_setBalance', ACCOUNT, `0x${(factor * ++height).toString(16)}`);
   };
   return { url, mineTo };
 }
 
 export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway, { checkMs }: { checkMs: number }) {
   const [first, second] = [await startNode(fixture, 'first'), await startNode(fixture, 'second')];
-  const foreign = await startNode(fixture, 'foreign', '--chain-id', '8453');
+  const foreign = await startNode(fixture, 'foreign', 8_453, FOREIGN_FACTOR);
   await foreign.mineTo(200);
   const broken = await startProvider(fixture, foreign.url, `/v2/${KEY}`);
   const sound = await startProvider(fixture, second.url, '/');
@@ -58,13 +59,15 @@ export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway,
     }
   });
 
-  broken.nodeUrl = first.url;
+  broken.route = () => first.url;
   const { command, url } = await start(`potoroo gateway local ${brokenUrl} ${sound.origin}`);
   // The service's settings are replaced as a whole, and would give the first URL three votes.
   editConfig(home, (config) => {
     const spare = readStatus(layout).relays!.servicers.at(-1)!.address;
     config.servicer!.services![`0021/${spare}`] = { url: `${brokenUrl}/` };
-    config.gateway!.services = { '0021': { cache: true, fallback_url: brokenUrl, check_interval_ms: checkMs } };
+    config.gateway!.services = {
+      '0021': { cache: true, finality_depth: 1, fallback_url: brokenUrl, check_interval_ms: checkMs },
+    };
     return config;
   });
   process.kill(readStatus(layout).nodes[0]!.pid!, 'SIGHUP');
@@ -78,7 +81,7 @@ export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway,
       LIMIT_MS,
     );
   const countCalls = ({ requests }: Provider): number => requests.filter((body) => body.includes(ACCOUNT)).length;
-  let [height, clients] = [0, 0];
+  let [height, oldHeight, clients] = [0, 0, 0];
   let shown = '';
   const mine = async (blocks: number, ...nodes: (typeof first)[]): Promise<void> => {
     height += blocks;
@@ -95,6 +98,7 @@ export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway,
     await read('eth_getBalance', ACCOUNT, 'latest'),
     await read('eth_chainId'),
   ];
+  const readBalance = (block: number) => read('eth_getBalance', ACCOUNT, `0x${block.toString(16)}`);
   const assertRightAnswers = async (): Promise<void> => {
     for (let i = 0; i < CLIENTS; i++) assert.deepEqual(await readAll(), [height, height, 31_337], shown.slice(-1_500));
   };
@@ -107,8 +111,16 @@ export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway,
     wrong_protocol: () => {
       broken.fault = (_, response) => response.end(`<h1>Welcome, ${KEY}</h1>`);
     },
-    wrong_chain: () => {
-      broken.nodeUrl = foreign.url;
+    wrong_chain: async () => {
+      // As between two checks, a final answer of the other chain gets into the cache.
+      broken.route = (body) => (body.includes(ACCOUNT) ? foreign.url : first.url);
+      await until('a wrong balance', async () => {
+        await mine(1, first, second);
+        await readAll();
+        return (await readBalance(height - 2)) >= FOREIGN_FACTOR;
+      });
+      oldHeight = height - 2;
+      broken.route = () => foreign.url;
     },
     behind: () => mine(20, second),
   };
@@ -130,11 +142,13 @@ export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway,
       assert.deepEqual(stdout.match(/^problem .*?,/gm), [`problem  gateway: URL_${state.toUpperCase()}: ${name},`]);
       assert.equal(countCalls(broken), calls);
 
-      Object.assign(broken, { fault: undefined, nodeUrl: first.url });
+      Object.assign(broken, { fault: undefined, route: () => first.url });
       await mine(1, first, second);
       if (state === 'down') await broken.listen();
       await awaitStates('healthy', 'healthy');
       await until('a call at the URL', () => assertRightAnswers().then(() => countCalls(broken) > calls));
+      // anvil counts a balance that is set between two blocks towards the earlier one.
+      if (oldHeight > 0) assert.equal(await readBalance(oldHeight), oldHeight + 1);
     });
   }
 
@@ -153,7 +167,7 @@ export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway,
   assert.ok(!`${shown}${log}${command.output}`.includes(KEY));
 
   await step('a restart keeps the chain, although only a URL of another one answers', async () => {
-    broken.nodeUrl = foreign.url;
+    broken.route = () => foreign.url;
     await Promise.all([broken.listen(), sound.close()]);
     const restarted = await start('potoroo gateway local');
     assert.ok(

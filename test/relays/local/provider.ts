@@ -8,7 +8,8 @@ import type { Fixture } from '../../support/relays/fixture.ts';
 /** A proxy in front of an Ethereum node, without a WebSocket. */
 export interface Provider {
   readonly origin: string;
-  nodeUrl: string;
+  /** The node for a request with this body. */
+  route: (body: string) => string;
   /** If set, it responds in place of the node. */
   fault: RequestListener | undefined;
   /** The bodies of the requests so far. */
@@ -24,14 +25,14 @@ export async function startProvider(fixture: Fixture, nodeUrl: string, path: str
     if (request.method !== 'POST' || request.url !== path) return void response.writeHead(405).end();
     provider.requests.push(body);
     if (provider.fault !== undefined) return provider.fault(request, response);
-    const onward = forward(provider.nodeUrl, { method: 'POST', headers: request.headers }, (answer) =>
+    const onward = forward(provider.route(body), { method: 'POST', headers: request.headers }, (answer) =>
       answer.pipe(response.writeHead(answer.statusCode!, answer.headers)),
     );
     onward.on('error', () => response.destroy()).end(body);
   });
   const provider: Provider = {
     origin: `http://127.0.0.1:${port}`,
-    nodeUrl,
+    route: () => nodeUrl,
     fault: undefined,
     requests: [],
     listen: () => once(server.listen(port, '127.0.0.1'), 'listening'),

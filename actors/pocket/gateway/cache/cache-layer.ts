@@ -73,7 +73,7 @@ export class CacheLayer {
     const given = this.#options.settings.service(service);
     const settings = call.skipsCache ? { ...given, cache: false } : given;
     if (request.rpc.form !== 'json-rpc' || !(settings.cache || settings.coalesce)) return handler.relay(call);
-    const slots = findSlots(call, settings);
+    const slots = findSlots(call, settings, this.#options.ownUrls?.chainChanges);
     if (!slots?.size)
       return handler.relay(call).then((result) => (settings.cache ? this.#label(service, result, 'bypass') : result));
     const untilMs = call.untilMs ?? clock.monotonicMs() + settings.timeout_ms;
@@ -232,14 +232,18 @@ export class CacheLayer {
 }
 
 /** Returns undefined for a request that must be relayed as it is. */
-function findSlots(call: RelayCall, { cache, chain_id, reads }: ServiceSettings): Map<RpcCall, CacheSlot> | undefined {
+function findSlots(
+  call: RelayCall,
+  { cache, chain_id, reads }: ServiceSettings,
+  chainChanges = 0,
+): Map<RpcCall, CacheSlot> | undefined {
   const { method, path, headers, rpc } = call.request;
   const wantsFresh = headers.some(({ name, value }) => name === 'cache-control' && /no-cache|no-store/i.test(value));
   if ((call.servicer ?? call.minBlock) !== undefined || method !== 'POST' || wantsFresh) return undefined;
   // Taking a batch apart pays off only with the cache.
   if (rpc.isBatch && !cache) return undefined;
   if (!rpc.calls.every(({ id }) => id !== undefined && id !== 'null') || !isRead(call.request, reads)) return undefined;
-  const scope = `${call.service} ${chain_id} ${path}\n${sharingKey(headers)}\n`;
+  const scope = `${call.service} ${chain_id}${chainChanges > 0 ? `#${chainChanges}` : ''} ${path}\n${sharingKey(headers)}\n`;
   const slots = new Map<RpcCall, CacheSlot>();
   for (const one of rpc.calls) {
     if (one.paramsText === null || one.text.length > MAX_CALL_LENGTH || mayReadPending(one)) continue;

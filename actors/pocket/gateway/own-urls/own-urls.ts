@@ -1,3 +1,4 @@
+import { sleep } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { isSameUrl } from '../../../../runtime/formats/url-text.ts';
 import type { BackendConfig } from '../../relay/backend/config.ts';
@@ -5,11 +6,11 @@ import type { ServicerReport } from '../core/readiness-report.ts';
 import type { CommonOptions, OwnUrlObserver } from '../options.ts';
 import type { RoutePicker } from '../route-picker.ts';
 import { listAdmitted } from './core/admitted.ts';
-import { type Assessment, assess, NOT_ASSESSED, type Rules, type Verdict } from './core/assessment.ts';
+import { type Assessment, assess, type Check, NOT_ASSESSED, type Rules, type Verdict } from './core/assessment.ts';
 import { type Chain, protocolsFor, toEthereumChain, toEthereumId } from './core/protocols.ts';
 import { listOwnUrls } from './core/url-list.ts';
 import { reportWithheld, type UrlReport, type UrlState, type UrlsReport } from './core/url-report.ts';
-import { type RememberedChain, readChainRecord, writeChainRecord } from './io/chain-record.ts';
+import { ChainRecord } from './io/chain-record.ts';
 import { Rounds } from './rounds.ts';
 import { WatchedUrl } from './watched-url.ts';
 
@@ -17,6 +18,10 @@ import { WatchedUrl } from './watched-url.ts';
 const IDLE_FACTOR = 2;
 /** While no URL gets calls, each call waits for another check. That must not flood a backend. */
 const MIN_INTERVAL_MS = 250;
+/** Enough for a new TLS connection and two calls to a distant provider. */
+const FIRST_ROUND_MS = 1_500;
+/** No chain grows this much between two checks. A URL that jumps would attract all calls, so it is checked at once. */
+const JUMP_BLOCKS = 10_000n;
 
 export interface OwnUrlsOptions extends CommonOptions {
   readonly service: string;
@@ -31,12 +36,14 @@ type Picker = Pick<RoutePicker, 'readmit' | 'noteChainId' | 'forgetHeights' | 'i
  * settings, as an operator could by hand, so the rules for the servicers that remain are the usual ones.
  */
 export class OwnUrls implements OwnUrlObserver {
+  chainChanges = 0;
   readonly #options: OwnUrlsOptions;
   readonly #rounds: Rounds;
   #picker!: Picker;
   #urls: readonly WatchedUrl[] = [];
   #assessment = NOT_ASSESSED;
-  #recorded: RememberedChain | undefined;
+  #record!: ChainRecord;
+  #firstRound: Promise<void> | undefined;
   /** The servicers that get calls. */
   #admitted: readonly string[] = [];
   #hasTraffic = false;
@@ -58,11 +65,12 @@ export class OwnUrls implements OwnUrlObserver {
     const { service, servicers, chainFile } = this.#options;
     const former = this.#urls;
     this.#picker = picker;
-    this.#urls = listOwnUrls(service, servicers, backends).map((own) => new WatchedUrl(own, former));
+    this.#urls = listOwnUrls(service, servicers, backends).map((own) => new WatchedUrl(own, former, this.#options));
     for (const url of former) void url.close();
-    this.#recorded = readChainRecord(chainFile, this.#listUrlTexts());
+    this.#record = new ChainRecord(chainFile, this.#listUrlTexts());
     this.#applyToSettings();
-    void this.#rounds.request();
+    const round = this.#rounds.request();
+    if (this.#assessment === NOT_ASSESSED) this.#firstRound = round;
   }
 
   async stop(): Promise<void> {
@@ -81,7 +89,14 @@ export class OwnUrls implements OwnUrlObserver {
   }
 
   awaitRecovery(service: string): Promise<void> | undefined {
-    return service === this.#options.service && this.#admitted.length === 0 ? this.#rounds.request() : undefined;
+    if (service !== this.#options.service || this.#admitted.length > 0) return undefined;
+    return this.#assessment === NOT_ASSESSED ? this.#firstRound : this.#rounds.request();
+  }
+
+  noteHeight(service: string, servicer: string, height: bigint | undefined): void {
+    const url = this.#find(service, servicer);
+    const checked = url && this.#verdictOf(url)?.heights[0];
+    if (height !== undefined && checked !== undefined && height > checked + JUMP_BLOCKS) void this.#rounds.request();
   }
 
   noteCall(service: string, servicer: string, isServed: boolean): void {
@@ -97,7 +112,7 @@ export class OwnUrls implements OwnUrlObserver {
     const url = this.#find(service, servicer);
     // The checks have the more exact cause.
     if (url === undefined || this.#verdictOf(url)?.cause) return;
-    url.lastError = { code, atMs: this.#options.clock.now() };
+    url.noteError(code);
   }
 
   /** The servicers that get no calls, as `/v1/ready` shows them. */
@@ -112,25 +127,38 @@ export class OwnUrls implements OwnUrlObserver {
   async #runRound(): Promise<void> {
     const { clock, service } = this.#options;
     const urls = this.#urls;
-    const protocols = protocolsFor(this.#chain);
-    const checks = await Promise.all(
-      urls.map((url) => url.check(protocols, this.#verdictOf(url)?.state === 'healthy', clock)),
-    );
+    const checks = await this.#checkAll();
     // After a reload, the next round is already requested.
     if (urls !== this.#urls) return;
     const last = this.#assessment;
     this.#assessment = assess(last, checks, this.#rules, clock.monotonicMs());
-    if (checks.some(({ chain }) => chain === this.#assessment.chain)) this.#recordChain();
-    for (const url of urls) this.#noteVerdict(url, last.verdicts.get(url.key));
+    this.#recordChain(checks);
+    for (const url of urls) url.noteVerdict(this.#verdictOf(url), last.verdicts.get(url.key));
     const admitted = this.#listAdmitted();
     for (const servicer of admitted) if (this.isWithheld(service, servicer)) this.#picker.readmit(service, servicer);
     if (this.#assessment.chain !== last.chain || String(admitted) !== String(this.#admitted)) this.#applyToSettings();
     this.#applyToTracker(last);
   }
 
+  /** Calls wait for the first round, so that one leaves out the URLs that are much slower than another. */
+  async #checkAll(): Promise<Check[]> {
+    const { clock } = this.#options;
+    const done: Check[] = [];
+    const all = Promise.all(
+      this.#urls.map(async (url) => {
+        const isHealthy = this.#verdictOf(url)?.state === 'healthy';
+        const protocols = protocolsFor(this.#rules.chain ?? (isHealthy ? this.#chain : undefined));
+        done.push(await url.check(protocols, isHealthy));
+      }),
+    );
+    if (this.#assessment === NOT_ASSESSED) await Promise.race([all, sleep(clock, FIRST_ROUND_MS)]);
+    if (this.#assessment !== NOT_ASSESSED || done.every(({ failure }) => failure !== undefined)) await all;
+    return [...done];
+  }
+
   #takeInterval(): number {
     const { settings, service } = this.#options;
-    const isBusy = this.#hasTraffic || [...this.#assessment.verdicts.values()].some(({ isOutOfStep }) => isOutOfStep);
+    const isBusy = this.#hasTraffic || this.#urls.some((url) => this.#verdictOf(url)?.isOutOfStep ?? true);
     this.#hasTraffic = false;
     return settings.service(service).check_interval_ms * (isBusy ? 1 : IDLE_FACTOR);
   }
@@ -141,7 +169,7 @@ export class OwnUrls implements OwnUrlObserver {
     const { track_chain, sync_allowance } = settings.service(service);
     const hasOneBackend = this.#urls.filter(({ own }) => !own.isSocket).length === 1;
     const followsChain = hasOneBackend && !track_chain && configured === undefined;
-    const chain = followsChain ? undefined : (configured ?? this.#recorded?.chain);
+    const chain = followsChain ? undefined : (configured ?? this.#record.chain);
     return { chain, followsChain, allowance: BigInt(sync_allowance) };
   }
 
@@ -174,40 +202,29 @@ export class OwnUrls implements OwnUrlObserver {
     if (this.#rules.followsChain) return;
     let hasLeft = last.chain !== undefined && last.chain !== this.#assessment.chain;
     for (const url of this.#urls.filter(({ own }) => !own.isSocket)) {
-      const { chain, state } = this.#verdictOf(url)!;
+      const { chain, state } = this.#verdictOf(url) ?? {};
       const chainId = toEthereumId(chain);
       if (chainId !== undefined) this.#picker.noteChainId(service, url.own.servicer, chainId);
       hasLeft ||= state === 'wrong_chain' && chain !== (last.verdicts.get(url.key)?.chain ?? chain);
     }
-    // Until this check, the tracker has taken the other chain's heights for those of the service.
-    if (hasLeft) this.#picker.forgetHeights(service);
+    if (!hasLeft) return;
+    // Until this check, the tracker and the cache have taken the other chain's answers for those of the service.
+    this.#picker.forgetHeights(service);
+    this.chainChanges++;
   }
 
-  #recordChain(): void {
-    const { chainFile, log } = this.#options;
+  #recordChain(checks: readonly Check[]): void {
     const { chain } = this.#assessment;
-    const isRecorded = this.#recorded?.chain === chain && !this.#recorded?.hasNewUrls;
-    if (chain === undefined || isRecorded || this.#rules.followsChain) return;
-    this.#recorded = { chain, hasNewUrls: false };
+    if (chain === undefined) return;
+    const witnesses = this.#urls.filter(({ key }) => checks.some((one) => one.key === key && one.chain === chain));
     try {
-      writeChainRecord(chainFile, chain, this.#listUrlTexts());
-    } catch (error) {
-      log.warn(
-        { error: toErrorRecord(error) },
-        'cannot store the chain of the URLs; the next start will ask them again',
+      this.#record.add(
+        chain,
+        witnesses.map(({ own }) => own.url),
       );
+    } catch (error) {
+      this.#options.log.warn({ error: toErrorRecord(error) }, 'cannot store the chain of the URLs for the next start');
     }
-  }
-
-  /** A recovery is a warning too, because that is the log level of `gateway local`. */
-  #noteVerdict(url: WatchedUrl, last: Verdict | undefined): void {
-    const { log, clock, service } = this.#options;
-    const { state, cause, chain, heights } = this.#verdictOf(url)!;
-    if (cause !== '') url.lastError = { code: cause, atMs: clock.now() };
-    const fields = { service, url: url.own.name, state, chain, height: heights[0]?.toString() };
-    if (cause !== '' && state !== last?.state) log.warn({ ...fields, cause }, 'a URL has failed its check');
-    else if (cause === '' && last?.cause) log.warn(fields, 'a URL has recovered');
-    else if (chain !== (last?.chain ?? chain)) log.warn(fields, 'a URL has changed its chain');
   }
 
   #report(): UrlsReport {

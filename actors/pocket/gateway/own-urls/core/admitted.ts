@@ -12,9 +12,11 @@ export interface JudgedUrl {
 export function listAdmitted(urls: readonly JudgedUrl[], chain: Chain | undefined, followsChain: boolean): string[] {
   const backends = urls.filter(({ isSocket }) => !isSocket);
   const foreign = urls.filter(({ verdict }) => verdict?.state === 'wrong_chain').map(({ servicer }) => servicer);
+  const hasChoice = backends.some(({ servicer, verdict }) => verdict?.getsCalls && !foreign.includes(servicer));
   const getsCalls = ({ verdict }: JudgedUrl): boolean => {
-    if (backends.length > 1) return verdict?.getsCalls === true;
-    // With nowhere else to go, a call is tried anyway, and its client gets the backend's own error.
+    if (hasChoice) return verdict?.getsCalls === true;
+    // With nowhere else to go, a call is tried anyway. It may pass a rate limit, or get the backend's own error.
+    if (backends.length > 1) return verdict?.isLastResort === true;
     return followsChain || (verdict !== undefined && (verdict.chain ?? chain) === chain);
   };
   return backends.filter((url) => getsCalls(url) && !foreign.includes(url.servicer)).map(({ servicer }) => servicer);

@@ -93,6 +93,19 @@ test('a false height does not outlive the URL that has reported it', () => {
     assert.deepEqual(run(DOWN, at(100 + round), at(100 + round)).admitted, [1, 2]);
 });
 
+test('a false height of a moment does not count while its URL is down', () => {
+  const run = createRounds();
+  for (const height of [100, 100, 9_000_000]) run(at(height), at(100));
+  assert.deepEqual(run(DOWN, at(101)).admitted, [1]);
+});
+
+test('URLs that refuse their checks are tried when no other is left, unless they were behind or never seen', () => {
+  const run = createRounds();
+  run(at(100), at(100), at(10), DOWN);
+  assert.deepEqual(run(REFUSED, at(100), REFUSED, REFUSED).admitted, [1]);
+  assert.deepEqual(run(REFUSED, REFUSED, REFUSED, REFUSED).admitted, [0, 1]);
+});
+
 test('URLs that stand still for a minute lose against a single one that goes on', () => {
   const run = createRounds();
   const rounds = Array.from({ length: 13 }, (_, round) => run(at(100 + 3 * round), at(100), at(100)));

@@ -41,12 +41,14 @@ export interface Verdict {
   /** The code behind a state that needs attention. Otherwise it is empty. */
   readonly cause: string;
   readonly getsCalls: boolean;
+  /** True if it fails only some calls, for all that is known. It is then tried when no other URL is left. */
+  readonly isLastResort: boolean;
   /** The chain that it has last shown. */
   readonly chain: Chain | undefined;
   /** Its heights on the service's chain in the latest rounds that it answered, newest first. */
   readonly heights: readonly bigint[];
   readonly advancedMs: number;
-  /** As much of its height as the others made credible. It still counts while the URL is down. */
+  /** As much of its height as has lasted and is credible. It still counts while the URL is down. */
   readonly vouched: bigint | undefined;
   /** True while it is beyond the allowance, also if that is too recent to count. */
   readonly isOutOfStep: boolean;
@@ -63,26 +65,31 @@ export interface Assessment {
 export const NOT_ASSESSED: Assessment = { chain: undefined, verdicts: new Map(), heads: [] };
 
 export function assess(last: Assessment, checks: readonly Check[], rules: Rules, nowMs: number): Assessment {
-  const chain = chooseChain(last.chain, checks, rules);
+  const chain = chooseChain(last, checks, rules);
   const earlier = chain === last.chain ? last : NOT_ASSESSED;
   const tracks = checks.map((check) => track(earlier.verdicts.get(check.key), check, chain, nowMs));
   const head = findHead(tracks);
   const heads = head === undefined ? earlier.heads : [head, ...earlier.heads.slice(0, LAG_ROUNDS)];
+  const isServing = checks.some(({ hasServed }) => hasServed);
   const verdicts = tracks.map((one): [string, Verdict] => {
     const { check, height, heights, advancedMs } = one;
-    const judged = judgeCheck(check, chain) ?? judgeHeight(one, { tracks, heads, allowance: rules.allowance, nowMs });
+    const judged =
+      judgeCheck(check, chain, isServing) ?? judgeHeight(one, { tracks, heads, allowance: rules.allowance, nowMs });
     const shown = check.chain ?? last.verdicts.get(check.key)?.chain;
-    const vouched = height === undefined ? one.vouched : min(height, head!);
-    return [check.key, { isOutOfStep: false, ...judged, chain: shown, heights, advancedMs, vouched }];
+    const vouched = height === undefined ? one.vouched : min(min(height, heights.at(-1)!), head!);
+    const isCurrent = shown === chain && heights[0] !== undefined && heights[0] + rules.allowance >= heads[0]!;
+    const isLastResort = isCurrent && ['down', 'refused'].includes(judged.state) && !check.failure?.isUnreachable;
+    return [check.key, { isOutOfStep: false, ...judged, isLastResort, chain: shown, heights, advancedMs, vouched }];
   });
   return { chain, verdicts: new Map(verdicts), heads };
 }
 
 /** Without a fixed chain, the URLs that answer must agree. A majority would only hide a mistake. */
-function chooseChain(known: Chain | undefined, checks: readonly Check[], rules: Rules): Chain | undefined {
+function chooseChain(last: Assessment, checks: readonly Check[], rules: Rules): Chain | undefined {
   const [first, second] = new Set(checks.flatMap(({ chain }) => chain ?? []));
   const shown = second === undefined ? first : undefined;
-  return rules.chain ?? shown ?? (rules.followsChain ? known : undefined);
+  const isFollowed = rules.followsChain && checks.some(({ key }) => last.verdicts.has(key));
+  return rules.chain ?? shown ?? (isFollowed ? last.chain : undefined);
 }
 
 interface Track extends Pick<Verdict, 'heights' | 'advancedMs' | 'vouched'> {
@@ -117,9 +124,9 @@ type Judgement = Pick<Verdict, 'state' | 'cause' | 'getsCalls'> & { readonly isO
 const HEALTHY: Judgement = { state: 'healthy', cause: '', getsCalls: true };
 const UNCHECKED: Judgement = { state: 'unchecked', cause: '', getsCalls: true };
 
-/** Undefined if the URL has answered, on the service's chain. */
-function judgeCheck(check: Check, chain: Chain | undefined): Judgement | undefined {
-  const { failure, isSocket, hasServed } = check;
+/** Undefined if the URL has answered, on the service's chain. @param isServing true once any URL has served a client */
+function judgeCheck(check: Check, chain: Chain | undefined, isServing: boolean): Judgement | undefined {
+  const { failure, isSocket } = check;
   if (check.chain !== undefined && check.chain !== chain) {
     return { state: 'wrong_chain', cause: chain === undefined ? 'CHAINS_DIFFER' : 'OTHER_CHAIN', getsCalls: false };
   }
@@ -128,7 +135,7 @@ function judgeCheck(check: Check, chain: Chain | undefined): Judgement | undefin
   const { state, cause, isUnreachable } = failure;
   if (chain !== undefined || isUnreachable) return { state, cause, getsCalls: false };
   // A service that is no chain may reject the check in any way, and still serve its own paths.
-  return state === 'wrong_protocol' || hasServed || isSocket ? UNCHECKED : { state, cause, getsCalls: true };
+  return state === 'wrong_protocol' || isServing || isSocket ? UNCHECKED : { state, cause, getsCalls: true };
 }
 
 interface Field {

@@ -40,7 +40,8 @@ export function readReply(method: string, status: number, body: Uint8Array): Rep
   const { result, error } = isObject(json) && 'id' in json ? json : { result: undefined, error: undefined };
   // Bitcoin Core and NEAR report an unknown method with an error status.
   if (error && classifyError(method, error) === 'unsupported') return NO_METHOD;
-  if (status >= 500) return { state: 'down', cause };
+  // A server without the route may say "not implemented".
+  if (status >= 500 && status !== 501) return { state: 'down', cause };
   if (error) return readError(method, error);
   if (status >= 300) return { state: 'wrong_protocol', cause };
   return result === undefined ? { state: 'wrong_protocol', cause: 'NOT_JSON_RPC' } : { result };

@@ -1,4 +1,3 @@
-/** Remembers the chain of the operator's URLs, for a start at which the right ones are down. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
@@ -9,25 +8,41 @@ import type { Chain } from '../core/protocols.ts';
 const recordSchema = z.object({
   version: z.literal(1),
   chain: z.templateLiteral([z.string(), ':', z.string()]),
-  /** The SHA-256 of each URL, because a URL may contain a key. */
+  /** The SHA-256 of each URL that has shown the chain. A URL itself may contain a key. */
   urls: z.array(z.string()),
 });
 
-export interface RememberedChain {
-  readonly chain: Chain;
-  /** True if some of the given URLs were not in use when the chain was stored. */
-  readonly hasNewUrls: boolean;
-}
+/** Remembers the chain of the operator's URLs, for a start at which the right ones are down. */
+export class ChainRecord {
+  readonly #file: string;
+  #chain: Chain | undefined;
+  #witnesses: readonly string[];
 
-/** Undefined unless the record is about one of these URLs. A damaged record is as none: the checks write it again. */
-export function readChainRecord(file: string, urls: readonly string[]): RememberedChain | undefined {
-  const record = recordSchema.safeParse(existsSync(file) && parseJson(readFileSync(file, 'utf8'))).data;
-  const known = urls.filter((url) => record?.urls.includes(hashUrl(url)));
-  return record && known.length > 0 ? { chain: record.chain, hasNewUrls: known.length < urls.length } : undefined;
-}
+  /** A damaged file counts as none, and is written again. @param urls those that are in use */
+  constructor(file: string, urls: readonly string[]) {
+    const record = recordSchema.safeParse(existsSync(file) && parseJson(readFileSync(file, 'utf8'))).data;
+    this.#file = file;
+    this.#witnesses = urls.filter((url) => record?.urls.includes(hashUrl(url)));
+    this.#chain = this.#witnesses.length > 0 ? record!.chain : undefined;
+  }
 
-export function writeChainRecord(file: string, chain: Chain, urls: readonly string[]): void {
-  writeFileAtomically(file, `${JSON.stringify({ version: 1, chain, urls: urls.map(hashUrl) })}\n`, 0o600);
+  /** Undefined unless one of the URLs in use has shown it. */
+  get chain(): Chain | undefined {
+    return this.#chain;
+  }
+
+  hasShown(url: string): boolean {
+    return this.#witnesses.includes(url);
+  }
+
+  /** These URLs have shown the chain that is served. @throws file system errors, after which it still remembers */
+  add(chain: Chain, urls: readonly string[]): void {
+    const earlier = chain === this.#chain ? this.#witnesses : [];
+    if (urls.every((url) => earlier.includes(url))) return;
+    [this.#chain, this.#witnesses] = [chain, [...new Set([...earlier, ...urls])]];
+    const record = { version: 1, chain, urls: this.#witnesses.map(hashUrl) };
+    writeFileAtomically(this.#file, `${JSON.stringify(record)}\n`, 0o600);
+  }
 }
 
 function hashUrl(url: string): string {

@@ -186,7 +186,10 @@ export function findUrlProblems(urls: readonly UrlStatus[]): RelayProblem[] {
 /** For example `ECONNREFUSED` or `1000 blocks behind`. */
 export function explainUrlState(url: UrlStatus, all: readonly UrlStatus[]): string {
   const { state, chain, service_chain, height, last_error } = url;
-  if (state === 'wrong_chain') return `on chain ${chain}${service_chain === null ? '' : `, not ${service_chain}`}`;
+  if (state === 'wrong_chain') {
+    const effect = url.url.startsWith('ws') ? ', so its HTTP URL gets no calls either' : '';
+    return `on chain ${chain}${service_chain === null ? '' : `, not ${service_chain}`}${effect}`;
+  }
   const others = all.filter((one) => one !== url).flatMap((one) => one.height ?? []);
   const lead = height === null || others.length === 0 ? 0 : height - Math.max(...others);
   if (last_error === 'BEHIND' && lead < 0) return `${-lead} blocks behind`;
