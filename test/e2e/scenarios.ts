@@ -216,7 +216,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'relays',
     summary: 'Real clients use a gateway, and servicers are paid: crashes, cheats, mining, a fisherman, Valkey',
     command: ['dist/test/relays/main.js'],
-    cpuSeconds: 155,
+    cpuSeconds: 165,
     short: [
       '--sessions',
       '2',
@@ -329,7 +329,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'release',
     summary: 'The archive and both packages rehearse, launch and use a network. The full size adds images and Git URLs',
     command: ['dist/test/release/main.js'],
-    cpuSeconds: 151,
+    cpuSeconds: 170,
     full: ['--images', '--git'],
     needs: [chromium, programs('shasum')],
   },
