@@ -70,7 +70,8 @@ function searchUrl(text: string): Candidates {
   const pieces = fields.flatMap((field) => field.split(/[-_.]/)).filter((piece) => !isName(piece));
   const possible = [...parts, ...fields, ...pieces].filter(mayBeKey);
   // A result may contain a name by chance, but not the whole URL.
-  const whole = possible.length > 0 && pathname + search !== '/' ? [host + pathname + search] : [];
+  const target = pathname + search;
+  const whole = possible.some((one) => isName(one) && target.includes(one)) ? [host + target] : [];
   return { certain: [...withDecoded(certain), basic], possible: withDecoded([...possible, ...whole]) };
 }
 
