@@ -19,7 +19,8 @@ const MAX_WORDS = 5;
 const SMALL_NUMBER = /^\d{1,5}$/;
 /** Below these, the first label is chosen by the user, and is not a provider's domain. */
 const OPEN_DOMAIN = /\.(?:localhost|onion)$/;
-const IP_ADDRESS = /^[0-9.]+$|^\[/;
+/** Of a URL's host name. */
+export const IP_ADDRESS = /^[0-9.]+$|^\[/;
 const LONG_KEY = /^(?=.*\d).{16,}$/;
 
 /** False for a name such as `eth-mainnet`, `node2` or `v1`. True for any other text, because it may be a key. */

@@ -7,7 +7,7 @@ import type { Session } from '../relay/chain/session-api.ts';
 import { Assignments } from './core/affinity/assignments.ts';
 import { blame, type Circumstances, Scoreboard } from './core/scoreboard.ts';
 import { type Candidate, type SelectionOptions, selectServicer } from './core/selection.ts';
-import type { ServiceSettings } from './core/settings.ts';
+import { isAllowed, type ServiceSettings } from './core/settings.ts';
 import { GATEWAY_ERRORS } from './errors.ts';
 import { isNodeOutage, type SessionCache } from './io/session-cache.ts';
 import type { CommonOptions } from './options.ts';
@@ -281,15 +281,12 @@ export class RoutePicker {
   }
 
   #listSeats(session: Session, application: string, service: string, settings: ServiceSettings): Seat[] {
-    const { allowed_servicers, denied_servicers, preferred_servicers } = settings;
     const signer = this.#findSigner(session);
     const tracker = this.#trackers.get(service) ?? this.#configureTracker(service, []);
     return session.servicers.flatMap((servicer) => {
       const [address, owner] = [toHex(servicer.address), toHex(servicer.output_addr)];
-      const isNamed = (entry: string): boolean => entry === address || entry === owner;
-      if (denied_servicers.some(isNamed) || (allowed_servicers.length > 0 && !allowed_servicers.some(isNamed)))
-        return [];
-      const position = preferred_servicers.findIndex(isNamed);
+      if (!isAllowed(settings, address, owner)) return [];
+      const position = settings.preferred_servicers.findIndex((entry) => entry === address || entry === owner);
       const preference = position < 0 ? Number.POSITIVE_INFINITY : position;
       const reputation = this.#scoreboard.get(service, address);
       // A reload may have turned the check off.

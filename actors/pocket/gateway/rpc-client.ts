@@ -1,6 +1,6 @@
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { HttpHeader } from '../chain/relays/relay.ts';
-import { parseRequest } from '../relay/wire/json-rpc.ts';
+import { formatRpcCall, parseRequest } from '../relay/wire/json-rpc.ts';
 import { decodeText, isObject, parseJson } from '../relay/wire/json-text.ts';
 import { VIA } from './core/client-request.ts';
 import type { MinBlock } from './core/rpc/block-number.ts';
@@ -78,7 +78,7 @@ export class RpcClient {
     minBlock?: MinBlock,
   ): Promise<{ text: string; result: unknown }> {
     const { path = '/', headers = HEADERS, isPinned = true } = this.#options;
-    const body = Buffer.from(JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }));
+    const body = Buffer.from(formatRpcCall(method, params));
     const { response, servicer, answers, stream } = await this.#handler.relay({
       ...this.#context,
       minBlock,

@@ -71,6 +71,16 @@ export class Settings {
   }
 }
 
+/** True if a service's lists allow the servicer. An entry names a servicer or its owner. */
+export function isAllowed(
+  { allowed_servicers, denied_servicers }: ServiceConfig,
+  address: string,
+  owner: string,
+): boolean {
+  const isNamed = (entry: string): boolean => entry === address || entry === owner;
+  return !denied_servicers.some(isNamed) && (allowed_servicers.length === 0 || allowed_servicers.some(isNamed));
+}
+
 function indexConfig(config: GatewayConfig) {
   const clients = new Map<string | undefined, Client>();
   for (const entry of config.applications) {

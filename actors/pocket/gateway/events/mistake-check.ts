@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { parseRequest, type RpcCall } from '../../relay/wire/json-rpc.ts';
+import { formatRpcCall, parseRequest, type RpcCall } from '../../relay/wire/json-rpc.ts';
 import type { JsonObject } from '../../relay/wire/json-text.ts';
 import { isTag, type NamedBlock, type Tag } from '../core/rpc/methods.ts';
 import type { Answer, CallContext, CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
@@ -43,7 +43,7 @@ export class MistakeCheck {
   async #fetchFirstBlock(one: RpcCall, choice: Pick<CallContext, 'servicer' | 'avoided'>): Promise<Answer | undefined> {
     const [filter, ...rest] = one.params as JsonObject[];
     const params = [{ ...filter, toBlock: filter?.fromBlock }, ...rest];
-    const body = Buffer.from(JSON.stringify({ jsonrpc: '2.0', id: 1, method: one.method, params }));
+    const body = Buffer.from(formatRpcCall(one.method, params));
     const call = { ...this.#call, ...choice, request: parseRequest({ ...this.#call.request, body }) };
     try {
       const { answers, stream } = await this.#handler.relay({ ...call, confirmError: async () => true });

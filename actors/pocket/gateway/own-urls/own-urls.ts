@@ -3,6 +3,7 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { isSameUrl } from '../../../../runtime/formats/url-text.ts';
 import type { BackendConfig } from '../../relay/backend/config.ts';
 import type { ServicerReport } from '../core/readiness-report.ts';
+import { isAllowed } from '../core/settings.ts';
 import type { CommonOptions, OwnUrlObserver } from '../options.ts';
 import type { RoutePicker } from '../route-picker.ts';
 import { listAdmitted } from './core/admitted.ts';
@@ -251,10 +252,8 @@ export class OwnUrls implements OwnUrlObserver {
   /** A local servicer is its own owner. */
   #isExcluded({ own: { servicer } }: WatchedUrl): boolean {
     const { settings, service } = this.#options;
-    const { allowed_servicers = [], denied_servicers = [] } = settings.config.services[service] ?? {};
-    return (
-      denied_servicers.includes(servicer) || (allowed_servicers.length > 0 && !allowed_servicers.includes(servicer))
-    );
+    const written = settings.config.services[service];
+    return written !== undefined && !isAllowed(written, servicer, servicer);
   }
 
   #find(service: string, servicer: string): WatchedUrl | undefined {

@@ -124,3 +124,8 @@ export function formatRpcResponse(
 export function splitBatch(text: string): string[] {
   return splitJson(text, MAX_BATCH_CALLS);
 }
+
+/** The text of a call that the gateway makes by itself. */
+export function formatRpcCall(method: string | null, params: unknown): string {
+  return JSON.stringify({ jsonrpc: '2.0', id: 1, method, params });
+}

@@ -1,7 +1,7 @@
 import { isPublicAddress } from '../../../formats/ip-address.ts';
+import { IP_ADDRESS } from '../../../formats/url-text.ts';
 
 const PERCENT_ESCAPE = /%([0-9a-f]{2})/gi;
-const IP_ADDRESS = /^[0-9.]+$|^\[/;
 /** Names that resolve only inside a private network. */
 const PRIVATE_NAME = /^[^.]+$|\.(?:local|localhost|localdomain|internal|intranet|lan|home|arpa|corp|svc|consul)$/;
 

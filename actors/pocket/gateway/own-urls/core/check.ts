@@ -29,22 +29,24 @@ export interface Finding {
 /** Sends a call without params. Never rejects. */
 export type Ask = (method: string) => Promise<Reply>;
 
-export function formatCall(method: string): string {
-  return JSON.stringify({ jsonrpc: '2.0', id: 1, method, params: [] });
-}
-
 export function readReply(method: string, status: number, body: Uint8Array): Reply {
-  const cause = `STATUS_${status}`;
-  if (REFUSAL_STATUSES.has(status)) return { state: 'refused', cause };
+  const failure = toStatusFailure(status);
+  if (failure.state === 'refused') return failure;
   const json = parseJson(decodeText(body));
   const { result, error } = isObject(json) && 'id' in json ? json : { result: undefined, error: undefined };
   // Bitcoin Core and NEAR report an unknown method with an error status.
   if (error && classifyError(method, error) === 'unsupported') return NO_METHOD;
-  // A server without the route may say "not implemented".
-  if (status >= 500 && status !== 501) return { state: 'down', cause };
+  if (failure.state === 'down') return failure;
   if (error) return readError(method, error);
-  if (status >= 300) return { state: 'wrong_protocol', cause };
+  if (status >= 300) return failure;
   return result === undefined ? { state: 'wrong_protocol', cause: 'NOT_JSON_RPC' } : { result };
+}
+
+/** What the status of a response without a result says. With 501, a running server says that it lacks the route. */
+export function toStatusFailure(status: number): Failure {
+  const cause = `STATUS_${status}`;
+  if (REFUSAL_STATUSES.has(status)) return { state: 'refused', cause };
+  return { state: status >= 500 && status !== 501 ? 'down' : 'wrong_protocol', cause };
 }
 
 /** No call is simpler than those of a check, so any error is about the backend or the operator's account. */

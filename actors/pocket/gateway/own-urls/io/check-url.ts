@@ -1,7 +1,8 @@
 import type { WebSocket } from 'ws';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import type { BackendClient } from '../../../relay/backend/backend-client.ts';
-import { type Failure, type Finding, findChain, formatCall, type Reply, readReply } from '../core/check.ts';
+import { formatRpcCall } from '../../../relay/wire/json-rpc.ts';
+import { type Failure, type Finding, findChain, type Reply, readReply, toStatusFailure } from '../core/check.ts';
 import type { Protocol } from '../core/protocols.ts';
 
 /** For all calls of one check. With its repeat, a URL that hangs is found within half a minute. */
@@ -36,7 +37,7 @@ async function checkHttp(client: BackendClient, protocols: readonly Protocol[]):
       method: 'POST',
       path: '/',
       headers: JSON_HEADERS,
-      body: Buffer.from(formatCall(method)),
+      body: Buffer.from(formatRpcCall(method, [])),
     });
     const limits = { timeoutMs: Math.max(1, Math.round(untilMs - sentMs)), maxBytes: MAX_REPLY_BYTES };
     try {
@@ -56,7 +57,7 @@ async function checkSocket(client: BackendClient, protocols: readonly Protocol[]
   try {
     const { socket, response } = await client.dial({ path: '/', headers: [] }, signal);
     const latencyMs = performance.now() - sentMs;
-    if (socket === undefined) return { failure: toHandshakeFailure(response.status), latencyMs };
+    if (socket === undefined) return { failure: toStatusFailure(response.status), latencyMs };
     const { chain } = await findChain((method) => askSocket(socket, method), protocols, false);
     socket.close();
     return { chain, latencyMs };
@@ -73,13 +74,8 @@ function askSocket(socket: WebSocket, method: string): Promise<Reply> {
       resolve(readReply(method, 200, data));
     });
     socket.resume();
-    socket.send(formatCall(method));
+    socket.send(formatRpcCall(method, []));
   });
-}
-
-function toHandshakeFailure(status: number): Failure {
-  const { state } = readReply('', status, new Uint8Array()) as Failure;
-  return { state, cause: `STATUS_${status}` };
 }
 
 function toFailure(error: unknown): Failure {
