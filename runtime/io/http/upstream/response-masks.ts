@@ -32,11 +32,14 @@ export class ResponseMasks {
   body(status: number, body: Uint8Array, request?: Uint8Array): Uint8Array {
     if (status >= 300) return this.strict.bytes(body);
     const start = toText(body.subarray(0, START_BYTES));
-    if (RESULT_START.test(start) && !toBuffer(body).includes(ERROR_NAME)) return this.results.bytes(body);
+    const namesError = toBuffer(body).includes(ERROR_NAME);
+    if (!namesError && RESULT_START.test(start)) return this.results.bytes(body);
+    const isRpcCall = request !== undefined && toBuffer(request).includes('"jsonrpc"');
+    // Such as a subscription's event, or a REST response. The search for rare spellings would be in vain.
+    if (!namesError && !isRpcCall) return this.results.bytes(body);
     const asError = this.strict.bytes(body);
-    if (asError === body) return body;
     // Only a body that contains a secret is taken apart.
-    const isRpcCall = request !== undefined && toText(request).includes('"jsonrpc"');
+    if (asError === body) return body;
     if (BATCH_START.test(start)) return this.#maskBatch(body, asError, isRpcCall);
     return this.#isError(toText(body), isRpcCall) ? asError : this.results.bytes(body);
   }
