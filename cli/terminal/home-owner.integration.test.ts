@@ -14,7 +14,7 @@ import { ROOT } from '../../test/support/pages.ts';
 import { findProgram } from '../../test/support/programs.ts';
 
 const OWNER = 1;
-const STRANGER = 2;
+const OTHER_USER = 2;
 const canRun = process.platform === 'linux' && process.getuid?.() === 0 && findProgram('sudo') !== undefined;
 
 function openDirectory(): string {
@@ -100,11 +100,14 @@ describe('the home of a service', { skip: !canRun && 'needs root and sudo' }, ()
       ['keys', 'list'],
       ['config', 'show'],
     ]) {
-      assert.notEqual(await paste(await asUser(STRANGER, ...args)), '');
+      assert.notEqual(await paste(await asUser(OTHER_USER, ...args)), '');
     }
-    const keys = await potoroo(['keys', 'list', '--keys-dir', join(home, 'keys')], { uid: STRANGER, gid: STRANGER });
+    const keys = await potoroo(['keys', 'list', '--keys-dir', join(home, 'keys')], {
+      uid: OTHER_USER,
+      gid: OTHER_USER,
+    });
     assert.match(await paste(keys), /validator/);
-    assert.match((await asUser(STRANGER, 'byron', 'start')).stderr, /: sudo -u daemon .* byron start/);
+    assert.match((await asUser(OTHER_USER, 'byron', 'start')).stderr, /: sudo -u daemon .* byron start/);
   });
 
   it('tells its owner how to take over what root left with an earlier release', async () => {

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Boots systemd as process 1 of new namespaces, on a copy-on-write view of this machine. Only the journal starts.
-# $1 is an empty directory. $2 is a directory that appears at /work.
+# $1 is an empty directory. $2 is a directory that appears at /files.
 set -eu
 mount -t tmpfs tmpfs "$1"
 cd "$1"
@@ -18,8 +18,8 @@ chmod 1777 tmp
 mkdir -m 1777 dev/shm
 mkdir dev/pts
 cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty /dev/ptmx dev
-mkdir -p work
-mount --bind "$2" work
+mkdir -p files
+mount --bind "$2" files
 mkdir -p old
 pivot_root . old
 umount -l /old
@@ -29,8 +29,8 @@ cd /
 sed -i '/^potoroo/d' etc/passwd etc/shadow etc/group etc/gshadow
 rm -rf var/lib/potoroo etc/potoroo var/log/journal usr/bin/node usr/bin/npm
 echo 0123456789abcdef0123456789abcdef > etc/machine-id
-echo "127.0.0.1 localhost $(uname -n)" > work/hosts
-cp --remove-destination work/hosts etc/hosts
+echo "127.0.0.1 localhost $(uname -n)" > files/hosts
+cp --remove-destination files/hosts etc/hosts
 units=etc/systemd/system
 cp lib/systemd/system/systemd-journald.service lib/systemd/system/systemd-journald.socket $units
 for target in sysinit basic network-online; do echo '[Unit]' > $units/$target.target; done

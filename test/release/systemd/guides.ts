@@ -19,12 +19,12 @@ export async function checkSystemd(context: ScenarioContext): Promise<void> {
   const missing = await findMissing();
   // The runner recognizes a skipped test by this format.
   if (missing.length > 0) return console.log(`﹣ this part is skipped # needs ${missing.join(', ')}`);
-  const work = join(context.directory, 'work');
-  mkdirSync(work);
-  copyFileSync(join(RELEASE, `potoroo-${SUFFIX}.tar.gz`), join(work, `potoroo-${SUFFIX}.tar.gz`));
+  const files = join(context.directory, 'files');
+  mkdirSync(files);
+  copyFileSync(join(RELEASE, `potoroo-${SUFFIX}.tar.gz`), join(files, `potoroo-${SUFFIX}.tar.gz`));
   const { nodes } = await prepareNetwork(localnetLayout(join(context.directory, 'network')), { validators: 1 });
-  cpSync(nodes[0]!.home, join(work, 'servicer'), { recursive: true });
-  const shell = await bootMachine(work, context);
+  cpSync(nodes[0]!.home, join(files, 'servicer'), { recursive: true });
+  const shell = await bootMachine(files, context);
   try {
     await step('the node runs as a service', () => checkNode(shell));
     await step('root gets the command that opens its database', () => checkRoot(shell));
@@ -81,7 +81,7 @@ async function checkSigner(shell: Shell): Promise<void> {
 
 async function checkJournal(shell: Shell): Promise<void> {
   const url = (await shell(`cat ${NODE}/run/rpc.url`)).trim();
-  await shell(editConfig('/work/servicer', `config.servicer.node_url = "${url}"`));
+  await shell(editConfig('/files/servicer', `config.servicer.node_url = "${url}"`));
   await shell(DEPLOY.get('Servicers, gateways and fishermen')!);
   await awaitLine(shell, 'potoroo-servicer', '^{"level":"info"');
   await shell('systemctl stop potoroo-signer');

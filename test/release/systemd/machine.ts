@@ -11,7 +11,7 @@ const BOOT = join(ROOT, 'test/release/systemd/boot.sh');
 const NAMESPACES = ['--mount', '--pid', '--net', '--ipc', '--uts', '--cgroup'];
 const PATH = '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** Runs commands as root in /work, and returns their output. */
+/** Runs commands as root in /files, and returns their output. */
 export type Shell = (commands: string) => Promise<string>;
 
 /** The directory of this process's control group, in version 2. */
@@ -32,12 +32,12 @@ export async function findMissing(): Promise<string[]> {
   return missing;
 }
 
-/** @param work the directory that the machine has at /work */
-export async function bootMachine(work: string, { directory, defer, onFailure }: ScenarioContext): Promise<Shell> {
+/** @param files the directory that the machine has at /files */
+export async function bootMachine(files: string, { directory, defer, onFailure }: ScenarioContext): Promise<Shell> {
   const group = mkdtempSync(join(ownControlGroup()!, 'potoroo-test-'));
   const root = join(directory, 'machine');
   mkdirSync(root);
-  const unshare = ['unshare', ...NAMESPACES, '--fork', '--kill-child', 'sh', BOOT, root, work];
+  const unshare = ['unshare', ...NAMESPACES, '--fork', '--kill-child', 'sh', BOOT, root, files];
   const machine = new RunningProcess(['sh', '-c', 'echo $$ > "$0/cgroup.procs" && exec "$@"', group, ...unshare], {
     env: { PATH },
   });
@@ -48,7 +48,7 @@ export async function bootMachine(work: string, { directory, defer, onFailure }:
   });
   const shell: Shell = (commands) => {
     const init = readFileSync(`/proc/${machine.pid}/task/${machine.pid}/children`, 'utf8').trim();
-    const script = `set -eu; exec 2>&1; cd /work\n${commands}`;
+    const script = `set -eu; exec 2>&1; cd /files\n${commands}`;
     return outputOf(['nsenter', '--target', init, '--all', 'bash', '--norc', '-c', script], { env: { PATH } });
   };
   // Until systemd runs in the new root, a command would reach the real machine's.

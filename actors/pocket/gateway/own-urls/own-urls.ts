@@ -180,8 +180,8 @@ export class OwnUrls implements OwnUrlObserver {
   }
 
   #listAdmitted(): string[] {
-    const judged = this.#urls.map((url) => ({ ...url.own, verdict: this.#verdictOf(url) }));
-    return listAdmitted(judged, this.#chain, this.#rules.followsChain);
+    const assessed = this.#urls.map((url) => ({ ...url.own, verdict: this.#verdictOf(url) }));
+    return listAdmitted(assessed, this.#chain, this.#rules.followsChain);
   }
 
   #applyToSettings(): void {

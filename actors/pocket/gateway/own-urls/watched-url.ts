@@ -18,7 +18,7 @@ type WatchedUrlOptions = Pick<CommonOptions, 'clock' | 'log'> & { readonly servi
 /** One of the operator's URLs, with its connection for checks and its statistics. */
 export class WatchedUrl {
   readonly own: OwnUrl<BackendConfig>;
-  /** A URL that moves to another servicer starts anew, because the gateway knows backends by their servicers. */
+  /** A URL that moves to another servicer starts again, because the gateway knows backends by their servicers. */
   readonly key: string;
   latencyMs: number | undefined;
   recentCalls = 0;

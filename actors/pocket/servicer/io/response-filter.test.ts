@@ -7,7 +7,7 @@ import { ResponseFilter } from './response-filter.ts';
 
 const CALL = { method: 'POST', path: '/', body: Buffer.from('{"jsonrpc":"2.0","id":1,"method":"m"}') };
 
-/** Keys that no result contains by chance, and then those that look like a name. */
+/** Keys that no correct result contains, and then those that look like a name. */
 const DISTINCT_KEYS = ['k3yOfTheProvider0123', 'zXqTwLmPbRsD', '4815162342108', 'qwertyuiopasdfghjklz', 'a1b2c3d4'];
 const KEYS = [...DISTINCT_KEYS, 'correct-horse-battery', 'swordfish', 'Hunter2', 'x7Qp', '918273'];
 const PLACES: readonly ((key: string) => string)[] = [

@@ -15,7 +15,7 @@ const LOOPBACK = /^(?:localhost|127\.[0-9.]+|\[::1\])$/;
 
 /** The texts in a backend's configuration that must not reach a client, with one character per byte. */
 export interface BackendSecrets {
-  /** Credentials that cannot occur by chance, and are masked anywhere. */
+  /** Credentials that no correct result contains. They are masked anywhere. */
   readonly credentials: readonly string[];
   /** Texts that a correct result may contain, and rare spellings. They are masked in headers and errors only. */
   readonly shortCredentials: readonly string[];
@@ -69,7 +69,7 @@ function searchUrl(text: string): Candidates {
   const fields = parts.flatMap((part) => part.split(/[;:,=@]/));
   const pieces = fields.flatMap((field) => field.split(/[-_.]/)).filter((piece) => !isName(piece));
   const possible = [...parts, ...fields, ...pieces].filter(mayBeKey);
-  // A result may contain a name by chance, but not the whole URL.
+  // A correct result may contain such a name, but not the whole URL.
   const target = pathname + search;
   const whole = possible.some((one) => isName(one) && target.includes(one)) ? [host + target] : [];
   return { certain: [...withDecoded(certain), basic], possible: withDecoded([...possible, ...whole]) };
@@ -85,11 +85,11 @@ function findAsWritten(text: string, lowerCase: string): string {
 }
 
 function listExcerpts(key: string): string[] {
-  const count = /^[\w-]+$/.test(key) && !isName(key) ? Math.ceil((key.length - EXCERPT_LENGTH) / EXCERPT_STEP) + 1 : 0;
-  const starts = Array.from({ length: Math.max(0, count) }, (_, i) =>
-    Math.min(i * EXCERPT_STEP, key.length - EXCERPT_LENGTH),
-  );
-  return starts.filter((at) => at >= 0).map((at) => key.slice(at, at + EXCERPT_LENGTH));
+  if (key.length < EXCERPT_LENGTH || !/^[\w-]+$/.test(key) || isName(key)) return [];
+  const excerpts: string[] = [];
+  for (let at = 0; at + EXCERPT_LENGTH < key.length; at += EXCERPT_STEP)
+    excerpts.push(key.slice(at, at + EXCERPT_LENGTH));
+  return [...excerpts, key.slice(-EXCERPT_LENGTH)];
 }
 
 /** The name includes the equals sign. A parameter without one is all value. */

@@ -111,7 +111,7 @@ function keyOf({ fate, isTwinShown, nowMs, step: { state, action } }: World): st
     height: clamp(state.height),
     resubmitHeight: clamp(state.resubmitHeight),
     progressMs: age(state.progressMs),
-    // Every round sets it anew before it is read.
+    // Every round sets it again before it is read.
     heardMs: action.type === 'pause' || action.type === 'readTiming' ? age(state.heardMs) : 0,
     searchedTo: null,
     refusal: state.refusal?.code,

@@ -1,7 +1,7 @@
 import type { Verdict } from './assessment.ts';
 import type { Chain } from './protocols.ts';
 
-export interface JudgedUrl {
+export interface AssessedUrl {
   readonly servicer: string;
   readonly isSocket: boolean;
   /** Undefined until its first check has ended. */
@@ -9,11 +9,11 @@ export interface JudgedUrl {
 }
 
 /** The servicers that get calls. A backend's WebSocket may be down, but not on another chain. */
-export function listAdmitted(urls: readonly JudgedUrl[], chain: Chain | undefined, followsChain: boolean): string[] {
+export function listAdmitted(urls: readonly AssessedUrl[], chain: Chain | undefined, followsChain: boolean): string[] {
   const backends = urls.filter(({ isSocket }) => !isSocket);
   const foreign = urls.filter(({ verdict }) => verdict?.state === 'wrong_chain').map(({ servicer }) => servicer);
   const hasChoice = backends.some(({ servicer, verdict }) => verdict?.getsCalls && !foreign.includes(servicer));
-  const getsCalls = ({ verdict }: JudgedUrl): boolean => {
+  const getsCalls = ({ verdict }: AssessedUrl): boolean => {
     if (hasChoice) return verdict?.getsCalls === true;
     // With nowhere else to go, a call is tried anyway. It may pass a rate limit, or get the backend's own error.
     if (backends.length > 1) return verdict?.isLastResort === true;

@@ -73,13 +73,14 @@ export function assess(last: Assessment, checks: readonly Check[], rules: Rules,
   const isServing = checks.some(({ hasServed }) => hasServed);
   const verdicts = tracks.map((one): [string, Verdict] => {
     const { check, height, heights, advancedMs } = one;
-    const judged =
-      judgeCheck(check, chain, isServing) ?? judgeHeight(one, { tracks, heads, allowance: rules.allowance, nowMs });
+    const classified =
+      classifyCheck(check, chain, isServing) ??
+      classifyHeight(one, { tracks, heads, allowance: rules.allowance, nowMs });
     const shown = check.chain ?? last.verdicts.get(check.key)?.chain;
     const vouched = height === undefined ? one.vouched : min(min(height, heights.at(-1)!), head!);
     const isCurrent = shown === chain && heights[0] !== undefined && heights[0] + rules.allowance >= heads[0]!;
-    const isLastResort = isCurrent && ['down', 'refused'].includes(judged.state) && !check.failure?.isUnreachable;
-    return [check.key, { isOutOfStep: false, ...judged, isLastResort, chain: shown, heights, advancedMs, vouched }];
+    const isLastResort = isCurrent && ['down', 'refused'].includes(classified.state) && !check.failure?.isUnreachable;
+    return [check.key, { isOutOfStep: false, ...classified, isLastResort, chain: shown, heights, advancedMs, vouched }];
   });
   return { chain, verdicts: new Map(verdicts), heads };
 }
@@ -119,13 +120,13 @@ function findHead(tracks: readonly Track[]): bigint | undefined {
   return credible === undefined ? undefined : [credible, ...remembered].sort(descending)[0];
 }
 
-type Judgement = Pick<Verdict, 'state' | 'cause' | 'getsCalls'> & { readonly isOutOfStep?: boolean };
+type Classification = Pick<Verdict, 'state' | 'cause' | 'getsCalls'> & { readonly isOutOfStep?: boolean };
 
-const HEALTHY: Judgement = { state: 'healthy', cause: '', getsCalls: true };
-const UNCHECKED: Judgement = { state: 'unchecked', cause: '', getsCalls: true };
+const HEALTHY: Classification = { state: 'healthy', cause: '', getsCalls: true };
+const UNCHECKED: Classification = { state: 'unchecked', cause: '', getsCalls: true };
 
 /** Undefined if the URL has answered, on the service's chain. @param isServing true once any URL has served a client */
-function judgeCheck(check: Check, chain: Chain | undefined, isServing: boolean): Judgement | undefined {
+function classifyCheck(check: Check, chain: Chain | undefined, isServing: boolean): Classification | undefined {
   const { failure, isSocket } = check;
   if (check.chain !== undefined && check.chain !== chain) {
     return { state: 'wrong_chain', cause: chain === undefined ? 'CHAINS_DIFFER' : 'OTHER_CHAIN', getsCalls: false };
@@ -145,7 +146,10 @@ interface Field {
   readonly nowMs: number;
 }
 
-function judgeHeight({ height, heights, advancedMs }: Track, { tracks, heads, allowance, nowMs }: Field): Judgement {
+function classifyHeight(
+  { height, heights, advancedMs }: Track,
+  { tracks, heads, allowance, nowMs }: Field,
+): Classification {
   if (height === undefined) return HEALTHY;
   const [head, earlierHead] = [heads[0]!, heads.at(-1)!];
   const isMoving = (sinceMs: number): boolean => nowMs - sinceMs < STALL_MS;
