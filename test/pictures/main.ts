@@ -1,0 +1,95 @@
+/**
+ * `npm run docs:pictures`
+ *
+ * Takes the pictures of docs/images from a running network, in about three minutes. Keep the machine otherwise idle,
+ * because they show the time of a block and of a restart.
+ */
+
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Browser, Page } from 'playwright-core';
+import { Client, createMnemonic, signerFromMnemonic } from '../../sdk/client.ts';
+import { chooseFromMenu, launchBrowser } from '../page/browser.ts';
+import { outputOf } from '../support/command.ts';
+import type { LocalNetwork } from '../support/networks/local-network.ts';
+import { ROOT } from '../support/pages.ts';
+import { runScenario } from '../support/scenario.ts';
+import { step } from '../support/step.ts';
+import { Extension } from '../wallet/extension.ts';
+import { Holder } from '../wallet/holder.ts';
+import { bech32, delegate, GEM, launch, pay, payEachOther } from './chain.ts';
+
+/** The page uses the system's font, which on a server is a poor fallback. */
+const FONT = 'Inter';
+const WINDOW = { viewport: { width: 1200, height: 720 }, deviceScaleFactor: 1.5, locale: 'en-US' };
+/** The graphs of the Node view span two minutes. These pauses fill them, and put the restart right of the middle. */
+const BEFORE_KILL_MS = 85_000;
+const AFTER_KILL_MS = 35_000;
+
+const pathOf = (name: string): string => join(ROOT, 'docs', 'images', `${name}.png`);
+
+async function openPage(browser: Browser, url: string, colorScheme: 'light' | 'dark'): Promise<Page> {
+  const page = await browser.newPage({ ...WINDOW, colorScheme });
+  await page.addInitScript((font) => {
+    addEventListener('DOMContentLoaded', () => document.documentElement.style.setProperty('font-family', font));
+  }, FONT);
+  await page.goto(url);
+  return page;
+}
+
+async function takeRestart(page: Page, network: LocalNetwork): Promise<void> {
+  await chooseFromMenu(page, 'Node');
+  await sleep(BEFORE_KILL_MS);
+  await network.json('actor', 'kill', 'consensus', '--node', '1', '--wait');
+  await sleep(AFTER_KILL_MS);
+  await page.getByText(/ACTOR_KILLED .* recovered in/).waitFor();
+  await page.screenshot({ path: pathOf('restart') });
+}
+
+async function takeOverview(page: Page): Promise<void> {
+  await page.getByText('Median after commission').waitFor();
+  await page.screenshot({ path: pathOf('overview') });
+}
+
+async function takeWallet(page: Page, client: Client): Promise<void> {
+  const mnemonic = createMnemonic();
+  const [own, shop] = [0, 1].map((index) => signerFromMnemonic(mnemonic, { solana: true, index }).address);
+  await pay(client, own!, 1_000n * GEM);
+  await new Extension(page, mnemonic).install();
+  await page.reload();
+  const holder = new Holder(page);
+  await holder.start('Connect wallet');
+  await holder.press('Connect MetaMask', 'Pay');
+  await holder.review({ Recipient: bech32(shop!), Amount: '25', Memo: 'Invoice 7' });
+  await holder.sees('Sign and send');
+  await holder.dialog.screenshot({ path: pathOf('wallet') });
+}
+
+assert.ok(await outputOf(['fc-list', FONT]), `Install the font ${FONT}. On Debian, its package is fonts-inter.`);
+
+await runScenario('pictures', async ({ directory, defer, onFailure }) => {
+  const browser = await launchBrowser();
+  defer(() => browser.close());
+  process.env.POTOROO_RPC__CHAIN__NAME = 'Gem Network';
+  const network = launch(directory);
+  defer(() => network.end());
+  onFailure(() => network.output);
+  await step('the network starts', () => network.reaches(2));
+
+  const url = network.node(1).rpc_url;
+  const client = new Client(network.node(2).rpc_url);
+  const validators = network.nodes.map(({ address }) => address);
+  await delegate(client, validators);
+  const stopping = new AbortController();
+  const traffic = payEachOther(client, stopping.signal);
+  defer(() => {
+    stopping.abort();
+    return traffic;
+  });
+
+  const [overview, node] = [await openPage(browser, url, 'light'), await openPage(browser, url, 'dark')];
+  await step('restart.png', () => takeRestart(node, network));
+  await step('overview.png', () => takeOverview(overview));
+  await step('wallet.png', () => takeWallet(overview, client));
+});
