@@ -119,7 +119,9 @@ test('a field that SQL would misread is refused', () => {
 test('definitions are applied when they change or follow a migration, and never over those of a later release', async () => {
   const sql = server.connect('order');
   const { log, lines } = recordLog();
+  await openAs('order', '0.10.0', '-- an earlier release');
   await openAs('order', '1.9.0');
+  await assert.rejects(openAs('order', '0.10.0', NOTE), { code: 'DATABASE_SCHEMA_NEWER' });
   await openAs('order', '1.9.1', '', { log });
   await openAs('order', '1.8.0', '', { log });
   assert.equal(lines.length, 0);
