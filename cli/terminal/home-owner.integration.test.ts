@@ -1,6 +1,6 @@
 /** Root and other users run commands on a home of the user `daemon`, which every Linux system has. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, linkSync, mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { before, describe, it } from 'node:test';
@@ -15,7 +15,11 @@ import { findProgram } from '../../test/support/programs.ts';
 
 const OWNER = 1;
 const OTHER_USER = 2;
-const canRun = process.platform === 'linux' && process.getuid?.() === 0 && findProgram('sudo') !== undefined;
+const canRun =
+  process.platform === 'linux' &&
+  process.getuid?.() === 0 &&
+  findProgram('sudo') !== undefined &&
+  spawnSync(process.execPath, ['--version'], { cwd: '/', uid: OWNER, gid: OWNER }).status === 0;
 
 function openDirectory(): string {
   const directory = temporaryDirectory();
@@ -25,7 +29,9 @@ function openDirectory(): string {
 
 const filesOfRoot = (home: string): string => execFileSync('find', [home, '-user', 'root'], { encoding: 'utf8' });
 
-describe('the home of a service', { skip: !canRun && 'needs root and sudo' }, () => {
+describe('the home of a service', {
+  skip: !canRun && 'needs root, sudo, and a Node.js that other users can run',
+}, () => {
   let home: string;
   let bin: string;
   const potoroo = (args: readonly string[], options = {}): Promise<Outcome> =>
