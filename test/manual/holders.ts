@@ -13,7 +13,7 @@ const STAKE_AND_VOTE = 'docs/hold/stake-and-vote.md';
 
 /** The sums by reason, from the manual's query. They must explain the account's whole balance. */
 async function balanceChanges(network: LocalNetwork, address: string): Promise<Record<string, bigint>> {
-  const query = codeBlocks(STAKE_AND_VOTE, 'sql').get('Keep accounts')!;
+  const query = codeBlocks('docs/reference/accounts.md', 'sql').get('Keep accounts')!;
   const sql = openSql(network.node(1).psql_url!);
   const rows = await sql.unsafe(query.replace('ADDRESS', address)).finally(() => sql.end());
   const { balance } = await network.query<{ balance: number }>(1, '/v1/query/balance', { address });
@@ -48,7 +48,6 @@ export async function holdReferendum(network: LocalNetwork): Promise<void> {
   const address = await reader.takeKey(2, 'bob');
   await reader.paste(`potoroo stake delegate bob "$VALIDATOR" 30000pokt
 potoroo account send bob "$VALIDATOR" 1pokt`);
-  await reader.follow('Hand a network to referenda');
   await reader.follow('Submit a referendum');
   await Promise.all([
     reader.paste('potoroo referendum vote validator 1 yes --validator --home localnet/node-1 --wait'),
