@@ -100,13 +100,14 @@ function startService({ name, server }: Founder, context: ScenarioContext): Runn
 
 async function build(founders: readonly Founder[]): Promise<string> {
   const hashes = new Set<string>();
-  for (const { server } of founders) {
+  for (const { name, server, output: outputAddress, validator } of founders) {
     server.write('network.yaml', networkFile().replace('14 days', '3 seconds'));
     const output = await server.paste(blockOf(BUILD));
     assert.deepEqual(output.match(/(?<=warning: )\S+/g), [
       'validator_max_evidence_age_in_blocks',
       'validator_unstaking_blocks',
     ]);
+    assert.match(output, new RegExp(`^${name} +${validator} .*^${name} [^\\n]* ${outputAddress}$`, 'ms'));
     hashes.add(fieldOf(output, 'genesis_sha256'));
   }
   assert.equal(hashes.size, 1);

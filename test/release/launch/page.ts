@@ -73,15 +73,18 @@ export interface Founder {
 /** Leaves the entries, the network file and the balances on every server. @param env has `potoroo` on its PATH */
 export async function prepareFounders(directory: string, env: NodeJS.ProcessEnv): Promise<Founder[]> {
   const ports = await chooseAdditionalPorts([], NAMES.length);
+  const prefix = fieldOf(blockOf(BUILD, 'yaml'), 'address_prefix:');
   const founders = await Promise.all(
     NAMES.map(async (name, index): Promise<Founder> => {
       const computer = new Machine(join(directory, `${name}-computer`), name, env);
       const server = new Machine(join(directory, name), name, env);
       const port = ports[index]!;
-      const output = fieldOf(await computer.paste(blockOf('1. Create the key that owns your stake')), 'bech32');
+      const key = await computer.paste(blockOf('1. Create the key that owns your stake'));
+      const [output, OUTPUT] = [fieldOf(key, 'address'), fieldOf(key, 'bech32')];
+      assert.equal(fromBech32(OUTPUT, prefix), output, `${OUTPUT} is not an address of the page's network`);
       const entry = blockOf('2. Make your entry').replace(/--announce \S+/, `--announce 127.0.0.1:${port}`);
-      const validator = fieldOf(await server.paste(entry, { OUTPUT: output }), 'validator');
-      return { name, computer, server, output: fromBech32(output)!, validator, port };
+      const validator = fieldOf(await server.paste(entry, { OUTPUT }), 'validator');
+      return { name, computer, server, output, validator, port };
     }),
   );
   for (const { server } of founders) {
