@@ -162,8 +162,10 @@ export function valuesOption({ directory }: Cluster, values: object): string {
 
 /** The chart's examples in the manual. Each builds on those before it. */
 function documentedValues(): object[] {
-  const page = readPage('docs/operate/kubernetes.md').split('\n## The operator\n')[0]!;
-  const examples = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text]) => parse(text!));
+  const chartSections = ['docs/operate/kubernetes.md', 'docs/reference/kubernetes.md']
+    .map((page) => readPage(page).split('\n## The operator\n')[0]!)
+    .join('\n');
+  const examples = [...chartSections.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text]) => parse(text!));
   assert.ok(examples.length > 0);
   return examples.map((_, index) => Object.assign({}, ...examples.slice(0, index + 1)));
 }

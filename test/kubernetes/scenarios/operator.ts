@@ -211,7 +211,7 @@ async function checkMaintenance(cluster: Cluster): Promise<void> {
 
 async function checkFullNode(cluster: Cluster): Promise<void> {
   const values = parse(
-    codeBlocks('docs/operate/kubernetes.md', 'yaml')
+    codeBlocks('docs/reference/kubernetes.md', 'yaml')
       .get('Serve public clients')!
       .replaceAll('.networks.', `.${NAMESPACE}.`),
   );
