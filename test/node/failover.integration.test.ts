@@ -20,7 +20,7 @@ import { documentedQueries } from '../support/sql-page.ts';
 import { step } from '../support/step.ts';
 
 const LOAD = { transfers: 10 };
-const BACKUPS_PAGE = 'docs/operate/disk-and-backups.md';
+const BACKUPS_PAGE = 'docs/reference/storage.md';
 const skip = POSTGRES_PROGRAMS === undefined && 'PostgreSQL is not installed: it is in the Debian package postgresql';
 
 /** A client that polls the height and at once reads that block, as wallets do. */
