@@ -31,7 +31,6 @@ const INTERNAL_FUNCTIONS = [
   'pool_name',
   'queued_addresses',
   'raise_pruned',
-  'recorded_changes_of',
   'scan_delegations_to',
   'scan_delegator_changes',
   'scan_positions',

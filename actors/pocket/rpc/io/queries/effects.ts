@@ -34,7 +34,7 @@ export function effectQueries(database: Pick<Database, 'query'>) {
       select case when t.height >= (select first_height from reason_start) then (
         select coalesce(json_agg(c order by c.ordinal), '[]')::text from (
           select ordinal, address, reason, amount::text, counterparty, detail, burned::text, packet
-          from recorded_changes_of(t.height, t.index)) c) end as changes
+          from balance_change b where b.height = t.height and b.index = t.index) c) end as changes
       from rows from (json_to_recordset(${list}::text::json) as (height bigint, index integer)) with ordinality t
       where require_block(t.height) order by ordinality`,
     );

@@ -110,14 +110,6 @@ create or replace function scan_recorded_changes(wanted text, start_height bigin
   })};
 end;
 
--- The rows of balance_change that one transaction caused.
-create or replace function recorded_changes_of(at bigint, at_index integer)
-  returns table (ordinal integer, address text, reason text, amount numeric, counterparty text, detail text, burned numeric, packet text)
-  language sql stable begin atomic
-  select c.ordinal, c.address, c.reason, c.amount, c.counterparty, c.detail, c.burned, c.packet
-  from balance_change c where c.height = at and c.index = at_index;
-end;
-
 -- As transaction_at for several transactions of one page, which is read once.
 create or replace function page_transactions(block_height bigint, block_page integer, slots integer[]) returns setof v_transactions
   language sql stable begin atomic
