@@ -62,17 +62,12 @@ export function launch(directory: string): LocalNetwork {
   return new LocalNetwork(join(directory, 'network'), '--rehearse', join(directory, 'network.yaml'));
 }
 
-/** Each holder delegates to one of the validators. */
-export async function delegate(client: Client, validators: readonly string[]): Promise<void> {
-  const delegations = HOLDERS.map((holder, index) => {
-    const validator = validators[index % validators.length]!;
-    const amount = BigInt(30_000 + 7_500 * index) * GEM;
-    return client.send(holder, messages.delegateStake({ signer: holder.address, validator, amount }));
-  });
-  await Promise.all(delegations);
+export async function delegate(client: Client, validator: string, amount: bigint): Promise<void> {
+  const holder = randomHolder();
+  await client.send(holder, messages.delegateStake({ signer: holder.address, validator, amount }));
 }
 
-export async function pay(client: Client, to: string, amount: bigint): Promise<void> {
+export async function pay(client: Client, amount: bigint, to = randomHolder().address): Promise<void> {
   const holder = randomHolder(to);
   await client.send(holder, messages.send({ from: holder.address, to, amount }));
 }
@@ -82,7 +77,7 @@ export async function payEachOther(client: Client, signal: AbortSignal): Promise
   const payments: Promise<void>[] = [];
   while (!signal.aborted) {
     const cents = BigInt(Math.ceil(50_000 * Math.random() ** 3));
-    payments.push(pay(client, randomHolder().address, (cents * GEM) / 100n));
+    payments.push(pay(client, (cents * GEM) / 100n));
     await sleep(2 * MEAN_PAYMENT_GAP_MS * Math.random());
   }
   await Promise.all(payments);

@@ -8,9 +8,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, Locator, Page } from 'playwright-core';
 import { Client, createMnemonic, signerFromMnemonic } from '../../sdk/client.ts';
-import { chooseFromMenu, launchBrowser } from '../page/browser.ts';
+import { chooseFromMenu, launchBrowser, region } from '../page/browser.ts';
 import { outputOf } from '../support/command.ts';
 import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { ROOT } from '../support/pages.ts';
@@ -22,7 +22,7 @@ import { bech32, delegate, GEM, launch, pay, payEachOther } from './chain.ts';
 
 /** The page uses the system's font, which on a server is a poor fallback. */
 const FONT = 'Inter';
-const WINDOW = { viewport: { width: 1200, height: 720 }, deviceScaleFactor: 1.5, locale: 'en-US' };
+const WINDOW = { viewport: { width: 1200, height: 900 }, deviceScaleFactor: 1.5, locale: 'en-US' };
 /** The graphs of the Node view span two minutes. These pauses fill them, and put the restart right of the middle. */
 const BEFORE_KILL_MS = 85_000;
 const AFTER_KILL_MS = 35_000;
@@ -38,24 +38,38 @@ async function openPage(browser: Browser, url: string, colorScheme: 'light' | 'd
   return page;
 }
 
+/** Saves the page from its top to the end of this element, so that no row is cut. */
+async function saveDownTo(last: Locator, name: string): Promise<void> {
+  const { y, height } = (await last.boundingBox())!;
+  const clip = { x: 0, y: 0, width: WINDOW.viewport.width, height: y + height + 1 };
+  await last.page().screenshot({ path: pathOf(name), clip });
+}
+
 async function takeRestart(page: Page, network: LocalNetwork): Promise<void> {
   await chooseFromMenu(page, 'Node');
   await sleep(BEFORE_KILL_MS);
   await network.json('actor', 'kill', 'consensus', '--node', '1', '--wait');
   await sleep(AFTER_KILL_MS);
   await page.getByText(/ACTOR_KILLED .* recovered in/).waitFor();
-  await page.screenshot({ path: pathOf('restart') });
+  await saveDownTo(page.getByRole('row', { name: /telemetry/ }).first(), 'restart');
 }
 
-async function takeOverview(page: Page): Promise<void> {
+/** The last transactions include delegations, which show the validators' names. */
+async function takeOverview(page: Page, client: Client, [first, second]: readonly string[]): Promise<void> {
+  await delegate(client, second!, 12_000n * GEM);
+  await pay(client, 48n * GEM);
+  await delegate(client, first!, 2_500n * GEM);
+  await pay(client, 1_250n * GEM);
+  const rows = region(page, 'Latest transactions').locator('tbody tr');
+  await rows.first().getByText('1,250 GEM').waitFor();
   await page.getByText('Median after commission').waitFor();
-  await page.screenshot({ path: pathOf('overview') });
+  await saveDownTo(rows.nth(3), 'overview');
 }
 
 async function takeWallet(page: Page, client: Client): Promise<void> {
   const mnemonic = createMnemonic();
   const [own, shop] = [0, 1].map((index) => signerFromMnemonic(mnemonic, { solana: true, index }).address);
-  await pay(client, own!, 1_000n * GEM);
+  await pay(client, 1_000n * GEM, own);
   await new Extension(page, mnemonic).install();
   await page.reload();
   const holder = new Holder(page);
@@ -80,16 +94,15 @@ await runScenario('pictures', async ({ directory, defer, onFailure }) => {
   const url = network.node(1).rpc_url;
   const client = new Client(network.node(2).rpc_url);
   const validators = network.nodes.map(({ address }) => address);
-  await delegate(client, validators);
+  await Promise.all(validators.map((validator) => delegate(client, validator, 40_000n * GEM)));
   const stopping = new AbortController();
   const traffic = payEachOther(client, stopping.signal);
-  defer(() => {
-    stopping.abort();
-    return traffic;
-  });
+  defer(() => stopping.abort());
 
   const [overview, node] = [await openPage(browser, url, 'light'), await openPage(browser, url, 'dark')];
   await step('restart.png', () => takeRestart(node, network));
-  await step('overview.png', () => takeOverview(overview));
+  stopping.abort();
+  await traffic;
+  await step('overview.png', () => takeOverview(overview, client, validators));
   await step('wallet.png', () => takeWallet(overview, client));
 });
