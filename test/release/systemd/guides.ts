@@ -13,6 +13,8 @@ import { bootMachine, findMissing, type Shell } from './machine.ts';
 
 const DEPLOY = codeBlocks('docs/operate/deploy.md', 'sh');
 const NODE = '/var/lib/potoroo/node';
+const SIGNER = '/var/lib/potoroo/signer';
+const PASSWORD = '/etc/potoroo/validator.password';
 const AS_NODE = `sudo -u potoroo env POTOROO_HOME=${NODE} potoroo`;
 
 export async function checkSystemd(context: ScenarioContext): Promise<void> {
@@ -28,6 +30,7 @@ export async function checkSystemd(context: ScenarioContext): Promise<void> {
   try {
     await step('the node runs as a service', () => checkNode(shell));
     await step('root gets the command that opens its database', () => checkRoot(shell));
+    await step('it reads the password of an encrypted key from a credential', () => checkEncryptedKey(shell));
     await step('a remote signer signs for it', () => checkSigner(shell));
     await step('a servicer runs, and the journal has priorities and tags', () => checkJournal(shell));
   } catch (error) {
@@ -65,17 +68,38 @@ async function checkRoot(shell: Shell): Promise<void> {
   assert.match(await shell(/sudo -u potoroo .*/.exec(refusal)?.[0] ?? assert.fail(refusal)), /^sound/m);
 }
 
+/** The commands that follow a unit's comment on `LoadCredential=`. */
+function useCredential(unit: string, home: string): string {
+  return `sed -i 's/^#LoadCredential/LoadCredential/' /etc/systemd/system/${unit}.service
+    ${editConfig(home, `config.signer = { password_file: "/run/credentials/${unit}.service/validator" }`)}
+    systemctl daemon-reload`;
+}
+
+async function checkEncryptedKey(shell: Shell): Promise<void> {
+  await shell(`mkdir -p /etc/potoroo; (umask 077; echo correct-horse-battery > ${PASSWORD})
+    potoroo keys passwd validator --home ${NODE} --new-password-file ${PASSWORD}
+    ${useCredential('potoroo', NODE)}
+    systemctl start potoroo`);
+  await awaitLine(shell, 'potoroo', 'block committed');
+  await shell('systemctl stop potoroo');
+}
+
 async function checkSigner(shell: Shell): Promise<void> {
   await shell(`potoroo signer export --home ${NODE} --out record.json
     cp ${NODE}/{config,genesis}.json . && mv ${NODE}/keys/validator.json .`);
   const recipe = codeBlocks('docs/operate/signer.md', 'sh').get('Running a remote signer')!;
-  await shell(recipe.replace('10.0.0.2', '127.0.0.1').replace('signer import', '$& --yes'));
+  await shell(
+    recipe
+      .replace('10.0.0.2', '127.0.0.1')
+      .replace('signer import', '$& --yes')
+      .replace('sudo systemctl enable', (enable) => `${useCredential('potoroo-signer', SIGNER)}\n${enable}`),
+  );
   const remote = (await awaitLine(shell, 'potoroo-signer', '^/ip4/')).trim();
   await shell(`${editConfig(NODE, `config.signer = { remote: "${remote}" }`)}
     sed -i "s/12D3.*/$(${AS_NODE} signer status --field peer_id)/" /etc/potoroo/signer.env
     systemctl restart potoroo-signer potoroo`);
   await awaitLine(shell, 'potoroo', 'block committed');
-  assert.match(await shell('! sudo -u potoroo ls /var/lib/potoroo/signer'), /Permission denied/);
+  assert.match(await shell(`! sudo -u potoroo ls ${SIGNER}`), /Permission denied/);
   assert.equal(await shell('find /var/lib/potoroo/{node,signer} -user root'), '');
 }
 
