@@ -82,7 +82,9 @@ function Rewards({ address, hasPositions }: { address: string; hasPositions: boo
         <p>
           <Earned address={address} holding={holding} field="delegation_rewards" />
         </p>
-        <small class="soft">They are added to your delegations, less any slashes. There is nothing to claim.</small>
+        <small class="soft">
+          They are added to your delegations, less any slashes and rounding. There is nothing to claim.
+        </small>
       </div>
     </section>
   );
