@@ -6,6 +6,7 @@
  */
 
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Locator, Page } from 'playwright-core';
@@ -14,6 +15,7 @@ import { chooseFromMenu, launchBrowser, region } from '../page/browser.ts';
 import { outputOf } from '../support/command.ts';
 import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { ROOT } from '../support/pages.ts';
+import { findProgram } from '../support/programs.ts';
 import { runScenario } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
 import { Extension } from '../wallet/extension.ts';
@@ -27,8 +29,6 @@ const WINDOW = { viewport: { width: 1200, height: 900 }, deviceScaleFactor: 1.5,
 const BEFORE_KILL_MS = 85_000;
 const AFTER_KILL_MS = 35_000;
 
-const pathOf = (name: string): string => join(ROOT, 'docs', 'images', `${name}.png`);
-
 async function openPage(browser: Browser, url: string, colorScheme: 'light' | 'dark'): Promise<Page> {
   const page = await browser.newPage({ ...WINDOW, colorScheme });
   await page.addInitScript((font) => {
@@ -38,11 +38,18 @@ async function openPage(browser: Browser, url: string, colorScheme: 'light' | 'd
   return page;
 }
 
+/** The package ships the pictures, and a palette makes them a third of the size. */
+async function save(name: string, screenshot: Promise<Buffer>): Promise<void> {
+  const path = join(ROOT, 'docs', 'images', `${name}.png`);
+  writeFileSync(path, await screenshot);
+  await outputOf(['pngquant', '--force', '--strip', '--nofs', '--output', path, path]);
+}
+
 /** Saves the page from its top to the end of this element, so that no row is cut. */
 async function saveDownTo(last: Locator, name: string): Promise<void> {
   const { y, height } = (await last.boundingBox())!;
   const clip = { x: 0, y: 0, width: WINDOW.viewport.width, height: y + height + 1 };
-  await last.page().screenshot({ path: pathOf(name), clip });
+  await save(name, last.page().screenshot({ clip }));
 }
 
 async function takeRestart(page: Page, network: LocalNetwork): Promise<void> {
@@ -77,9 +84,10 @@ async function takeWallet(page: Page, client: Client): Promise<void> {
   await holder.press('Connect MetaMask', 'Pay');
   await holder.review({ Recipient: bech32(shop!), Amount: '25', Memo: 'Invoice 7' });
   await holder.sees('Sign and send');
-  await holder.dialog.screenshot({ path: pathOf('wallet') });
+  await save('wallet', holder.dialog.screenshot());
 }
 
+assert.ok(findProgram('pngquant'), 'Install pngquant.');
 assert.ok(await outputOf(['fc-list', FONT]), `Install the font ${FONT}. On Debian, its package is fonts-inter.`);
 
 await runScenario('pictures', async ({ directory, defer, onFailure }) => {
