@@ -24,6 +24,8 @@ mkdir -p old
 pivot_root . old
 umount -l /old
 cd /
+# As on a real machine. Otherwise a service's credentials are mounted where it cannot see them.
+mount --make-rshared /
 
 # The machine's accounts, services and Node.js must not take part.
 sed -i '/^potoroo/d' etc/passwd etc/shadow etc/group etc/gshadow
