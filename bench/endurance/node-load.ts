@@ -24,6 +24,11 @@ const EXPIRING_TRANSFERS = 10;
 const SHORT_WINDOW_BLOCKS = 100;
 /** Queries and subscriptions begin this many blocks back, which is within the history and the states kept for proofs. */
 const RECENT_BLOCKS = 20n;
+/**
+ * With very short blocks, a follower syncs, and commits many at once. Queries see them a moment before its mempool does,
+ * so the load signs as if the height were this much lower.
+ */
+const MEMPOOL_LAG_BLOCKS = 200n;
 const COMMIT_POLL_MS = 400;
 
 /** The clients of the nodes. Each checks the answers that it gets. */
@@ -51,21 +56,24 @@ export class NodeLoad {
     await Promise.all([
       tally.repeat('A transfer to a new account', 1_000, (turn) => this.#createAccounts(turn)),
       tally.repeat('An expiring transfer', 1_000, (turn) => this.#sendExpiring(turn)),
-      ...this.#commonLoops(),
+      ...this.#commonLoops(0n),
     ]);
     for (const client of this.#clients) client.close();
   }
 
   /** The same for very short blocks, with a state that does not grow. */
   async runWithFixedAccounts(): Promise<void> {
-    await Promise.all([this.#tally.repeat('A transfer', 100, (turn) => this.#send(turn)), ...this.#commonLoops()]);
+    await Promise.all([
+      this.#tally.repeat('A transfer', 100, (turn) => this.#send(turn)),
+      ...this.#commonLoops(MEMPOOL_LAG_BLOCKS),
+    ]);
     for (const client of this.#clients) client.close();
   }
 
-  #commonLoops(): Promise<void>[] {
+  #commonLoops(lagBlocks: bigint): Promise<void>[] {
     const tally = this.#tally;
     return [
-      tally.repeat('An expired transfer', 1_000, (turn) => this.#sendExpired(turn)),
+      tally.repeat('An expired transfer', 1_000, (turn) => this.#sendExpired(turn, lagBlocks)),
       tally.repeat('A query', 1_000, (turn) => this.#query(turn)),
       tally.repeat('A subscription', 500, (turn) => this.#subscribe(turn)),
       tally.repeat('An event stream', 1_000, (turn) => this.#stream(turn)),
@@ -80,7 +88,7 @@ export class NodeLoad {
     if (length <= 0) return;
     await commit(
       client,
-      Array.from({ length }, () => this.#lasting.next(height)),
+      Array.from({ length }, () => this.#lasting.next(height - MEMPOOL_LAG_BLOCKS)),
     );
     this.#tally.count('transfers', length);
   }
@@ -107,9 +115,9 @@ export class NodeLoad {
     this.#tally.count('expiring', EXPIRING_TRANSFERS);
   }
 
-  async #sendExpired(turn: number): Promise<void> {
+  async #sendExpired(turn: number, lagBlocks: bigint): Promise<void> {
     const client = pick(this.#clients, turn);
-    const signedAt = (await client.height()) - BigInt(SHORT_WINDOW_BLOCKS);
+    const signedAt = (await client.height()) - BigInt(SHORT_WINDOW_BLOCKS) - lagBlocks;
     if (signedAt < 0n) return;
     await submit(client, [this.#expiring.next(signedAt)], RESULT_EXPIRED);
     this.#tally.count('expired');
