@@ -9,7 +9,7 @@ const { npm_old_version: oldVersion, npm_new_version: newVersion } = process.env
 if (!oldVersion || !newVersion) fail('Run this with: npm version VERSION');
 
 /** These speak of a release of the past, or of other programs' versions. */
-const KEPT = ['docs/reference/upgrade-steps.md', 'bench/results', 'test', '*.test.ts', '*go.sum', '*package-lock.json'];
+const KEPT = ['CHANGELOG.md', 'bench/results', 'test', '*.test.ts', '*go.sum', '*package-lock.json'];
 /** The responses of a node, in which every version is its own. */
 const RECORDED = 'actors/pocket/rpc/io/openapi/recorded-examples.ts';
 

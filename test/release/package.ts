@@ -12,7 +12,7 @@ import { COMPILER_OPTIONS, type Project, TSC } from './project.ts';
 
 /** Everything that may be in the package. */
 const PRODUCT = [
-  /^(package\.json|(README|CONTRIBUTING|SECURITY)\.md|LICENSE|bin\/(potoroo|(fail|node-version)\.js|package\.json))$/,
+  /^(package\.json|(README|CHANGELOG|CONTRIBUTING|SECURITY)\.md|LICENSE|bin\/(potoroo|(fail|node-version)\.js|package\.json))$/,
   /^dist\/threads\/([\w-]+\.c?js(\.map)?|LICENSES\.txt|commit\.txt)$/,
   /^dist\/client\/([\w-]+\.js|package\.json|LICENSES\.txt)$/,
   /^dist\/sbom\.cdx\.json$/,

@@ -12,7 +12,7 @@ const FILES = {
   'docs/start.md': 'potoroo-V.tgz, potoroo-client-V.tgz, potoroo-V-linux-x64. Absent before 7.8.9. potoroo-7.8.91',
   'operator/manifests/operator.yaml': 'potoroo-operator:V, such as potoroo:V. other:7.8.9',
   'actors/pocket/rpc/io/openapi/recorded-examples.ts': '"V" "potoroo V" 17.8.9',
-  'docs/reference/upgrade-steps.md': 'potoroo-7.8.9.tgz',
+  'CHANGELOG.md': 'potoroo-7.8.9.tgz',
   'bench/results/cluster.md': 'potoroo:7.8.9',
   'test/upgrade/README.md': 'potoroo:7.8.9',
 };
