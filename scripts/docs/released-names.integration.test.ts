@@ -1,8 +1,9 @@
-/** Programs that were written against a release keep working, so a reference may gain names but never lose one. */
+/** Programs of the last release keep working, so a reference loses a name only with a step in the changelog. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { dereference } from '../../actors/pocket/rpc/testing/dereference.ts';
+import { REMOVED_NAMES } from '../../test/compatibility/exceptions.ts';
 import { hasCommit } from '../../test/e2e/git.ts';
 import { LATEST_RELEASE } from '../../test/e2e/scenarios.ts';
 import { ROOT, readPage } from '../../test/support/pages.ts';
@@ -62,15 +63,13 @@ for (const [file, listNames] of Object.entries({
   'docs/reference/rpc.openapi.json': (json: string) => listFields(JSON.stringify(dereference(JSON.parse(json)))),
   'deploy/helm/potoroo/values.schema.json': listFields,
 })) {
-  test(`${file} has every name of the last release`, { skip }, () => {
+  test(`${file} has every name of the last release that is not listed as removed`, { skip }, () => {
     const options = { cwd: ROOT, encoding: 'utf8', maxBuffer: 2 ** 24 } as const;
     const readReleased = (path: string): string => execFileSync('git', ['show', `${LAST_RELEASE}:${path}`], options);
     const released = new Set(listNames(readReleased(file), readReleased));
     assert.ok(released.size > 50, `only ${released.size} names were found`);
     const current = new Set(listNames(readPage(file), readPage));
-    assert.deepEqual(
-      [...released].filter((name) => !current.has(name)),
-      [],
-    );
+    const listed = REMOVED_NAMES.flatMap((row) => (row.file === file ? row.names : []));
+    assert.deepEqual([...released].filter((name) => !current.has(name)).sort(), listed.sort());
   });
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type Failure, findProblems } from './verdict.ts';
 
 const failure = { suite: 'a.test.ts', test: 'adds', error: '2 !== 3' };
-const exception = { ...failure, error: /!== 3/, wrongResult: '1 + 1 was 3.' };
+const exception = { ...failure, error: /!== 3/ };
 
 function problemsOf(failures: Failure[], leftOut: string[] = []) {
   return findProblems(failures, [exception], leftOut).map((problem) => problem.split(' ')[0]);

@@ -13,10 +13,10 @@ interface ExpectedFailure extends Omit<Failure, 'error'> {
   readonly error: RegExp | string;
 }
 
-/** A test of the release that must fail, because it expects a wrong result. */
+/** A test of the release that must fail, because it asserts a behaviour that was changed on purpose. */
 export interface Exception extends ExpectedFailure {
-  /** What the release did wrong. */
-  readonly wrongResult: string;
+  /** Words of the step in CHANGELOG.md. */
+  readonly step: string;
 }
 
 function excuses({ suite, test, error }: ExpectedFailure, failure: Failure): boolean {

@@ -6,6 +6,8 @@ import { listDirectory } from '../../runtime/util/list-directory.ts';
 import { RELEASED_VERSION } from '../e2e/releases.ts';
 import { outputOf } from '../support/command.ts';
 import { ROOT } from '../support/pages.ts';
+import { applyEdits } from './edits.ts';
+import { EDITS } from './exceptions.ts';
 import { redirectExports } from './redirect.ts';
 
 /** The release's own product is left out, so no test can run it by mistake. */
@@ -16,6 +18,7 @@ export const TSC = 'node_modules/typescript-native/bin/tsc';
 /** Returns the paths of the release's source files. @param release an installed and built checkout */
 export async function createWorkspace(release: string, workspace: string): Promise<string[]> {
   cpSync(release, workspace, { recursive: true, filter: (path) => !NOT_COPIED.test(relative(release, path)) });
+  applyEdits(workspace, EDITS);
   const files = listDirectory(workspace, { recursive: true }).filter((file) => file.endsWith('.ts'));
   const sources = new Map(files.map((file) => [file, readFileSync(join(workspace, file), 'utf8')]));
   expectLatestVersion(sources);

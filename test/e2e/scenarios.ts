@@ -22,7 +22,7 @@ const RELEASE_0_7: Release = { commit: '5cf04651' };
 /** The last release that lacks the latest protocol version, and so must stop at the switch to it. */
 const PREVIOUS_VERSION_RELEASE: Release = { commit: '847d6c34' };
 /** Its programs must keep working, and benchmarks compare with it. */
-export const LATEST_RELEASE: Release = { commit: '2ed9500c' };
+export const LATEST_RELEASE: Release = { commit: '1d845781' };
 const OLDER_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6];
 const RECENT_PROGRAMS = ['--previous', PREVIOUS_VERSION_RELEASE, '--latest', LATEST_RELEASE];
 
@@ -368,7 +368,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'compatibility',
     summary:
-      "The last release's tests, examples and recipes pass unchanged on this build, and its defaults and bursts hold",
+      "The last release's tests, examples, recipes, defaults and bursts hold, but for the steps of the changelog",
     command: ['dist/test/compatibility/main.js'],
     cpuSeconds: 147,
     short: [LATEST_RELEASE],

@@ -35,7 +35,7 @@ await runScenario('upgrade-latest', async (context) => {
   context.defer(() => Promise.all(roles.map((role) => role.end())));
 
   await step('three nodes get the current code, one by one', () => upgradeNodeByNode(network));
-  // The upgrade steps promise this, as long as the stored formats and the SQL definitions are those of the release.
+  // This needs no backup, as long as the stored formats and the SQL definitions are those of the release.
   await step('a node goes back to the release with its home, and returns', async () => {
     for (const mode of [{ script: bin }, 'shared'] as const) {
       await network.restartAs(3, mode);
