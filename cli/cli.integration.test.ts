@@ -65,8 +65,8 @@ describe('potoroo', () => {
       ['validator', 'list', '--node', 'ftp://127.0.0.1'],
       ['validator', 'list', '--height', '-1'],
       ['account', 'send', 'alice', '00'.repeat(20), '1.5'],
-      ['application', 'stake', 'alice', '1', 'ethereum'],
-      ['servicer', 'stake', 'alice', '1', '0001', 'here'],
+      ['application', 'stake', 'alice', '1pokt', 'ethereum'],
+      ['servicer', 'stake', 'alice', '1pokt', '0001', 'here'],
       ['application', 'delegate', 'alice', '1234'],
     ]) {
       const { code, stdout, stderr } = await runCommand(...wrong);
@@ -100,7 +100,7 @@ describe('potoroo', () => {
     const words = [
       ...network,
       '--account',
-      `${bech32}=5`,
+      `${bech32}=5upokt`,
       '--owner',
       `2/${bech32},${other}`,
       '--validator-allow-list',

@@ -84,7 +84,7 @@ Examples:
   $ potoroo init --join https://rpc.example.org …        create a node home, then: potoroo start
   $ potoroo query height                                 query it; --node or --home selects another node
 
-An amount is 1.5pokt, 1000upokt, or a bare number of uPOKT. An address is Bech32, hex, or the name of a key.
+An amount needs its unit, as in 1.5pokt or 1000upokt. An address is Bech32, hex, or the name of a key.
 Exit codes: 0 success, 1 failure, 2 usage error. Every error message begins with a stable code.
 `,
     );

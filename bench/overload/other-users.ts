@@ -6,7 +6,7 @@ import { BIN, outputOf } from '../../test/support/command.ts';
 import { type Network, reachHeight } from '../cluster/network.ts';
 
 const PAUSE_BLOCKS = Number(PARAM_SPECS.get('validator_minimum_pause_blocks')!.defaultValue);
-const FEE_MONEY_UPOKT = '10000000';
+const FEE_FUNDS = '10pokt';
 
 /** The seconds from the start of each command until its transaction was committed. */
 export type Waits = Readonly<Record<'transfer' | 'pause' | 'unpause', number>>;
@@ -23,7 +23,7 @@ export async function actAsOtherUsers({ sites, validators, processes }: Network,
   };
   const holder = readdirSync(layout.accounts)[0]!.replace('.json', '');
   const { address } = readStatus(layout).nodes.at(-1)!;
-  const transfer = await commit('account', 'send', holder, address, FEE_MONEY_UPOKT, '--keys-dir', layout.accounts);
+  const transfer = await commit('account', 'send', holder, address, FEE_FUNDS, '--keys-dir', layout.accounts);
   const pause = await commit('validator', 'pause', 'validator');
   await reachHeight(url, (await reachHeight(url, 1, processes, limitMs)) + PAUSE_BLOCKS, processes, limitMs);
   return { transfer, pause, unpause: await commit('validator', 'unpause', 'validator') };

@@ -6,13 +6,13 @@ import { NATIVE_DENOM } from '../../actors/pocket/chain/ibc/packet.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { usageError } from '../terminal/terminal.ts';
 
-export const AMOUNT_FORMS = 'such as 1.5pokt or 1000upokt; a bare number is uPOKT';
+export const AMOUNT_FORMS = 'such as 1.5pokt or 1000upokt';
 
 /** An amount of any token. The chain does not know a voucher's decimals, so it has no unit. @throws AMOUNT_INVALID */
 export function parseAmountOf(text: string, denom: string = NATIVE_DENOM): bigint {
   if (denom === NATIVE_DENOM) return parseTokens(text);
   const readings = readNumeral(text);
-  if (readings[0]?.fraction === '' && !isAmbiguous(readings)) return parseTokens(readings[0].whole);
+  if (readings[0]?.fraction === '' && !isAmbiguous(readings)) return parseTokens(readings[0].whole, { unit: 'upokt' });
   const rule = `an amount of ${denom} is a whole number of its smallest unit, such as 1000`;
   throw new CodedError('AMOUNT_INVALID', isAmbiguous(readings) ? `"${text}" is ambiguous: ${rule}` : rule);
 }

@@ -1,8 +1,7 @@
-import { tokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { parseUnit, tokenName, type Unit } from '../../actors/pocket/api/text/amounts.ts';
 import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { quoted } from '../terminal/columns.ts';
-import { parseUnit, type Unit } from './amount.ts';
 import { findTable, guessTitles, invalidPayments, type Row, type Table, toHalfWidth } from './table.ts';
 
 /** Finds the header of a list, and its columns. */
@@ -38,7 +37,7 @@ function missingHeader(text: string): CodedError {
   const shown = list.length > MAX_TITLES_LENGTH ? `${list.slice(0, MAX_TITLES_LENGTH)}…` : list;
   const problem =
     list === '' ? 'the file has no header' : `found the titles ${shown}, but no header with both required columns`;
-  return invalidPayments(`${problem}. Name the columns "address" and "amount", or "amount (${tokenName()})"`);
+  return invalidPayments(`${problem}. Name the columns "address" and "amount (${tokenName()})"`);
 }
 
 export function ignoredColumnsOf({ header }: Table): string[] {

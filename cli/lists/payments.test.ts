@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
-import { formatTotal, parseCellAmount } from './amount.ts';
+import { parseCellAmount } from './amount.ts';
 import { parsePayments } from './payments.ts';
 import { decodeTable } from './table.ts';
 
 const [A, B] = ['a1'.repeat(20), 'b2'.repeat(20)];
-const PLAIN = `address,amount,memo\n${A},1234500000,\n${B},7,"café, 1"\n`;
+const PLAIN = `address,amount (uPOKT),memo\n${A},1234500000,\n${B},7,"café, 1"\n`;
 
 function read(file: string | Buffer, encoding?: string) {
   return parsePayments(decodeTable(Buffer.from(file), encoding), {
@@ -22,7 +22,7 @@ function read(file: string | Buffer, encoding?: string) {
 test('a list is the same however a spreadsheet has saved it', () => {
   const lists = [
     read(PLAIN),
-    read(PLAIN.replace('amount', 'amount（uPOKT）').replace(',7', ',７')),
+    read(PLAIN.replace('amount (uPOKT)', 'amount（uPOKT）').replace(',7', ',７')),
     read(`to,amount,memo\n${A},"1,234.5 POKT"\nbob,7upokt,"café, 1"`),
     read(`to;amount (POKT);memo\n${A};1234,5pokt\nbob;7 µPOKT;café, 1`),
     read(`\ufeff${PLAIN.replaceAll('\n', '\r\n')}`),
@@ -32,7 +32,7 @@ test('a list is the same however a spreadsheet has saved it', () => {
     read(
       `sep=;\n"March, from ${A}";;\n;;\n"Recipient";"Amount (POKT)";Memo;\n${A};1.234,5\n;;\n\n${B};0,000007;café, 1;`,
     ),
-    read(`name, address, amount, memo\n"x\ny", ${toBech32(A, 'poto')}, 1 234 500 000\n5" z, ${B}, 7, "café, 1"`),
+    read(`name, address, uPOKT, memo\n"x\ny", ${toBech32(A, 'poto')}, 1 234 500 000\n5" z, ${B}, 7, "café, 1"`),
   ];
   for (const list of lists) {
     assert.deepEqual(
@@ -43,37 +43,41 @@ test('a list is the same however a spreadsheet has saved it', () => {
       ],
     );
   }
-  assert.equal(read(`to,amount,memo\n${A},1500000,1.5 POKT\n${B},2000000,2 POKT`).length, 2);
-  assert.equal(read(`to,amount,memo\n${A},"1",500\n${B},1,"500"`)[0]!.amount, 1n);
-  assert.equal(read(Buffer.from(`name,to,amount\ncafé,${A},5`, 'latin1'))[0]!.amount, 5n);
+  assert.equal(read(`to,uPOKT,memo\n${A},1500000,1.5 POKT\n${B},2000000,1042`).length, 2);
+  assert.equal(read(`to,uPOKT,memo\n${A},"1",500\n${B},1,"500"`)[0]!.amount, 1n);
+  assert.equal(read(Buffer.from(`name,to,uPOKT\ncafé,${A},5`, 'latin1'))[0]!.amount, 5n);
 });
 
 test('a bad row is refused with its line', () => {
   const files: [string | Buffer, RegExp][] = [
     [
-      `March\r\n\r\nto,amount,note\r\n${A},1,"x\r\ny"\r\n\r\nTotal,1\r\n${B},-1`,
+      `March\r\n\r\nto,uPOKT,note\r\n${A},1,"x\r\ny"\r\n\r\nTotal,1\r\n${B},-1`,
       /^line 7: .* not a payment.*; line 8: the amount/,
     ],
-    [`to;amount\n${A};1.000`, /^line 2: .* is ambiguous/],
-    [`to,amount\n${A},1,5`, /^line 2: a cell has no column title/],
-    [`to,amount,memo\n${A},1,000`, /^line 2: 1,000 may be one amount/],
-    [`to,amount,memo\n${A},1,1.23457E+17`, /^line 2: the memo .* lost digits/],
-    [`to,amount,memo\n${A},1,\x1b[2J`, /^line 2: a memo must/],
-    [`to,amount,currency\n${A},1,POKT`, /^line 2: the unit is "POKT"/],
-    [`to,amount,note\n${A},1,"x\n${B},2,y"`, /^line 2: a quoted cell/],
-    [`to,amount,note\n${A},1\n${B},2,"y`, /^line 3: a cell begins with a double quote/],
-    [`to,amount\n${toBech32(A, 'test')},1`, /^line 2: the address belongs to another network/],
+    [`to;POKT\n${A};1.000`, /^line 2: .* is ambiguous/],
+    [`to,POKT\n${A},1,5`, /^line 2: a cell has no column title/],
+    [`to,uPOKT,memo\n${A},1,000`, /^line 2: 1,000 may be one amount/],
+    [`to,uPOKT,memo\n${A},1,1.23457E+17`, /^line 2: the memo .* lost digits/],
+    [`to,uPOKT,memo\n${A},1,\x1b[2J`, /^line 2: a memo must/],
+    [`to,uPOKT,currency\n${A},1,POKT`, /^line 2: the unit is "POKT"/],
+    [`to,POKT,currency\n${A},1,USD`, /^line 2: the unit is "USD"/],
+    [`In POKT\nto,amount\n${A},2500`, /^line 2: the amounts need a unit/],
+    [`to,amount\n${A},1pokt\n${B},2`, /^line 3: .* 2pokt or 2upokt$/],
+    [`to,POKT,memo\n${A},12,50`, /^line 2: 12,50 may be one amount/],
+    [`to,uPOKT,note\n${A},1,"x\n${B},2,y"`, /^line 2: a quoted cell/],
+    [`to,uPOKT,note\n${A},1\n${B},2,"y`, /^line 3: a cell begins with a double quote/],
+    [`to,POKT\n${toBech32(A, 'test')},1`, /^line 2: the address belongs to another network/],
     [`${A},1\nto,amount\n${B},2`, /^line 1: an address is above the header/],
     [`to,amount,POKT\n${A},1,2`, /^line 1: both "amount" and "POKT"/],
     [Buffer.from(PLAIN, 'latin1'), /^line 3: .*--encoding/],
     [`to,amount ($)\n${A},1`, /no header/],
     [
       `Liste, Mai\nAdresse;"Betrag (POKT)";Name\n${A};1;x`,
-      /^found the titles "Adresse", "Betrag \(POKT\)", "Name", .*"address" and "amount"/,
+      /^found the titles "Adresse", "Betrag \(POKT\)", "Name", .*"address" and "amount \(POKT\)"/,
     ],
     [`${A},1`, /^the file has no header\./],
     [`{"seed":"${'ab'.repeat(32)}","version":1}`, /^the file has no header\./],
-    [`to,amount,memo\n${A},1,5pokt`, /^line 2: 1,5pokt may be one amount/],
+    [`to,uPOKT,memo\n${A},1,5pokt`, /^line 2: 1,5pokt may be one amount/],
     [`to,amount,unit\n${A},1pokt,upokt`, /^line 2: .* the amount is in pokt/],
     [`to,amount\n${A},1mpokt\ncarol,1`, /^line 2: the amount .*; line 3: .* no key's name/],
     ['to,amount\n', /has 0 payments/],
@@ -82,9 +86,10 @@ test('a bad row is refused with its line', () => {
   for (const [file, message] of files) assert.throws(() => read(file), { code: 'PAYMENTS_INVALID', message });
 });
 
-test('a total is readable on a terminal, and keeps its released form for scripts', () => {
-  assert.equal(formatTotal(4_246_750_000n, true), '4,246.75 POKT');
-  assert.equal(formatTotal(4_246_750_000n, false), '4246750000 uPOKT (4246.750000 POKT)');
+test('a decimal point does not settle a comma between thousands', () => {
+  const notation = { prefix: 'poto', names: new Map(), decimalMark: 'point' } as const;
+  assert.throws(() => parsePayments(`to,POKT,memo\n${A},1,500`, notation), /1,500 may be one amount/);
+  assert.equal(parsePayments(`to,POKT,memo\n${A},12,50`, notation).payments[0]!.memo, '50');
 });
 
 test('an amount is neither guessed nor rounded', () => {
@@ -92,7 +97,20 @@ test('an amount is neither guessed nor rounded', () => {
   assert.equal(parseCellAmount('1,234', 'pokt', 'comma'), 1_234_000n);
   assert.equal(parseCellAmount('0.125', 'pokt'), 125_000n);
   assert.equal(parseCellAmount('9007199254740993', 'upokt'), 9_007_199_254_740_993n);
-  for (const text of ['1,234', '', '0', '0.0000001', '1E+15', '1,23,4', '$5', '(5)', '5%', '9'.repeat(40)]) {
+  for (const text of [
+    '1,234',
+    '2,000',
+    '2,000 POKT',
+    '',
+    '0',
+    '0.0000001',
+    '1E+15',
+    '1,23,4',
+    '$5',
+    '(5)',
+    '5%',
+    '9'.repeat(40),
+  ]) {
     assert.throws(() => parseCellAmount(text, 'pokt'), { code: 'AMOUNT_INVALID' }, text);
   }
   assert.throws(() => parseCellAmount('1.5', 'upokt'), /fraction of a uPOKT/);
@@ -108,6 +126,7 @@ test("a list has the units of the network's token", (t) => {
       `to,Amount in u${token}\n${A},2000000`,
       `to,amount,token\n${A},2 ${token},${token}`,
       `to,amount,denom\n${A},2000000,upokt`,
+      `to,amount,currency\n${A},2,${token}`,
     ];
     for (const file of files) assert.equal(read(file)[0]!.amount, 2_000_000n, file);
     for (const file of [`to,amount\n${A},2pokt`, `to,amount (POKT)\n${A},2`])

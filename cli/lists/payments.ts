@@ -1,4 +1,4 @@
-import { tokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { parseUnit, splitUnit, tokenName, type Unit, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { type Recipient, readRecipient } from '../../actors/pocket/api/text/recipient.ts';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/encoding/memo.ts';
@@ -6,7 +6,7 @@ import { NATIVE_DENOM } from '../../actors/pocket/chain/ibc/paths.ts';
 import { checkPayee } from '../../actors/pocket/chain/transactions/payees.ts';
 import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { parseCellAmount, parseUnit, SCIENTIFIC, type Unit, unitOfCell } from './amount.ts';
+import { type DecimalMark, parseCellAmount, SCIENTIFIC, unitOfCell } from './amount.ts';
 import {
   CONTAINS_ADDRESS,
   findColumn,
@@ -16,7 +16,7 @@ import {
   RESEMBLES_ADDRESS,
   unitOfTitle,
 } from './header.ts';
-import { findSplitAmount, type SplitRules } from './split-amount.ts';
+import { refuseSplitAmount } from './split-amount.ts';
 import { invalidPayments, type Row, type Table, toHalfWidth } from './table.ts';
 
 /** The journal, which is rewritten for each round, then stays within a few megabytes. */
@@ -39,7 +39,8 @@ export interface ListedPayment extends Payment {
   readonly recipient: Recipient;
 }
 
-export interface Notation extends SplitRules {
+export interface Notation {
+  readonly decimalMark?: DecimalMark | undefined;
   /** Of Bech32 addresses. */
   readonly prefix: string;
   /** The addresses of keys, by their names. */
@@ -65,13 +66,13 @@ export function parsePayments(
  * @param take gets each valid row, and may refuse it with a CodedError
  * @throws PAYMENTS_INVALID
  */
-export function readRows(table: Table, notation: Notation, take: (payment: ListedPayment, row: Row) => void): void {
+export function readRows(table: Table, notation: Notation, take: (payment: ListedPayment) => void): void {
   const parseRow = rowParser(table, notation);
   const problems: string[] = [];
   let count = 0;
   for (const row of table.rows) {
     try {
-      take(parseRow(row), row);
+      take(parseRow(row));
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       if (count++ < MAX_PROBLEMS) problems.push(`line ${row.line}: ${error.message}`);
@@ -85,16 +86,18 @@ export function totalOf(payments: readonly Payment[]): bigint {
   return payments.reduce((sum, { amount }) => sum + amount, 0n);
 }
 
-function rowParser({ header, separator }: Table, notation: Notation): (row: Row) => ListedPayment {
+function rowParser({ header, rows, separator }: Table, notation: Notation): (row: Row) => ListedPayment {
   const { decimalMark } = notation;
   const amountColumn = findColumn(header, 'amount');
   const columns = [amountColumn, ...(['address', 'memo', 'unit'] as const).map((name) => findColumn(header, name))];
-  const unit = unitOfTitle(header.cells[amountColumn]!) ?? 'upokt';
+  const titleUnit = unitOfTitle(header.cells[amountColumn]!);
+  const hasOwnUnit = ({ cells }: Row) => splitUnit(toHalfWidth(cells[amountColumn] ?? '')).unit || cells[columns[3]!];
+  if (titleUnit === undefined && !rows.some(hasOwnUnit)) {
+    const fix = withTokenName('Name their column "amount (POKT)" or "amount (uPOKT)"');
+    throw invalidPayments(`line ${header.line}: the amounts need a unit. ${fix}`);
+  }
   // A part of the amount in the column of the addresses would not pass for an address.
   const maySplit = separator === ',' && findColumn(header, 'address') !== amountColumn + 1;
-  const splitFix = notation.isStrict
-    ? 'Put the amount in double quotes, or make the amounts the last column'
-    : 'Remove its comma, or pass --decimal-mark for two cells';
   return (row) => {
     const { line, cells } = row;
     const [written = '', address = '', memo = '', ownUnit = ''] = columns.map((column) => cells[column]);
@@ -106,9 +109,8 @@ function rowParser({ header, separator }: Table, notation: Notation): (row: Row)
       throw invalidPayments('a cell has no column title. Put a value that contains the separator in double quotes');
     if (cells.some((cell) => cell.includes('\n') && CONTAINS_ADDRESS.test(cell)))
       throw invalidPayments('a quoted cell seems to contain other rows. Check its double quotes');
-    const split = maySplit ? findSplitAmount(row, amountColumn, notation) : null;
-    if (split !== null) throw invalidPayments(`${split} may be one amount. ${splitFix}`);
-    checkUnit(ownUnit, amount, unit);
+    if (maySplit) refuseSplitAmount(row, amountColumn, { unit: titleUnit, decimalMark });
+    const unit = unitOfRow(ownUnit, amount, titleUnit);
     if ((amount + memo).includes('\ufffd'))
       throw invalidPayments('a character cannot be read. Save the file as UTF-8, or pass --encoding');
     checkMemo(memo);
@@ -126,15 +128,18 @@ function parseRecipient(cell: string, { prefix, names }: Notation): Recipient {
   );
 }
 
-/** A column of units must agree with how the amount is read. */
-function checkUnit(stated: string, amount: string, columnUnit: Unit): void {
-  if (stated === '') return;
+/** The unit of a bare amount. A column of units must agree with the amount's own, and else with the title's. */
+function unitOfRow(stated: string, amount: string, titleUnit: Unit | undefined): Unit | undefined {
+  if (stated === '') return titleUnit;
   const [name, own] = [normalizeTitle(stated), unitOfCell(amount)];
   // Exports have this identifier on every network.
-  if ((parseUnit(name) ?? (name === NATIVE_DENOM && 'upokt')) === (own ?? columnUnit)) return;
-  const read = (own ?? columnUnit).replace('pokt', tokenName().toLowerCase());
-  const other = own === undefined ? `the title of the amounts means ${read}` : `the amount is in ${read}`;
-  throw invalidPayments(`the unit is "${stated.slice(0, 60)}", but ${other}`);
+  const unit = parseUnit(name) ?? (name === NATIVE_DENOM ? 'upokt' : undefined);
+  const problem = `the unit is "${stated.slice(0, 60)}", but`;
+  if (unit === undefined) throw invalidPayments(`${problem} this network's token is ${tokenName()}`);
+  const other = own ?? titleUnit ?? unit;
+  if (other === unit) return unit;
+  const place = own === undefined ? 'the title of the amounts means' : 'the amount is in';
+  throw invalidPayments(`${problem} ${place} ${other.replace('pokt', tokenName().toLowerCase())}`);
 }
 
 function checkMemo(memo: string): void {

@@ -103,7 +103,7 @@ async function startImage({ entrypoint: [program], command, healthcheck, cwd, en
   const key = JSON.parse(
     run('keys', 'create', '--name', 'validator', '--keys-dir', join(home, 'keys'), '--unencrypted', '--json'),
   );
-  const members = ['--account', `${key.address}=1000000000000`, '--validator', `${key.public_key}@127.0.0.1:${port}`];
+  const members = ['--account', `${key.address}=1000000pokt`, '--validator', `${key.public_key}@127.0.0.1:${port}`];
   run('genesis', join(home, 'genesis.json'), '--chain-id', 'image', ...members);
   const config = {
     log: { level: 'warn' },

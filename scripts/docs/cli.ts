@@ -11,7 +11,7 @@ const COLUMNS = 100;
 const PLAIN_KEY = /^key (?:that signs and pays: )?name, address, or path of a key file$/;
 
 const CONVENTIONS = `- **\`<key>\` and \`<from>\`** are the key that signs and pays: its name, its address, or the path of its file.
-- **Amounts** are \`1.5pokt\`, \`1000upokt\`, or a bare number of uPOKT. A printed amount such as \`"15,000.5 POKT"\` works too. In \`1.500pokt\` the point is always a decimal point, and \`1,500pokt\` is refused as ambiguous. An IBC voucher takes a bare number of its smallest unit. Nothing is rounded.
+- **Amounts** need their unit: \`1.5pokt\` or \`1000upokt\`. A printed amount such as \`"15,000.5 POKT"\` works too. \`1.500pokt\` and \`1,500pokt\` are refused as ambiguous: write \`1500pokt\` or \`1.5pokt\`. An IBC voucher takes a bare number of its smallest unit. Nothing is rounded.
 - **Addresses** are Bech32, 40 hex digits, or the name of a key. A local network's \`alice\` and \`bob\` exist only on that network.
 - **The node** is that of the default home. Without one, it is the local network that runs in \`./localnet\`, else \`http://127.0.0.1:50832\`.
 - **Output** for people shows Bech32 and POKT. Scripts should use \`--json\` or \`--field\`, which give hex and uPOKT. Notes and warnings go to standard error.

@@ -16,9 +16,9 @@ Commands and the network file take a unit. A genesis file, the API and SQL have 
 
 | Kind | Write | A bare number counts |
 |---|---|---|
-| Amount | \`0.01pokt\`, \`10000upokt\` | uPOKT |
+| Amount | \`0.01pokt\`, \`10000upokt\` | Nothing: it is refused, except 0 |
 | Period | \`3w\`, \`21d\`, \`6h\`, \`10min\`, \`30s\`, \`21 days\` | Blocks |
-| Share | \`5%\` | Percent, or parts per million if the name ends in \`_ppm\` |
+| Share | \`5%\`, or \`50000ppm\` if the name ends in \`_ppm\` | Percent. It is refused if the name ends in \`_ppm\`, except 0 |
 | Size | \`512KiB\`, \`64MiB\`, \`2GiB\` | Bytes |
 
 Periods are converted at the genesis file's \`block_interval_ms\`, and rounded up. That is the pace under load, by default 0.5 s.

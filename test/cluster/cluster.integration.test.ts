@@ -50,7 +50,7 @@ function commit(...parameters: string[]): Promise<{ hash: string; height: number
 
 describe('transactions', { timeout: LIMIT_MS, concurrency: true }, () => {
   it('a transfer is shown by all nodes, and one that is too large is rejected', async () => {
-    const { hash, height } = await commit('account', 'send', sender, recipient, '4321');
+    const { hash, height } = await commit('account', 'send', sender, recipient, '4321upokt');
     await network.reaches(height);
     for (const number of network.numbers)
       assert.equal((await network.client(number).transaction(hash))?.height, BigInt(height));
@@ -58,7 +58,7 @@ describe('transactions', { timeout: LIMIT_MS, concurrency: true }, () => {
     const balance = async (at: number): Promise<bigint> =>
       BigInt(/\d+/.exec((await run('query', 'balance', recipient, '--height', `${at}`)).stdout)![0]);
     assert.equal((await balance(height)) - (await balance(height - 1)), 4_321n);
-    const poor = await run('account', 'send', sender, recipient, `1${'0'.repeat(30)}`);
+    const poor = await run('account', 'send', sender, recipient, `1${'0'.repeat(30)}upokt`);
     assert.equal(poor.code, 1);
     assert.match(poor.stderr, /TX_REFUSED.*INSUFFICIENT_FUNDS/);
   });
@@ -70,7 +70,7 @@ describe('transactions', { timeout: LIMIT_MS, concurrency: true }, () => {
       return list.find((one) => one.address === address)?.status;
     };
     const header = async (height: number) => (await network.client(1).call(getBlock, { height })).block.block_header;
-    await commit('account', 'send', sender, address, '1000000');
+    await commit('account', 'send', sender, address, '1pokt');
     const { stderr, code } = await run('validator', 'unpause', key, '--wait');
     assert.equal(code, 1);
     assert.match(stderr, /TX_REFUSED.*code 67: ACTOR_NOT_PAUSED/);

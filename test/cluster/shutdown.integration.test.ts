@@ -21,7 +21,7 @@ test('a local network stops on Ctrl-C, resumes where it stopped, and traces a tr
   const send = (amount: string): Promise<{ hash: string; height: number }> =>
     network.json('account', 'send', sender, recipient, amount, '--wait');
   const trace = (hash: string) => potoroo('trace', hash, '--node', '1', '--json', '--dir', network.directory);
-  const { hash } = await send('1');
+  const { hash } = await send('1upokt');
   assert.match((await trace(hash)).stderr, /TRACES_OFF.*trace_sample/);
 
   const pids = network.nodes.map(({ pid }) => pid!);
@@ -33,7 +33,7 @@ test('a local network stops on Ctrl-C, resumes where it stopped, and traces a tr
   editConfig(network.home(1), (config) => ({ ...config, telemetry: { trace_sample: 1 } }));
   network = new LocalNetwork(network.directory, '--json');
   await network.allRunning();
-  const { hash: traced, height } = await send('2');
+  const { hash: traced, height } = await send('2upokt');
   await network.reaches(height);
   // Spans are collected from each thread once a second, so they do not all appear together.
   await eventually(network, 'the trace of the transfer is complete', async () => {

@@ -37,7 +37,7 @@ const EXAMPLES: Readonly<Record<string, (workspace: string, network: LocalNetwor
     const books = new RunningProcess(command, { cwd });
     try {
       await books.waitForOutput(/The books equal the chain/);
-      await network.json('account', 'send', 'alice', ADDRESS, '7', '--memo', '1042');
+      await network.json('account', 'send', 'alice', ADDRESS, '7upokt', '--memo', '1042');
       await books.waitForOutput(/customer 1042 deposited 7 uPOKT/);
     } finally {
       await books.end();

@@ -32,7 +32,7 @@ export async function delegate(network: LocalNetwork): Promise<void> {
   await reader.follow('Delegate');
   // The validator earns once it proposes a block with a fee.
   await reader.paste(`while [ "$(potoroo stake list bob --field 0.value)" -le 1000000000 ]; do
-  potoroo account send bob "$VALIDATOR" 1
+  potoroo account send bob "$VALIDATOR" 1upokt
 done`);
   assert.match(await reader.follow('See your rewards'), / 1,000\.\d+ /);
   await reader.follow('Move to another validator');

@@ -455,7 +455,7 @@ describe('an invalid command line', { timeout: 120_000 }, () => {
       [['localnet', '--validators', '0'], 'USAGE', /from 1 to 32/],
       [['query', 'block', '1e3'], 'USAGE', /whole number/],
       [['query', 'account', '1234'], 'ADDRESS_INVALID', /40 hex digits, or Bech32/],
-      [['account', 'send', 'a', '00'.repeat(20), '1.5'], 'AMOUNT_INVALID', /whole number/],
+      [['account', 'send', 'a', '00'.repeat(20), '1.5'], 'AMOUNT_INVALID', /needs a unit/],
     ];
     for (const [parameters, code, advice] of lines) failed(await potoroo(...parameters), code, advice, 2);
   });
@@ -469,7 +469,7 @@ describe('an invalid command line', { timeout: 120_000 }, () => {
     const to = '00'.repeat(20);
     const at = ['--node', node.rpc_url];
     const send = (...more: string[]): Promise<Outcome> =>
-      potoroo('account', 'send', 'a', to, '1', ...at, '--keys-dir', keys, ...more);
+      potoroo('account', 'send', 'a', to, '1upokt', ...at, '--keys-dir', keys, ...more);
     failed(await send('--password-file', password), 'KEY_PASSWORD_WRONG', /password/i);
     failed(await send(), 'KEY_PASSWORD_MISSING', /password/i);
     failed(

@@ -11,9 +11,16 @@ import { runCommandWith } from '../../cli/testing/in-process.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { titleOf, withDescendants } from '../../scripts/docs/cli.ts';
 
-/** Runs every command that takes an amount or an address twice: with hex and uPOKT, and with names and units. */
+/**
+ * Runs every command that takes an amount or an address twice: with hex and uPOKT, and with names and POKT. Then each
+ * amount is given without its unit, and with two meanings.
+ */
 
 const AMOUNT = '1.5pokt';
+const GUESSES = [
+  ['20000', '20000pokt or 20000upokt'],
+  ['20.000pokt', '20000pokt or 20pokt'],
+] as const;
 const MENTIONS = /amount|pokt|address|bech32/i;
 
 /** Values by the name of an argument, by an option, or by its placeholder. `@` marks an address, and `#` a public key. */
@@ -22,7 +29,7 @@ const VALUES: Readonly<Record<string, string>> = {
   ...each('address to members group output delegator gateway application owner value peer destination', '@bob'),
   ...each('validator --validator addresses', '@validator'),
   amount: AMOUNT,
-  shares: '@bob=2500',
+  shares: '@bob=25%',
   'address=amount': `@bob=${AMOUNT}`,
   'public-key': '#bob',
   '--stake': '20000pokt',
@@ -94,7 +101,7 @@ function linesOf(command: Command, files: Readonly<Record<string, string>>): str
 }
 
 function spell(line: string, keys: readonly KeyInfo[], isFriendly: boolean): string[] {
-  const amounts = isFriendly ? line : line.replace(/([\d.]+)pokt/g, (_, pokt) => String(Number(pokt) * 1e6));
+  const amounts = isFriendly ? line : line.replace(/([\d.]+)pokt/g, (_, pokt) => `${Number(pokt) * 1e6}upokt`);
   const text = amounts.replace(/([@#])([a-z]+)/g, (_, mark: string, name: string) => {
     const { address, publicKey } = keys.find((key) => key.name === name)!;
     if (isFriendly) return name;
@@ -120,12 +127,12 @@ export async function checkUnitsAndNames(layout: HomeLayout): Promise<void> {
   const { keys } = await listKeys(layout.keys);
   const [csv, ...parts] = ['walk.csv', 'walk-1.json', 'walk-2.json'].map((name) => join(layout.home, name));
   for (const part of parts)
-    writeFileSync(part, (await runCommandWith({}, 'account send alice bob 1 --generate-only'.split(' '))).stdout);
+    writeFileSync(part, (await runCommandWith({}, 'account send alice bob 1upokt --generate-only'.split(' '))).stdout);
   const files = { csv: csv!, files: parts.join(' ') };
   const lines = withDescendants(await program()).flatMap((command) => linesOf(command, files));
   assert.ok(lines.length > 120, `only ${lines.length} command lines were found`);
-  const run = (line: string, isFriendly: boolean): Promise<string> => {
-    writeFileSync(files.csv, spell(`to,amount @bob,${AMOUNT}`, keys, isFriendly).join('\n'));
+  const run = (line: string, isFriendly: boolean, listed = AMOUNT): Promise<string> => {
+    writeFileSync(files.csv, spell(`to,amount @bob,${AMOUNT} @bob,${listed}`, keys, isFriendly).join('\n'));
     return outcomeOf(spell(line, keys, isFriendly));
   };
   const faults: string[] = [];
@@ -135,6 +142,12 @@ export async function checkUnitsAndNames(layout: HomeLayout): Promise<void> {
       friendly,
     );
     if (isUnread || plain !== friendly) faults.push(`${line}\n${plain}\n${friendly}`);
+    for (const [typed, advice] of GUESSES) {
+      const outcomes = line.includes(files.csv) ? [await run(line, true, typed)] : [];
+      for (const { 0: amount, index } of line.matchAll(/[\d.]+pokt/g))
+        outcomes.push(await run(line.slice(0, index) + typed + line.slice(index + amount.length), true));
+      faults.push(...outcomes.filter((one) => !one.includes(advice)).map((one) => `${line} with ${typed}\n${one}`));
+    }
   }
   assert.deepEqual(faults, []);
 }

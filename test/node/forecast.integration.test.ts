@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
+import { parseTokens } from '../../actors/pocket/api/text/amounts.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { stakedEntry } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { A, ALICE, B, BOB, holderGenesis, POKT, REFERENDUM } from '../../actors/pocket/utility/testing/holders.ts';
@@ -63,20 +64,20 @@ function save(name: string, text: string): string {
 
 test('commands show the price of growth, and a list that raises it costs no more than was shown', async () => {
   const sendMany = (to: string[], amount: bigint, exit = 0) => {
-    const file = save('list.csv', ['to,amount', ...to.map((address) => `${address},${amount}`)].join('\n'));
+    const file = save('list.csv', ['to,uPOKT', ...to.map((address) => `${address},${amount}`)].join('\n'));
     return run(`account send-many alice ${file} --yes --journal ${layout.home}/payments`, exit);
   };
   const balance = await client.balance(ALICE.hex);
   assert.match(await sendMany(addresses(2, 'a'), balance / 2n - 10_000n, 1), /INSUFFICIENT_FUNDS/);
   const output = await sendMany(addresses(192, 'a'), 1n);
-  const [fees, limit, cost] = [/^fees +(\d+)/m, /^maximum fees +(\d+)/m, /transactions cost (\d+)/].map((figure) =>
-    BigInt(figure.exec(output)![1]!),
+  const [fees, limit, cost] = [/^fees +(.+)/m, /^maximum fees +(.+)/m, /transactions cost (.+)/].map((figure) =>
+    parseTokens(figure.exec(output)![1]!),
   );
   assert.deepEqual([limit, cost], [fees, balance - 192n - (await client.balance(ALICE.hex))]);
   assert.ok(192n * 10_000n < cost! && cost! <= fees!);
-  assert.match(await sendMany(addresses(2, 'e'), 1n), /^fees +20000 /m);
+  assert.match(await sendMany(addresses(2, 'e'), 1n), /^fees +0\.02 POKT$/m);
   assert.match(
-    await run(`account send alice ${'b'.repeat(40)} 1 --wait`),
+    await run(`account send alice ${'b'.repeat(40)} 1upokt --wait`),
     /the cost is ([\d.]+) .*state growth.*\ncost +\1 /s,
   );
 });
@@ -86,7 +87,11 @@ test('a referendum is tried before the vote, with its messages in order', async 
   for (const flag of ['--wait', '--dry-run', '--generate-only'])
     assert.match(await run(`${feature} ${flag}`, 1), /REFERENDUM_NOT_EXECUTABLE.*The next one is 1010.*--force/);
   const files: string[] = [];
-  for (const change of [`dao-send alice ${'c'.repeat(40)} 1`, `set-owners alice ${BOB.hex}`, 'dao-burn alice 1']) {
+  for (const change of [
+    `dao-send alice ${'c'.repeat(40)} 1upokt`,
+    `set-owners alice ${BOB.hex}`,
+    'dao-burn alice 1upokt',
+  ]) {
     const { stdout } = await runCommand('governance', ...change.split(' '), '--generate-only', '--home', layout.home);
     files.push(save(`change-${files.length}.json`, stdout));
   }
@@ -99,7 +104,7 @@ test('a referendum is tried before the vote, with its messages in order', async 
     await run('referendum vote validator 2 yes', 1),
     /`potoroo referendum vote validator 2 yes --validator poto1/,
   );
-  await run(`stake delegate validator ${B.hex} ${POKT} --wait`);
+  await run(`stake delegate validator ${B.hex} ${POKT}upokt --wait`);
   assert.match(await run('referendum vote validator 2 yes --validator --wait'), /vote again without --validator/);
 });
 
@@ -125,14 +130,14 @@ test('an output key votes for its validator, and a deadline has its earliest tim
 
 test('a delegator is told what would keep it from leaving, and pays for no amount that fails', async () => {
   const position = `bob ${A.hex}`;
-  assert.match(await run(`stake delegate ${position} ${10n * POKT} --wait`), /would have 100% of the votes/);
+  assert.match(await run(`stake delegate ${position} ${10n * POKT}upokt --wait`), /would have 100% of the votes/);
   const part = messages.undelegateStake({ signer: BOB.hex, validator: A.hex, amount: POKT });
   await client.send(signerFromKey(BOB.seed), messages.batch({ signer: BOB.hex, messages: Array(5).fill(part) }));
-  assert.match(await run(`stake undelegate ${position} ${POKT} --wait`), /leaves 1 of 7 unbonding entries/);
+  assert.match(await run(`stake undelegate ${position} ${POKT}upokt --wait`), /leaves 1 of 7 unbonding entries/);
   const balance = await client.balance(BOB.hex);
-  assert.match(await run(`stake undelegate ${position} ${5n * POKT} --wait`, 1), /nothing was sent.*EXCEEDED/);
-  assert.match(await run(`stake undelegate ${position} ${4n * POKT + 1n} --wait`), /all of it is taken/);
-  assert.match(await run(`stake delegate ${position} ${balance - 20_000n} --wait`), /this leaves 0 POKT/);
+  assert.match(await run(`stake undelegate ${position} ${5n * POKT}upokt --wait`, 1), /nothing was sent.*EXCEEDED/);
+  assert.match(await run(`stake undelegate ${position} ${4n * POKT + 1n}upokt --wait`), /all of it is taken/);
+  assert.match(await run(`stake delegate ${position} ${balance - 20_000n}upokt --wait`), /this leaves 0 POKT/);
   await run('account send alice bob 1pokt --wait');
   const list = `${save('all.csv', 'to,amount\nalice,0.98pokt')} --journal ${layout.home}/payments`;
   for (const payment of ['send bob alice all', `send-many bob ${list}`])
@@ -192,12 +197,12 @@ test('receipts, tables and errors say what stays behind, and when it is released
 test('a mistaken amount gets its cause in POKT, and its fix', async () => {
   assert.match(await run('account send alice bob 7 POKT', 2), /too many arguments.* 7pokt/);
   assert.match(
-    await run('stake delegate alice validator 1000 --wait', 1),
-    /minimum delegation is 1 POKT.* only 0\.001 POKT.*bare number.*--allow-failure/,
+    await run('stake delegate alice validator 1000upokt --wait', 1),
+    /minimum delegation is 1 POKT.* only 0\.001 POKT.*--allow-failure/,
   );
   assert.match(await run('stake undelegate alice validator 900pokt --wait', 1), /worth only [\d.]+ POKT.*`all`/);
   const { value: held } = await client.delegations({ delegator: ALICE.hex, validator: B.hex }).next();
-  const nearlyAll = `stake undelegate alice ${B.hex} ${held!.value - 53n} --dry-run`;
+  const nearlyAll = `stake undelegate alice ${B.hex} ${held!.value - 53n}upokt --dry-run`;
   assert.match(await run(nearlyAll, 1), /would remain, below the minimum of 1 POKT\n.*add --yes/);
   assert.match(await run(`${nearlyAll} --yes --field amount`), /^all$/m);
 });
@@ -219,17 +224,17 @@ test('an amount that a pending delegation covers is not taken for all of it', as
   const { value: position } = await client.delegations({ delegator: ALICE.hex, validator: B.hex }).next();
   const amount = position!.value + 1n;
   await run(`stake delegate alice ${B.hex} 10pokt`);
-  const output = await run(`stake undelegate alice ${B.hex} ${amount} --wait --field amount`);
+  const output = await run(`stake undelegate alice ${B.hex} ${amount}upokt --wait --field amount`);
   assert.match(output, new RegExp(`^${amount}$`, 'm'));
 });
 
 test('a list is not refused for a cost that it may never have', async () => {
   const tryList = (...rows: string[]) =>
     run(
-      `account send-many alice ${save('list.csv', ['to,amount,memo', ...rows].join('\n'))} --dry-run --journal ${layout.home}/payments`,
+      `account send-many alice ${save('list.csv', ['to,uPOKT,memo', ...rows].join('\n'))} --dry-run --journal ${layout.home}/payments`,
     );
   const to = '7'.repeat(40);
-  const fees = BigInt(/^fees +(\d+)/m.exec(await tryList(`${to},1,a`, `${to},1,b`))![1]!);
+  const fees = parseTokens(/^fees +(.+)/m.exec(await tryList(`${to},1,a`, `${to},1,b`))![1]!);
   const rest = (await client.balance(ALICE.hex)) - fees;
   assert.match(await tryList(`${to},${rest},a`, `${to},1,b`), /^warning: .* could stop early/m);
 });

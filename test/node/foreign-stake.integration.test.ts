@@ -53,14 +53,14 @@ test('the log, status and the staking commands tell an operator that an outsider
   assert.match(stdout, new RegExp(`problem +servicer: KEY_FOREIGN_OUTPUT: ${SERVICER.hex}\n.*unstake`));
 
   const flags = ['--home', layout.home, '--wait'];
-  const late = await potoroo('validator', 'stake', operator.path, `${STAKE}`, '127.0.0.1:1', ...flags);
+  const late = await potoroo('validator', 'stake', operator.path, `${STAKE}upokt`, '127.0.0.1:1', ...flags);
   assert.match(
     late.stderr,
     new RegExp(`ACTOR_EXISTS: .* output address ${toBech32(OUTSIDER.hex, 'poto')}.*validator unstake`),
   );
   assert.deepEqual([late.code, late.stdout], [1, ''], 'nothing is sent');
 
-  const terms = [`${STAKE + 1n}`, '0001', 'http://127.0.0.1:1', ...flags];
+  const terms = [`${STAKE + 1n}upokt`, '0001', 'http://127.0.0.1:1', ...flags];
   const stakeBy = (key: string) => ['servicer', 'stake', key, ...terms, '--operator', contested.publicKey];
   const overtake = () => potorooOrThrow(...stakeBy(outsider.path));
   const overtaken = await interceptBroadcast(rpc_url, stakeBy(operator.path), overtake);

@@ -26,7 +26,7 @@ BOB=$(new_key bob address)
 CAROL=$(new_key carol address)
 DAVE=$(new_key dave address)
 GROUP=$(potoroo genesis genesis.json --chain-id groups-1 --validator "$VALIDATOR@localhost:42069" \
-  --account "$ALICE=1000000000" --account "$BOB=1000000000" --account "$CAROL=1000000000" --account "$DAVE=1000000000" \
+  --account "$ALICE=1000pokt" --account "$BOB=1000pokt" --account "$CAROL=1000pokt" --account "$DAVE=1000pokt" \
   --owner "2/$ALICE,$BOB,$CAROL" --owner-delay 10 --field owner)
 potoroo init --genesis genesis.json --unencrypted`;
 let network: TestNetwork;
@@ -62,7 +62,8 @@ test('a 2-of-3 group owns a network, works as in docs/hold/groups.md, and one me
   const refuses = (key: typeof alice, message: Message, reason: RegExp) =>
     assert.rejects(client.send(key, message), { code: 'TX_REFUSED', message: reason });
 
-  const proposed = await paste(`potoroo governance change-parameter alice message_send_fee 20000 --group "$GROUP" --wait
+  const proposed =
+    await paste(`potoroo governance change-parameter alice message_send_fee 20000upokt --group "$GROUP" --wait
 potoroo group show "$GROUP"`);
   assert.match(proposed, /^result +proposal 1 has 1 of the 2 approvals that it needs$/m);
   assert.match(proposed, /^proposal 1 +utility\.MessageChangeParameter, approvals: 1, below the threshold/m);
@@ -113,8 +114,8 @@ potoroo query param message_send_fee`;
       );
       const funds = await client.balance(to!);
       const output = await paste(`
-potoroo account send alice ${addressToBech32(carol.address)} 1 2>&1 || echo "exit $?"
-potoroo account send ${from} ${to!.toUpperCase()} 5 --generate-only > bech32.json
+potoroo account send alice ${addressToBech32(carol.address)} 1upokt 2>&1 || echo "exit $?"
+potoroo account send ${from} ${to!.toUpperCase()} 5upokt --generate-only > bech32.json
 potoroo tx sign bech32.json ${from} --bech32 --yes 2>&1 > bech32-signed.json
 potoroo tx broadcast bech32.json --dry-run
 potoroo tx broadcast bech32-signed.json --wait
@@ -136,7 +137,7 @@ potoroo governance change-parameter ${from} message_send_fee_owner ${to} --group
 function writePayments(name: string, count: number) {
   const path = join(directory, `${name}.csv`);
   const payees = Array.from({ length: count }, (_, row) => hash('sha1', `${name} ${row}`));
-  writeFileSync(path, ['address,amount', ...payees.map((payee) => `${payee},7`)].join('\n'));
+  writeFileSync(path, ['address,uPOKT', ...payees.map((payee) => `${payee},7`)].join('\n'));
   const balances = async () => {
     const found = new Set<bigint>();
     for (const payee of payees) found.add(await client.balance(payee));
@@ -183,13 +184,13 @@ ${generate} rest`);
     const output = await paste(`
 FUND=$(potoroo group create alice 1 "$ALICE" --wait --field group)
 NODE=$(potoroo validator status --field address)
-potoroo account send alice "$FUND" 600000000
-potoroo account send alice "$NODE" 1000000
-potoroo account send carol "$FUND" 600000000 --wait
+potoroo account send alice "$FUND" 600pokt
+potoroo account send alice "$NODE" 1pokt
+potoroo account send carol "$FUND" 600pokt --wait
 potoroo validator profile validator --name 'A   "B"' --commission 7.5%
 potoroo referendum submit alice 'A poll' --group "$FUND"
 potoroo account send-many alice fund.csv --group "$FUND" --yes
-potoroo stake delegate "$ALICE" "$NODE" 5000000 --group "$FUND" --generate-only > delegate.json
+potoroo stake delegate "$ALICE" "$NODE" 5pokt --group "$FUND" --generate-only > delegate.json
 potoroo referendum vote "$ALICE" 1 no --group "$FUND" --generate-only > vote.json
 potoroo tx batch delegate.json vote.json --generate-only > batch.json
 potoroo tx sign batch.json --yes 2>&1 > batch-signed.json
@@ -201,7 +202,7 @@ potoroo validator list`);
     assert.ok((await client.referendum(1))!.tally.no >= 5_000_000n);
     await assert.rejects(paste('potoroo referendum vote validator 1 yes'), /DELEGATION_UNKNOWN: .*--validator/);
     await assert.rejects(paste('potoroo validator profile validator --commission 9%'), /COMMISSION_RISE: .* 8\.5%/);
-    await assert.rejects(paste('potoroo stake delegate alice "$BOB" 5000000'), /ACTOR_UNKNOWN/);
+    await assert.rejects(paste('potoroo stake delegate alice "$BOB" 5pokt'), /ACTOR_UNKNOWN/);
   });
 
   test('a slow reader gets all of an output that is larger than its pipe', async () => {

@@ -28,7 +28,7 @@ SECOND=$(potoroo keys create --name validator --keys-dir second/keys --password-
 ALICE=$(new_key alice home address)
 OWNER=$(new_key owner home address)
 potoroo genesis genesis.json --chain-id listed-1 --validator "$(new_key validator home public_key)@127.0.0.1:1" \\
-  --stake ${10n * STAKE} --owner "$OWNER" --account "$OWNER=${STAKE}" --account "$ALICE=${10n * STAKE}" \\
+  --stake ${10n * STAKE}upokt --owner "$OWNER" --account "$OWNER=${STAKE}upokt" --account "$ALICE=${10n * STAKE}upokt" \\
   --validator-allow-list "$SECOND,$(new_key validator signer address),$(new_key spare home address)"
 potoroo init --genesis genesis.json --unencrypted
 potoroo init --genesis genesis.json --home second --password-file secret`);
@@ -40,7 +40,7 @@ after(() => network?.stop());
 
 test('a key on another machine is staked with the proof that it makes offline, and not without', async () => {
   const { publicKey, address } = await keyAt('signer/keys/validator.json');
-  const stake = `potoroo validator stake alice ${STAKE} 127.0.0.1:1 --wait`;
+  const stake = `potoroo validator stake alice ${STAKE}upokt 127.0.0.1:1 --wait`;
   const prove = 'potoroo validator prove-key --key signer/keys/validator.json';
   await assert.rejects(paste(`${stake} --operator ${toHex(publicKey)}`), /the stake has no key proof/);
   await assert.rejects(paste(`${stake} $(${prove} "$OWNER")`), /is for another key, network, output/);
@@ -52,7 +52,7 @@ test('a key on another machine is staked with the proof that it makes offline, a
 
 test("a stake for offline signing has the proof of the home's encrypted key", async () => {
   const output = await paste(`
-potoroo validator stake "$ALICE" ${STAKE} 127.0.0.1:1 --home second --node ${client.url} --generate-only > unsigned.json
+potoroo validator stake "$ALICE" ${STAKE}upokt 127.0.0.1:1 --home second --node ${client.url} --generate-only > unsigned.json
 potoroo tx sign unsigned.json --yes > signed.json
 potoroo tx broadcast signed.json --wait
 cat unsigned.json`);
@@ -68,7 +68,7 @@ test('a group stakes a key of the key directory, and takes over all owners once 
   await client.send(alice, messages.send({ from: alice.address, to: group, amount: STAKE }));
   const { publicKey, address } = await keyAt('home/keys/spare.json');
   await paste(
-    `potoroo validator stake alice ${STAKE} 127.0.0.1:1 --operator ${toHex(publicKey)} --group ${group} --wait`,
+    `potoroo validator stake alice ${STAKE}upokt 127.0.0.1:1 --operator ${toHex(publicKey)} --group ${group} --wait`,
   );
   assert.equal((await client.actor('validator', address))?.outputAddr, group);
   await paste(`${handOver} --wait`);

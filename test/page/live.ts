@@ -55,7 +55,7 @@ export async function testLiveUpdates(suite: TestContext, { network, url, open }
     const [from, to] = network.accounts as [string, string];
     const page = await open(t, `#/account/${to}`);
     await page.getByRole('heading', { name: 'Transactions' }).waitFor();
-    await network.json('account', 'send', from, to, '1234567', '--wait');
+    await network.json('account', 'send', from, to, '1234567upokt', '--wait');
     await page
       .locator('td .received', { hasText: /1.234567/ })
       .first()

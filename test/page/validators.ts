@@ -13,7 +13,7 @@ import { commit } from './examples.ts';
 import { PHONE, type Site, waitForHeight } from './site.ts';
 
 export async function testValidators(suite: TestContext, { network, url, open }: Site) {
-  await network.json('account', 'send', ...network.accounts.slice(0, 2), '123456789012', '--wait');
+  await network.json('account', 'send', ...network.accounts.slice(0, 2), '123456789012upokt', '--wait');
   await network.reaches(await network.advanceTo(12));
   const page = await open(suite, '', { viewport: PHONE, locale: 'en-US' });
   const show = (view: string) => page.goto(`${url}#/${view}`);

@@ -68,7 +68,7 @@ async function takeOverview(page: Page, client: Client, [first, second]: readonl
   await delegate(client, first!, 2_500n * GEM);
   await pay(client, 1_250n * GEM);
   const rows = region(page, 'Latest transactions').locator('tbody tr');
-  await rows.first().getByText('1,250 GEM').waitFor();
+  await rows.first().getByText('1,250.0 GEM').waitFor();
   await page.getByText('Median after commission').waitFor();
   await saveDownTo(rows.nth(3), 'overview');
 }

@@ -14,7 +14,7 @@ const VALIDATORS = 7;
 const RELEASED = [0, 1];
 const LEAVING = 6;
 const JOINING = 7;
-const STAKE = '15000000000';
+const STAKE = '15000pokt';
 /** Eight nodes and their databases start at once, which can starve a thread for longer than the default allows. */
 const SUPERVISION = { stall_timeout_ms: 60_000 };
 const LIMIT_MS = 180_000;
@@ -79,7 +79,7 @@ async function createHomes(directory: string, releasedBin: string): Promise<Memb
   );
   const genesis = join(directory, 'genesis.json');
   const entries = members.flatMap(({ key, ports }, index) => [
-    `--account=${key.address}=${STAKE}0`,
+    `--account=${key.address}=150000pokt`,
     ...(index < VALIDATORS ? [`--validator=${key.public_key}@127.0.0.1:${ports.p2p}`] : []),
   ]);
   await command(releasedBin, 'genesis', genesis, '--chain-id', 'mixed', ...entries);

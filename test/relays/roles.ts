@@ -9,9 +9,9 @@ import type { Fixture } from '../support/relays/fixture.ts';
 import { ManagedProcess } from './managed-process.ts';
 import type { RelayChain } from './relay-chain.ts';
 
-const STAKE_UPOKT = '15000000000';
+const STAKE = '15000pokt';
 /** The stake, and fees of claims, reports and proofs. */
-const FUNDS_UPOKT = '15100000000';
+const FUNDS = '15100pokt';
 
 /**
  * Writes the role's section to a home that has its keys. The process is not started yet.
@@ -47,6 +47,6 @@ export function payerOf({ network }: RelayChain): string {
 
 /** Funds and stakes a key with the commands of the manual. @param terms the services, the URL and any options */
 export async function stake(chain: RelayChain, role: 'servicer' | 'fisherman', key: KeyInfo, ...terms: string[]) {
-  await chain.submit('account', 'send', payerOf(chain), key.address, FUNDS_UPOKT);
-  await chain.submit(role, 'stake', key.path, STAKE_UPOKT, ...terms);
+  await chain.submit('account', 'send', payerOf(chain), key.address, FUNDS);
+  await chain.submit(role, 'stake', key.path, STAKE, ...terms);
 }

@@ -9,7 +9,7 @@ export function run(bin: string, ...parameters: string[]): Promise<string> {
 
 /** Resolves once every running node is past the transfer's block, because a node that lags refuses to spend it. */
 export async function pay(network: TestNetwork, to: string, amount: number) {
-  const result = await network.json('account', 'send', network.accounts[0]!, to, String(amount), '--wait');
+  const result = await network.json('account', 'send', network.accounts[0]!, to, `${amount}upokt`, '--wait');
   await network.reaches(await network.advanceTo(result.height + 1), network.running);
   return result;
 }

@@ -11,7 +11,7 @@ const [RATE, TEN_PERCENT] = ['treasury_reward_ppm', '100000'];
 export async function readRewardsWithRelease(network: TestNetwork, owner: string, checkout: string): Promise<void> {
   const client = new (await importClient(checkout)).Client(network.node(1).rpc_url);
   assert.equal((await client.params()).get(RATE), '0');
-  const change = await govern(network, owner, 'change-parameter', RATE, TEN_PERCENT);
+  const change = await govern(network, owner, 'change-parameter', RATE, `${TEN_PERCENT}ppm`);
   // The next block fills the reward pool, and the one after it pays from there.
   const height = BigInt(await network.advanceTo(change.height + 2, { via: 1 }));
   assert.equal((await client.params()).get(RATE), TEN_PERCENT);

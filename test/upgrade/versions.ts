@@ -61,7 +61,7 @@ export async function switchTo(
 export async function crossVersions(network: TestNetwork, owner: string, from: number): Promise<void> {
   if (from === 1) await network.reaches(UPGRADE_HEIGHT);
   for (const [name, value] of Object.entries(CHANGES))
-    await govern(network, owner, 'change-parameter', name, String(value));
+    await govern(network, owner, 'change-parameter', name, name.endsWith('_fee') ? `${value}upokt` : String(value));
   const feature = await govern(network, owner, 'feature', 'burn_fees', 'on', 'next');
   await pay(network, network.node(1).address, HOLDER_FUNDS);
   if (!hasRule(from, 'delegation')) await assertHolderMessagesRefused(network);

@@ -15,7 +15,7 @@ export async function stakeInGerman({ holder, extension, network, client }: Stor
   await holder.sees('1.003,5 ACME');
 
   await holder.press('Pay');
-  await holder.review({ Recipient: addressToBech32(payee, 'acme'), Amount: '1,125', Memo: 'Café für Zoë' });
+  await holder.review({ Recipient: addressToBech32(payee, 'acme'), Amount: '1,1250', Memo: 'Café für Zoë' });
   const announced = (await holder.dialog.locator('pre').textContent())!;
   await holder.inspect('review-german');
   await holder.send();
@@ -31,7 +31,9 @@ export async function stakeInGerman({ holder, extension, network, client }: Stor
   await holder.press('Delegate');
   await holder.choose('Node 2');
   await holder.review({ Amount: '1.000' });
-  await holder.sees('1.000 ACME');
+  await holder.sees('Write 1000acme or 1acme');
+  await holder.review({ Amount: '1000' });
+  await holder.sees('1.000,0 ACME');
   await holder.send();
 
   const link = await interceptNode(holder.page);

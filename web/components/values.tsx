@@ -121,8 +121,7 @@ export function formatLedgerError(error: string): string {
 
 /**
  * uPOKT is shown as whole tokens. A voucher is shown in its smallest unit, because only its own chain knows its decimals.
- * @param value as returned by the API. It is copied with its unit, because a bare number is millionths in a command and
- * whole tokens in the wallet
+ * @param value as returned by the API. It is copied with its unit, which a command needs
  */
 export function Amount({ value, denom = 'upokt' }: { value: string; denom?: string | undefined }) {
   const isNative = denom === 'upokt';

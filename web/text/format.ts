@@ -1,3 +1,4 @@
+import { hasOneMeaning } from '../../actors/pocket/api/text/amounts.ts';
 import { replaceInvisible } from '../../runtime/logging/printable.ts';
 
 /** Formats numbers and times for display. Digits follow the user's locale, and units are in the page's language. */
@@ -64,11 +65,16 @@ export function amountFormatOf(locale?: string): Intl.NumberFormat {
   return new Intl.NumberFormat(locale, { maximumFractionDigits: 6 });
 }
 
+/** Adds a zero to a number such as `1.000`, which could not be pasted into a command or a field. */
 export function formatPoktWith(format: Intl.NumberFormat, upokt: string | number | bigint): string {
   const amount = BigInt(upokt);
   const [size, sign] = amount < 0n ? [-amount, '-'] : [amount, ''];
   const parts = `${sign}${size / 1_000_000n}.${(size % 1_000_000n).toString().padStart(6, '0')}`;
-  return format.format(parts as `${number}`);
+  const text = format.format(parts as `${number}`);
+  if (hasOneMeaning(text.replace(/^\P{Nd}+/u, ''))) return text;
+  // The digits of 0.1 are the locale's zero, its decimal mark and a one.
+  const [zero, mark] = format.formatToParts(0.1).map(({ value }) => value);
+  return size % 1_000_000n === 0n ? `${text}${mark}${zero}` : `${text}${zero}`;
 }
 
 const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];

@@ -13,17 +13,13 @@ test('a typed amount is in whole tokens, with a point or a comma', () => {
   );
 });
 
-test('the locale decides whether three digits are thousands or decimals', () => {
-  assert.deepEqual([read('1,000'), read('1.125'), read('12.345')], [1_000_000_000n, 1_125_000n, 12_345_000n]);
-  assert.deepEqual([read('1.000 POKT', 'de'), read('1,125', 'de')], [1_000_000_000n, 1_125_000n]);
-  for (const [typed, locale] of [
-    ['1.000', 'en'],
-    ['1,000', 'de'],
-    ['1.125', 'fr'],
-    ['1.125 POKT', 'de'],
-    ['1,500 POKT', 'de'],
-  ] as const)
-    assert.throws(() => read(typed, locale), /ambiguous/, `${typed} in ${locale}`);
+test('three digits after one mark are refused in every locale, except for round English thousands', () => {
+  assert.equal(read('1,000'), 1_000_000_000n);
+  assert.throws(() => read('1,000', 'de'), /ambiguous/);
+  for (const locale of ['en', 'de', 'fr']) {
+    for (const typed of ['1.000', '1.000 POKT', '1.125', '1,125', '1,500 POKT'])
+      assert.throws(() => read(typed, locale), /ambiguous/, `${typed} in ${locale}`);
+  }
 });
 
 test('a copied amount keeps its unit', () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { formatTokens, parseTokens, setTokenName, tokenName, toPokt } from '../../actors/pocket/api/text/amounts.ts';
+import { formatTokens, parseTokens, setTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { readRecipient } from '../../actors/pocket/api/text/recipient.ts';
 import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { MAX_AMOUNT } from '../../actors/pocket/chain/encoding/amounts.ts';
 import { parseAmountOf } from '../../cli/client/amount.ts';
-import { formatTotal, parseCellAmount } from '../../cli/lists/amount.ts';
+import { parseCellAmount } from '../../cli/lists/amount.ts';
 import { resolveSearch } from '../data/route.ts';
 import { amountFormatOf, formatPoktWith, shortenBech32 } from '../text/format.ts';
 import { parseAmountField } from './amount.ts';
@@ -43,11 +43,6 @@ function assertReads(read: (text: string) => bigint, text: string, amount: bigin
   }
 }
 
-function printedByCommands(amount: bigint): string[] {
-  const bothUnits = formatTotal(amount, false).split(/ \(|\)/, 2);
-  return [formatTokens(amount), `${toPokt(amount)} ${tokenName()}`, ...bothUnits];
-}
-
 for (const token of ['POKT', 'USDX']) {
   test(`every amount of ${token} that is printed is read again, in every locale`, (t) => {
     setTokenName(token);
@@ -60,21 +55,18 @@ for (const token of ['POKT', 'USDX']) {
         const number = formatPoktWith(format, amount);
         const [shown, copied] = [`${number} ${token}`, `${amount}u${token.toLowerCase()}`];
         assert.equal(field(number), amount, `"${number}" in ${locale}`);
-        if (locale === 'en-US') assert.equal(field(shown), amount, shown);
-        for (const text of [shown, copied, ...printedByCommands(amount)])
-          assertReads(field, text, amount, `a field in ${locale}`);
+        for (const text of [shown, copied]) {
+          assert.equal(field(text), amount, `"${text}" in a field in ${locale}`);
+          assert.equal(parseTokens(text), amount, `"${text}" in an option`);
+        }
+        assertReads(field, formatTokens(amount), amount, `a field in ${locale}`);
         assertReads(cell, shown, amount, 'a list');
-        // Scripts rely on a point being a decimal point. The command warns of it.
-        const hasThousandsPoint = /^\d{1,3}\.\d{3}$/.test(number) && amount % 1_000_000n === 0n;
-        if (!hasThousandsPoint) assertReads(parseTokens, shown, amount, 'an option');
         assertReads((text) => parseAmountOf(text, VOUCHER), format.format(amount), amount, "a voucher's option");
       }
     }
     for (const amount of AMOUNTS) {
-      for (const text of printedByCommands(amount)) {
-        assertReads(parseTokens, text, amount, 'an option');
-        assertReads(cell, text, amount, 'a list');
-      }
+      assert.equal(parseTokens(formatTokens(amount)), amount);
+      assertReads(cell, formatTokens(amount), amount, 'a list');
     }
   });
 }

@@ -2,11 +2,10 @@
 import { existsSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { decimalsOfUnit, setTokenName, tokenName } from '../../../actors/pocket/api/text/amounts.ts';
+import { setTokenName, tokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
-import { note } from '../../terminal/terminal.ts';
 import { localNetwork, resolveNode, type TargetFlags } from '../resolve-node.ts';
 import { unlessUnavailable } from '../text/optional.ts';
 import { connect } from './connect.ts';
@@ -15,8 +14,6 @@ import { connect } from './connect.ts';
 const BRIEFLY = { timeoutMs: 3_000, retries: 0 };
 /** It may be a valid amount, but only the node can tell. */
 const OTHER_UNIT = /^\p{Nd}(?:[\p{Nd}.,'’٫٬\s]*\p{Nd})?\s?(?![uµ]?pokt$)[a-zµ]{3,9}$/iu;
-/** As the page prints thousands in some locales. Scripts rely on a point being a decimal point. */
-const THOUSANDS_POINT = /^(?<whole>[1-9]\d{0,2})\.(?<rest>\d{3}(?=\s)|\d\d0)\s?(?<unit>[a-z]{3,8})$/i;
 
 /** An option of a sending command whose value may name the token. `prepareAmounts` parses it once the name is known. */
 export class TokenDependentOption extends Option {
@@ -37,18 +34,11 @@ export async function prepareAmounts(command: Command): Promise<void> {
     const name = findToken(flags, isNeeded);
     setTokenName(isNeeded ? await name : ((await unlessUnavailable(name)) ?? undefined));
   }
-  for (const value of [...command.args, ...Object.values(flags)]) warnOfThousandsPoint(String(value));
   for (const option of command.options) {
     const text: unknown = command.getOptionValue(option.attributeName());
     if (option instanceof TokenDependentOption && typeof text === 'string')
       command.setOptionValue(option.attributeName(), option.parse(text));
   }
-}
-
-function warnOfThousandsPoint(text: string): void {
-  const { whole, rest, unit = '' } = THOUSANDS_POINT.exec(text)?.groups ?? {};
-  if (decimalsOfUnit(unit))
-    note(`warning: the point in ${text} is read as a decimal point. For thousands, write ${whole}${rest}${unit}`);
 }
 
 /** The name on the selected network. A home's node may still be starting. @throws the node's errors */

@@ -1,10 +1,8 @@
 import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 
 const FIXES: readonly (readonly [RegExp, string])[] = [
   [/^DELEGATION_EXCEEDED:|must remain delegated/, 'To take everything, give `all` as the amount'],
-  [/minimum_delegation is/, 'A bare number is uPOKT. For POKT, add the unit, as in 5pokt'],
 ];
 
 /** Gives the cause, then its fix, and only then the option that overrides the refusal. */
@@ -12,7 +10,7 @@ export function notSentError({ result_code: code, error }: DryRunResult): CodedE
   const cause = error.replace(/\.$/, '');
   const sentences = [
     `nothing was sent (code ${code}: ${cause})`,
-    ...FIXES.filter(([pattern]) => pattern.test(error)).map(([, fix]) => withTokenName(fix)),
+    ...FIXES.filter(([pattern]) => pattern.test(error)).map(([, fix]) => fix),
     '--allow-failure sends it anyway, and pays its fee',
   ];
   return new CodedError('TX_REFUSED', sentences.join('. '), { code });

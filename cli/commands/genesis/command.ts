@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { formatTokens, parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { readRecipient, withNetworkProblem } from '../../../actors/pocket/api/text/recipient.ts';
 import { SAFE_EPOCH_BLOCKS } from '../../../actors/pocket/chain/consensus/epochs.ts';
 import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
@@ -33,7 +33,7 @@ interface Flags {
   addressPrefix?: string;
   validator: string[];
   account: string[];
-  stake: string;
+  stake?: string;
   voteWeight: VoteWeight;
   validatorAllowList?: string;
   epochBlocks?: string;
@@ -58,7 +58,10 @@ export function genesisCommand(): Command {
       'account and its balance, such as ADDRESS=1000pokt; repeatable (required)',
       collect,
     )
-    .option('--stake <amount>', 'stake of each validator, such as 20000pokt', RECOMMENDED_STAKE.toString())
+    .option(
+      '--stake <amount>',
+      `stake of each validator, such as 20000pokt (default: ${formatTokens(RECOMMENDED_STAKE)})`,
+    )
     .addOption(
       new Option(
         '--vote-weight <weight>',
@@ -154,7 +157,7 @@ function write(file: string, flags: Flags): void {
     }),
     validators: validator.map((text) => {
       const { publicKey, serviceUrl } = parseValidator(text);
-      return genesisActor(publicKey, serviceUrl, String(parseTokens(stake)));
+      return genesisActor(publicKey, serviceUrl, String(stake === undefined ? RECOMMENDED_STAKE : parseTokens(stake)));
     }),
   };
   // Parsing validates the entries, and serializing writes out every default.

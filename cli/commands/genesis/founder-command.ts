@@ -1,12 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { homeLayout } from '../../../actors/home-layout.ts';
-import {
-  decimalsOfUnit,
-  formatTokens,
-  parseTokens,
-  tokenName,
-  withTokenName,
-} from '../../../actors/pocket/api/text/amounts.ts';
+import { formatTokens, parseTokens, parseUnit, splitUnit, tokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
@@ -34,7 +28,7 @@ interface Flags extends CommonFlags {
   name: string;
   website?: string;
   commission: number;
-  stake: string;
+  stake?: string;
   output: string;
   announce: string;
   unencrypted: boolean;
@@ -68,12 +62,10 @@ export function founderCommand(): Command {
     .examples(
       'potoroo genesis founder acme.yaml --name Acme --output ADDRESS --announce node.example.org --stake 1000000pokt --commission 10% --password-file ./secret',
     )
-    .action((file: string, _flags: unknown, self: Command) =>
-      writeEntry(file, ownOptions<Flags>(self), self.getOptionValueSourceWithGlobals('stake') === 'cli'),
-    );
+    .action((file: string, _flags: unknown, self: Command) => writeEntry(file, ownOptions<Flags>(self)));
 }
 
-async function writeEntry(file: string, flags: Flags, isStakeGiven: boolean): Promise<void> {
+async function writeEntry(file: string, flags: Flags): Promise<void> {
   if (existsSync(file)) throw usageError(`${file} already exists. Edit it, or move it aside first`);
   const layout = homeLayout(flags.home ?? defaultHome());
   const target = { ...flags, home: layout.home };
@@ -87,7 +79,7 @@ async function writeEntry(file: string, flags: Flags, isStakeGiven: boolean): Pr
     parseKeyAddress(text, prefix, placeOf('--output')),
   );
   const announce = parseOption('--announce', flags.announce, parseEndpoint);
-  const stake = parseStake(flags.stake);
+  const stake = flags.stake === undefined ? RECOMMENDED_STAKE : parseStake(flags.stake);
   const profile = {
     name: parseOption('--name', flags.name, (text) => parseName(text, placeOf('--name'))),
     website: parseOption('--website', flags.website ?? '', profileText('website')),
@@ -102,13 +94,6 @@ async function writeEntry(file: string, flags: Flags, isStakeGiven: boolean): Pr
   const made = { file, validator: address, key_file: path, output, announce };
   if (flags.json) printJson({ ...made, stake: String(stake), public_key: publicKey });
   else print(formatFields({ ...made, stake: formatTokens(stake) }, 9));
-  // Released scripts may give uPOKT without a unit, and the network's minimum stake is not known yet.
-  if (isStakeGiven && /^\d+$/.test(flags.stake)) {
-    const fix = withTokenName(`--stake ${stake}pokt`);
-    placeOf('--stake').warn(
-      `${stake} has no unit, so it means ${formatTokens(stake)}. For whole tokens, delete ${file} and repeat this with ${fix}`,
-    );
-  }
   note(`Send ${file} to the other founders. It holds no secret.`);
 }
 
@@ -118,8 +103,8 @@ function placeOf(option: string): Pick<Field, 'warn'> {
 
 /** @throws AMOUNT_INVALID */
 function parseStake(text: string): bigint {
-  const unit = /\d\s?([a-z]{3,9})$/i.exec(text)?.[1];
-  if (unit === undefined || decimalsOfUnit(unit) !== null) return parseTokens(text);
+  const { unit } = splitUnit(text);
+  if (unit === '' || parseUnit(unit) !== undefined) return parseTokens(text);
   const problem = `--stake is in ${unit}, but the token is ${tokenName()}. If yours has another name, pass it as --token`;
   throw new CodedError('AMOUNT_INVALID', problem);
 }

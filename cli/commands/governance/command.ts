@@ -59,7 +59,7 @@ function changeParameterCommand(): Command {
     .argument('<name>', 'name of the parameter')
     .argument(
       '<value>',
-      'such as 0.01pokt, 21d, 5% or 2GiB; a bare number; addresses or key names separated by commas; or `referendum` as an owner',
+      'such as 0.01pokt, 21d, 5% or 2GiB; a count; addresses or key names separated by commas; or `referendum` as an owner',
     )
     .notes('A period is converted to blocks at the fastest pace of the chain. See docs/reference/parameters.md.')
     .action((wanted: string, name: string, text: string, flags: GovernanceFlags) =>

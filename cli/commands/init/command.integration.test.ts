@@ -50,7 +50,7 @@ describe('potoroo init', () => {
     assert.equal(statSync(join(home, 'keys', 'validator.json')).mode & 0o777, 0o600);
 
     // It listens on loopback, and its peers are elsewhere: nobody would reach it.
-    const stake = ['validator', 'stake', 'validator', '15000000000', '--home', home];
+    const stake = ['validator', 'stake', 'validator', '15000pokt', '--home', home];
     assert.match((await potoroo(...stake)).stderr, /^error SERVICE_URL_UNKNOWN: .*announce/);
 
     const before = readFileSync(join(home, 'config.json'), 'utf8');
@@ -140,7 +140,7 @@ describe('the address of a node', () => {
 
 describe('potoroo genesis', () => {
   const key = (number: number) => toHex(publicKeyOf(new Uint8Array(32).fill(number)));
-  const account = '0x5E9C4AB5AE2E2D4F3DBB0F1E0A83D0E4C1A3F7AA=1000000000000';
+  const account = '0x5E9C4AB5AE2E2D4F3DBB0F1E0A83D0E4C1A3F7AA=1000000pokt';
   const network = ['--chain-id', 'example-1', '--account', account];
   const run = (...parameters: string[]) => runCommand('genesis', ...parameters);
 

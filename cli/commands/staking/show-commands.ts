@@ -110,5 +110,7 @@ function formatValue(label: string, value: StakedActor[keyof StakedActor], displ
   if (label === 'name') return quoted(String(value));
   if (label.endsWith('commission')) return formatCommission(Number(value));
   if (!Array.isArray(value)) return String(value);
-  return value.map((one) => (typeof one === 'string' ? one : `${one.address}=${one.basis_points}`)).join(',');
+  return value
+    .map((one) => (typeof one === 'string' ? one : `${one.address}=${formatCommission(one.basis_points)}`))
+    .join(',');
 }

@@ -61,7 +61,7 @@ export class Network {
   /** Gives validator 1 ten times the stake of each other one. */
   async concentrateStake(): Promise<void> {
     const [{ path, address }, { stakedAmount, serviceUrl }] = [await this.validatorKey(1), await this.validator(1)];
-    const stake = String(10n * stakedAmount);
+    const stake = `${10n * stakedAmount}${this.tokenPath}`;
     await this.submit('account', 'send', this.layout.ownerKey, address, stake);
     await this.submit('validator', 'edit', path, stake, serviceUrl);
   }

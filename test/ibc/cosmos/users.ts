@@ -41,7 +41,8 @@ export function potorooUser(network: Network, { address, path }: KeyInfo): User 
       const options = ['--denom', denom];
       if (timeoutMs !== undefined) options.push('--timeout', `${timeoutMs / 1_000}s`);
       if (memo !== undefined) options.push('--memo', memo);
-      const { fee } = await network.submit('ibc', 'transfer', path, channel, receiver, String(amount), ...options);
+      const text = denom === NATIVE_DENOM ? `${amount}${network.tokenPath}` : String(amount);
+      const { fee } = await network.submit('ibc', 'transfer', path, channel, receiver, text, ...options);
       fees += BigInt(fee);
     },
   };

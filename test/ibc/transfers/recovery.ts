@@ -118,7 +118,7 @@ function sendBothWays(pair: Pair, link: CompleteLink, amount: number, timeout: s
   return transferFromEach(
     pair,
     link,
-    (from) => `${ownerOf(pair[opposite(from)]).address} ${amount} --timeout ${timeout}`,
+    (from) => `${ownerOf(pair[opposite(from)]).address} ${amount}upokt --timeout ${timeout}`,
   );
 }
 

@@ -332,7 +332,7 @@ async function stake(cluster: Cluster, publicKey: string, serviceUrl: string): P
   writeFileSync(owner, await readKeyFile(cluster, 'potoroo-owner'), { mode: 0o600 });
   const node = cluster.kubelet.url(DEVNET, FULL_NODE, RPC_PORT);
   const options = ['--operator', publicKey, '--node', node, '--wait'];
-  await potorooOrThrow('validator', 'stake', owner, '20000000000', serviceUrl, ...options);
+  await potorooOrThrow('validator', 'stake', owner, '20000pokt', serviceUrl, ...options);
 }
 
 async function readKeyFile({ api }: Cluster, secret: string): Promise<string> {

@@ -263,7 +263,7 @@ async function checkTreasury(cluster: Cluster): Promise<void> {
   const file = join(cluster.directory, 'treasury.json');
   writeFileSync(file, Buffer.from(encoded, 'base64'), { mode: 0o600 });
   const [node, address] = [client(cluster), 'ab'.repeat(20)];
-  await potorooOrThrow('account', 'send', file, address, '1000000', '--node', node.url, '--wait');
+  await potorooOrThrow('account', 'send', file, address, '1pokt', '--node', node.url, '--wait');
   assert.equal(await node.balance(address), 1_000_000n);
 }
 

@@ -90,7 +90,7 @@ export async function checkMining(
   const first = await chain.nextSession();
   await sendTraffic(chain);
   // These relays keep their price, and are paid and counted when the new one applies.
-  await chain.changeParameter(PRICE_PARAMETER, String(SECOND_PRICE_UPOKT));
+  await chain.changeParameter(PRICE_PARAMETER, `${SECOND_PRICE_UPOKT}upokt`);
   // Claims that are committed together enter the average together.
   await chain.commitSubmissions(first + CLAIM_OPEN);
   for (let session = 0; session < minedSessions; session++) {

@@ -15,7 +15,7 @@ export const SERVICE = '0021';
 export const [STREAM_SERVICE, SAMPLED_SERVICE] = ['0022', '0023'];
 /** The usual development accounts of Ethereum nodes. */
 export const MNEMONIC = 'test test test test test test test test test test test junk';
-const APPLICATION_STAKE_UPOKT = '1500000000000';
+const APPLICATION_STAKE = '1500000pokt';
 const SERVICERS = 3;
 /** The longest wait for a client or a gateway on a busy machine. */
 export const WAIT_MS = 120_000;
@@ -74,7 +74,7 @@ export async function createDeployment(
   const payer = payerOf(chain);
   const stakeApplication = async (): Promise<void> => {
     const { address: delegate } = await createKey(homeLayout(gatewayHome).gatewayKeys, { unencrypted: true });
-    await chain.submit('application', 'stake', payer, APPLICATION_STAKE_UPOKT, serviceIds);
+    await chain.submit('application', 'stake', payer, APPLICATION_STAKE, serviceIds);
     await chain.submit('application', 'delegate', payer, delegate);
   };
   const [homes] = await Promise.all([Promise.all(servicerPorts.map(createServicer)), stakeApplication()]);

@@ -17,7 +17,7 @@ import { Client, signerFromKey } from '../../../sdk/client.ts';
 import { potoroo } from '../../support/command.ts';
 import { setConfig } from '../../support/edit-config.ts';
 import { type Fixture, startBackend } from '../../support/relays/fixture.ts';
-import { ALL_PROVED, LAST_SETTLEMENT, type RelayChain, SESSION } from '../relay-chain.ts';
+import { LAST_SETTLEMENT, type RelayChain, SESSION } from '../relay-chain.ts';
 import { createRole, payerOf, stake } from '../roles.ts';
 import { configureService, type Deployment, SAMPLED_SERVICE } from './deployment.ts';
 
@@ -67,9 +67,8 @@ async function createFisherman(fixture: Fixture, deployment: Deployment) {
   }
   const layout = homeLayout(join(fixture.directory, 'fisherman'));
   const key = await createKey(layout.fishermanKeys, { unencrypted: true });
-  for (const [name, value] of Object.entries({ ...ALL_PROVED, fisherman_allow_list: key.address })) {
-    await chain.changeParameter(name, value);
-  }
+  await chain.changeParameter('proof_request_probability_ppm', '100%');
+  await chain.changeParameter('fisherman_allow_list', key.address);
   const [port] = await chooseAdditionalPorts([], 1);
   await stake(chain, 'fisherman', key, SAMPLED_SERVICE, `127.0.0.1:${port}`);
   const managed = createRole(fixture, chain, 'fisherman', {

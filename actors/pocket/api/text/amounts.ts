@@ -1,13 +1,25 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_AMOUNT } from '../../chain/encoding/amounts.ts';
 import { DEFAULT_TOKEN, renameToken, TOKEN_NAME } from '../../chain/encoding/token-name.ts';
-import { byKind, isAmbiguous, readNumeral, toAsciiDigits, toTyped } from './numerals.ts';
+import { byKind, isAmbiguous, type Reading, readNumeral, toAsciiDigits, toTyped } from './numerals.ts';
 
-/** Amounts as people type and read them. Nothing here rounds. */
+/** Amounts as people type and read them. Nothing here rounds or guesses. */
 
 const DECIMALS = 6;
-const TYPED = /^(?<whole>0|[1-9]\d{0,99})(?:\.(?<fraction>\d{1,99}))?(?:\s?(?<unit>[uµ]?[a-z]{3,8}))?$/i;
-const WITH_UNIT = /^(?<numeral>.{0,200}\d)(?<space>\s?)(?<unit>[uµ]?[a-z]{3,8})$/i;
+const WITH_UNIT = /^(?<numeral>.{0,200}\d)\s?(?<unit>[a-zµμ]{3,9})$/i;
+
+/** The millionth and the whole token, whatever the network calls them. */
+export type Unit = 'upokt' | 'pokt';
+
+/** What the place of an amount, such as a column or a field, says about it. */
+export interface AmountNotation {
+  /** Of a number without its own. */
+  readonly unit?: Unit | undefined;
+  /** The decimal mark. Without it, a number must mean the same with either one. */
+  readonly mark?: Reading['mark'] | undefined;
+  /** As in a spreadsheet, where `2,000` may be two. Otherwise that is two thousand, as commands print it. */
+  readonly expectsDecimalComma?: boolean;
+}
 
 /** A command, a page or a relay role's thread serves one network, so the name is set once and not passed to every caller. */
 let token = DEFAULT_TOKEN;
@@ -27,68 +39,88 @@ export function withTokenName(text: string): string {
   return renameToken(text, token);
 }
 
-/** 6 for the token's name and 0 for its millionth, in any letter case. Null for other text. */
-export function decimalsOfUnit(unit: string): number | null {
-  const [typed, name] = [unit.toLowerCase(), token.toLowerCase()];
-  if (typed === name) return DECIMALS;
-  return typed === `u${name}` || typed === `µ${name}` ? 0 : null;
+/** Reads the token's name, or that of its millionth, in any letter case. */
+export function parseUnit(text: string): Unit | undefined {
+  const [typed, name] = [text.toLowerCase(), token.toLowerCase()];
+  if (typed === name) return 'pokt';
+  return /^[uµμ]/.test(typed) && typed.slice(1) === name ? 'upokt' : undefined;
+}
+
+/** The number in ASCII digits, and the word after it. `unit` is empty if there is none. */
+export function splitUnit(text: string): { numeral: string; unit: string } {
+  const plain = toAsciiDigits(text);
+  const { numeral = plain, unit = '' } = WITH_UNIT.exec(plain)?.groups ?? {};
+  return { numeral, unit };
 }
 
 /**
- * Reads `1.5pokt`, `1000upokt`, or a bare whole number of uPOKT. The unit may be in any letter case, and follow a space.
- * With a unit, it also reads what a command or the page prints, such as `15,000.5 POKT` and `15.000,5 POKT`.
- * The unit must be that of `tokenName`, because another one suggests the wrong network.
+ * Reads an amount of the network's token for every command, list, file and field: `1.5pokt`, `1000upokt`, or what any
+ * locale prints, such as `15,000.5 POKT` and `15.000,5 POKT`. Only zero needs no unit. The unit must be that of
+ * `tokenName`, because another one suggests the wrong network.
  * @returns uPOKT
- * @throws AMOUNT_INVALID
+ * @throws AMOUNT_INVALID, with the spelling of each meaning if there are several
  */
-export function parseTokens(text: string): bigint {
+export function parseTokens(text: string, notation: AmountNotation = {}): bigint {
   const value = text.slice(0, 80);
   const invalid = (reason: string): CodedError =>
     new CodedError('AMOUNT_INVALID', `the amount "${value}" ${withTokenName(reason)}`, { value, length: text.length });
-  const {
-    whole,
-    fraction = '',
-    unit,
-  } = (TYPED.exec(text) ?? TYPED.exec(withoutSeparators(text, invalid)))?.groups ?? {};
-  const decimals = unit === undefined ? 0 : decimalsOfUnit(unit);
-  if (decimals === null && token !== DEFAULT_TOKEN)
+  const { numeral, unit: word } = splitUnit(text);
+  const unit = word === '' ? notation.unit : parseUnit(word);
+  if (word !== '' && unit === undefined)
     throw invalid("has the wrong unit: this network's token is POKT. Write it like 1.5pokt or 1500000upokt");
-  if (whole === undefined || decimals === null)
-    throw invalid('is not valid. Write it like 1.5pokt or 1500000upokt, without a sign or leading zeros');
-  if (unit === undefined && fraction !== '')
-    throw invalid(`needs a unit, or it must be a whole number of uPOKT. For POKT, write ${value}pokt`);
-  // Zeros do not count in POKT. In `1.000upokt`, they may be meant as a thousand.
-  const digits = decimals === 0 ? fraction : fraction.replace(/0+$/, '');
-  if (digits.length > decimals) throw invalid('has a fraction of a uPOKT. 1pokt is 1000000upokt');
-  const amount = BigInt(whole + digits.padEnd(decimals, '0'));
+  const readings = readingsOf(numeral, notation);
+  const [reading] = readings;
+  if (reading === undefined) {
+    const mark = notation.mark && ` with a decimal ${notation.mark === '.' ? 'point' : 'comma'}`;
+    throw invalid(`is not valid${mark ?? ''}. Write it like 15pokt or 1500000upokt, without a sign or leading zeros`);
+  }
+  if (/^0*$/.test(reading.whole + reading.fraction)) return 0n;
+  if (isAmbiguous(readings)) throw invalid(`is ambiguous. Write ${spellingsOf(byKind(readings), unit)}`);
+  if (unit === undefined) throw invalid(`needs a unit. Write ${spellingsOf([reading], unit)}`);
+  // No locale prints `1,5pokt`, and it may be two values.
+  if (!notation.expectsDecimalComma && reading.mark === ',' && /,\d+\p{L}/u.test(text))
+    throw invalid(`is not valid. Write ${spellingsOf([reading], unit) || 'whole uPOKT'}`);
+  const [fraction, decimals] = [withoutZeros(reading).fraction, unit === 'pokt' ? DECIMALS : 0];
+  if (fraction.length > decimals) throw invalid('has a fraction of a uPOKT. 1pokt is 1000000upokt');
+  const amount = BigInt(reading.whole + fraction.padEnd(decimals, '0'));
   if (amount > MAX_AMOUNT) throw invalid('is too large');
   return amount;
 }
 
-/** Rewrites a printed amount as it is typed, and returns any other text unchanged. */
-function withoutSeparators(text: string, invalid: (reason: string) => CodedError): string {
-  const { numeral, space, unit } = splitUnit(text);
-  const readings = readNumeral(numeral);
-  const [first] = readings;
-  if (first === undefined || (unit === '' && numeral === first.whole)) return text;
-  if (unit === '') throw invalid('is ambiguous without a unit. Add POKT or uPOKT');
-  if (isAmbiguous(readings)) {
-    const [thousands, decimals] = byKind(readings);
-    if (decimals.fraction === '000') return thousands.whole + unit;
-    throw invalid('is ambiguous. For thousands, remove the separator. For a fraction, use a point');
-  }
-  // No locale prints `1,5pokt`, and in a list it may be two values.
-  return first.mark === ',' && space === '' ? text : toTyped(first) + unit;
+function readingsOf(numeral: string, { mark, expectsDecimalComma = false }: AmountNotation): Reading[] {
+  // A leading zero suggests a lost decimal mark.
+  if (/^0\d/.test(numeral)) return [];
+  const stated = mark ?? (!expectsDecimalComma && /^[1-9]\d{0,2},000$/.test(numeral) ? '.' : undefined);
+  return readNumeral(numeral).filter((reading) => reading.mark === (stated ?? reading.mark));
 }
 
-/** The number in ASCII digits, and the word after it. `unit` is empty if there is none. */
-export function splitUnit(text: string): { numeral: string; space: string; unit: string } {
-  const plain = toAsciiDigits(text);
-  const { numeral = plain, space = '', unit = '' } = WITH_UNIT.exec(plain)?.groups ?? {};
-  return { numeral, space, unit };
+function withoutZeros(reading: Reading): Reading {
+  return { ...reading, fraction: reading.fraction.replace(/0+$/, '') };
 }
 
-/** uPOKT as a number of POKT, such as `-1.5`. With `pokt` after it, `parseTokens` reads a positive one. */
+/** Such as `1000pokt or 1pokt`. Each is accepted as it stands. */
+function spellingsOf(readings: readonly Reading[], unit: Unit | undefined): string {
+  const spellings = readings.map(withoutZeros).flatMap((reading) => {
+    const number = withOneMeaning(toTyped(reading));
+    const isWhole = reading.fraction === '';
+    if (unit === undefined) return isWhole ? [`${number}pokt`, `${number}upokt`] : `${number}pokt`;
+    return isWhole || unit === 'pokt' ? number + unit : [];
+  });
+  return spellings.join(' or ');
+}
+
+/** False for a number that `parseTokens` refuses as ambiguous. */
+export function hasOneMeaning(numeral: string): boolean {
+  return !isAmbiguous(readingsOf(toAsciiDigits(numeral), {}));
+}
+
+/** Adds a zero to an English number that another locale reads differently: `1.1250` and `1,125.0`. */
+function withOneMeaning(numeral: string): string {
+  if (hasOneMeaning(numeral)) return numeral;
+  return numeral.includes('.') ? `${numeral}0` : `${numeral}.0`;
+}
+
+/** uPOKT as a number of POKT, such as `-1.5`, for programs. */
 export function toPokt(upokt: bigint | string): string {
   const amount = BigInt(upokt);
   const digits = String(amount < 0n ? -amount : amount).padStart(DECIMALS + 1, '0');
@@ -96,7 +128,8 @@ export function toPokt(upokt: bigint | string): string {
   return `${amount < 0n ? '-' : ''}${digits.slice(0, -DECIMALS)}${fraction && `.${fraction}`}`;
 }
 
-/** uPOKT for reading, such as `15,000.5 POKT`. */
+/** uPOKT for reading, such as `15,000.5 POKT`. `parseTokens` reads a positive one back. */
 export function formatTokens(upokt: bigint | string): string {
-  return `${toPokt(upokt).replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','))} ${token}`;
+  const grouped = toPokt(upokt).replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
+  return `${grouped.replace(/\d.*/, withOneMeaning)} ${token}`;
 }

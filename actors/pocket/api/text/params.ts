@@ -4,6 +4,7 @@ import { ACL_OWNER, ownerOf } from '../../chain/governance/owners.ts';
 import type { ParamType, ParamUnit } from '../../chain/governance/param-spec.ts';
 import { LARGEST, PARAM_SPECS } from '../../chain/governance/parameters.ts';
 import { formatTokens, parseTokens } from './amounts.ts';
+import { isAmbiguous, readNumeral } from './numerals.ts';
 
 /**
  * Parameter values as people type and read them. Periods convert at `block_interval_ms`, the fastest pace of a chain,
@@ -14,7 +15,7 @@ import { formatTokens, parseTokens } from './amounts.ts';
 type Scale = ReadonlyMap<string, bigint>;
 
 const WHOLE = /^\d{1,39}$/;
-const QUANTITY = /^(\d{1,20})(?:\.(\d{1,20}))?\s?([a-z%]+)$/;
+const QUANTITY = /^(\d{1,20}|[1-9]\d{0,2}(?:,\d{3}){1,6})(?:\.(\d{1,20}))?\s?([a-z%]*)$/;
 
 /** Largest first. A month has no fixed length, so it is not a unit. */
 const TIME_UNITS = [
@@ -36,9 +37,12 @@ const NOTATIONS = {
     expected: 'a number of blocks, or a period such as 21d, 6h or 10min',
   },
   percent: { scale: scaleOf({ '%': 1n }), expected: 'a whole percentage, such as 5%' },
-  ppm: { scale: scaleOf({ '%': 10_000n, ppm: 1n }), expected: 'a percentage such as 2.5%, or whole parts per million' },
+  ppm: {
+    scale: scaleOf({ '%': 10_000n, ppm: 1n }),
+    expected: 'a percentage such as 2.5%, or parts per million such as 25000ppm',
+  },
   bytes: { scale: scaleOf(BYTE_UNITS), expected: 'whole bytes, or a size such as 512KiB, 64MiB or 2GiB' },
-  count: { scale: scaleOf({}), expected: 'a whole number without a unit' },
+  count: { scale: scaleOf({ '': 1n }), expected: 'a whole number without a unit' },
 };
 
 function scaleOf(sizes: Record<string, bigint>): Scale {
@@ -46,13 +50,13 @@ function scaleOf(sizes: Record<string, bigint>): Scale {
 }
 
 /**
- * Converts a value such as `0.01pokt`, `21d`, `5%` or `2GiB` to the number that the state stores. A bare number, and
- * the value of anything but a known numeric parameter, stay as they are. The range is not checked.
+ * Converts a value such as `0.01pokt`, `21d`, `5%` or `2GiB` to the number that the state stores. The value of anything
+ * but a known numeric parameter stays as it is. The range is not checked.
  * @throws PARAM_VALUE_INVALID
  */
 export function parseParam(name: string, text: string, blockIntervalMs: number): string {
   const unit = PARAM_SPECS.get(name)?.unit ?? 'text';
-  if (unit === 'text' || WHOLE.test(text)) return text;
+  if (unit === 'text') return text;
   const invalid = (fix: string): CodedError =>
     new CodedError('PARAM_VALUE_INVALID', `The value of ${name} is invalid: ${fix}.`, { name, fix });
   if (unit === 'upokt') {
@@ -61,6 +65,12 @@ export function parseParam(name: string, text: string, blockIntervalMs: number):
     } catch (error) {
       throw invalid(toErrorRecord(error).message);
     }
+  }
+  if (WHOLE.test(text)) {
+    // The name of any other parameter says what a bare number counts. A share is shown as a percentage.
+    if (unit === 'ppm' && BigInt(text) > 0n)
+      throw invalid(`${text} needs a unit. Write ${text}%, or ${text}ppm for ${formatQuantity(unit, BigInt(text))}`);
+    return text;
   }
   const { scale, expected } = NOTATIONS[unit];
   const value = unit === 'blocks' ? parseBlocks(text, blockIntervalMs) : parseQuantity(text, scale);
@@ -84,9 +94,11 @@ export function parsePeriodMs(text: string): bigint | null {
 function parseQuantity(text: string, scale: Scale): bigint | null {
   const [, whole = '', fraction = '', suffix = ''] = QUANTITY.exec(text.toLowerCase()) ?? [];
   const size = scale.get(suffix);
-  // `1.000 blocks` may be meant as a thousand.
   if (size === undefined || (size === 1n && fraction !== '')) return null;
-  const [scaled, divisor] = [BigInt(whole + fraction) * size, 10n ** BigInt(fraction.length)];
+  // `1.000 days` may mean a thousand, and `1,500 days` one and a half. Blocks have no fraction, and shares no thousands.
+  const isSettled = suffix === '%' ? !whole.includes(',') : size === 1n;
+  if (!isSettled && isAmbiguous(readNumeral(fraction === '' ? whole : `${whole}.${fraction}`))) return null;
+  const [scaled, divisor] = [BigInt(whole.replaceAll(',', '') + fraction) * size, 10n ** BigInt(fraction.length)];
   return scaled % divisor === 0n ? scaled / divisor : null;
 }
 
@@ -110,7 +122,7 @@ function formatQuantity(unit: ParamUnit, value: bigint): string {
   if (unit === 'blocks') return counted(value, 'block');
   if (unit !== 'bytes') return grouped(value);
   const [suffix, size] = Object.entries(BYTE_UNITS).find(([, size]) => value % size === 0n)!;
-  return `${grouped(value / size)} ${suffix}`;
+  return `${size === 1n ? grouped(value) : value / size} ${suffix}`;
 }
 
 /** A period in its largest unit, with at most one decimal: `21 days`, `1.5 hours`. */

@@ -54,15 +54,15 @@ export function sendManyCommand(): Command {
     .option('--journal <directory>', 'where runs are recorded (default: payments in $POTOROO_HOME or ~/.potoroo)')
     .option('--output-dir <directory>', 'where --generate-only writes the unsigned transactions')
     .option('--yes', 'do not ask for confirmation', false)
-    .notes(`An address may be a key's name. An amount such as 1.5pokt has its own unit. A bare number is uPOKT, unless its
-column is named "amount (POKT)". The command always waits for the commits.
+    .notes(`An address may be a key's name. An amount needs a unit: its own, as in 1.5pokt, or that of its
+column, as in "amount (POKT)". The command always waits for the commits.
 --max-fee applies to each transaction, which has up to ${MAX_BATCH_MESSAGES} payments. Here its default is the cost that the command shows.
 That includes new accounts, and any rise of their price that the list causes. If something else raises a price, the
 run stops, and the next command shows the new sum.
 
 The file:
   The columns are address (or to, recipient), amount, and optionally memo (or tag), whose outer spaces are dropped.
-  A column unit (or denom, currency, token, asset) must agree with the amounts; IBC vouchers cannot be sent.
+  A column unit (or denom, currency, token, asset) can give each row's unit; IBC vouchers cannot be sent.
   Other columns are ignored, and so are empty rows and a title above the header. Any other row that is not a
   payment, such as a total, is refused with its line, and nothing is signed.
   Commas, semicolons, tabs or | separate the cells. 1,234.5 and 1.234,5 and 1 234,5 are the same amount.

@@ -13,7 +13,6 @@ import { warnOfRest } from '../../../client/sending/stranding.ts';
 import { prepareOptionsOf, type SubmitFlags } from '../../../client/submit.ts';
 import { readAddressFormat } from '../../../client/text/display.ts';
 import { explain } from '../../../client/text/explain.ts';
-import { formatTotal } from '../../../lists/amount.ts';
 import { type Payment, totalOf } from '../../../lists/payments.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
 import { note, progressNotes } from '../../../terminal/terminal.ts';
@@ -111,10 +110,10 @@ export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<vo
       ['from', `${payer} on ${networkId}`],
       ['rows to pay', `${unpaid.length} of ${run.payments.length}`],
       [group === null ? 'transactions' : 'proposals', quotes.length],
-      ['total', formatTotal(total)],
-      ['fees', formatTotal(fees)],
-      ...(growth > 0n ? [['of which state growth', formatTotal(growth)]] : []),
-      ['maximum fees', limit === 0n ? 'no limit' : formatTotal(limit)],
+      ['total', formatTokens(total)],
+      ['fees', formatTokens(fees)],
+      ...(growth > 0n ? [['of which state growth', formatTokens(growth)]] : []),
+      ['maximum fees', limit === 0n ? 'no limit' : formatTokens(limit)],
     ]),
   );
   // An upper bound must not refuse an account that can pay.

@@ -7,7 +7,6 @@ import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { toTransactionFile } from '../../../../sdk/client/transactions/transaction-file.ts';
 import { readDates } from '../../../client/text/dates.ts';
 import { readAddressFormat } from '../../../client/text/display.ts';
-import { formatTotal } from '../../../lists/amount.ts';
 import { formatColumns, quoted } from '../../../terminal/columns.ts';
 import { note, print, printJson } from '../../../terminal/terminal.ts';
 import { type Attempt, progressOf } from './plan.ts';
@@ -37,7 +36,7 @@ export async function printRun(
   if (json)
     printJson({ run: name, from: payer, journal: journal.pathOf(name), cost: cost?.toString(), payments: rows });
   else print(formatColumns([['line', 'to', 'amount', 'state', 'transaction', 'memo'], ...cells], [1, 3, 4, 5]));
-  if (cost) note(`these transactions cost ${formatTotal(cost)}`);
+  if (cost) note(`these transactions cost ${formatTokens(cost)}`);
 }
 
 function stateOf(attempt: Attempt | undefined): string {

@@ -1,10 +1,8 @@
-import { withTokenName } from '../../../../actors/pocket/api/text/amounts.ts';
 import { type KnownAddresses, withNetworkProblem } from '../../../../actors/pocket/api/text/recipient.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { unitOfCell } from '../../../lists/amount.ts';
-import { findColumn, findPaymentTable, ignoredColumnsOf, unitOfTitle } from '../../../lists/header.ts';
+import { findPaymentTable, ignoredColumnsOf } from '../../../lists/header.ts';
 import { type Notation, readRows } from '../../../lists/payments.ts';
-import { type Row, readTableText, type Table } from '../../../lists/table.ts';
+import { readTableText, type Table } from '../../../lists/table.ts';
 import { note } from '../../../terminal/terminal.ts';
 import type { Warnings } from '../../../terminal/warnings.ts';
 import { invalidLine, invalidValue } from './field.ts';
@@ -28,8 +26,12 @@ export function readBalances(file: string, context: Context): Map<string, bigint
     const table = findPaymentTable(text);
     const ignored = ignoredColumnsOf(table);
     if (ignored.length > 0) note(`${file}: these columns are ignored: ${ignored.join(', ')}`);
-    const problem = findTableProblem(table);
-    if (problem !== null) throw invalidLine(file, table.header.line, problem);
+    if (table.rows.length === 0)
+      throw invalidLine(
+        file,
+        table.header.line,
+        'no row follows the header. Add some, or remove balances from the network file',
+      );
     return collectBalances(file, table, context);
   } catch (error) {
     if (!hasCode(error, 'PAYMENTS_INVALID')) throw error;
@@ -37,26 +39,10 @@ export function readBalances(file: string, context: Context): Map<string, bigint
   }
 }
 
-function findTableProblem({ header, rows }: Table): string | null {
-  if (rows.length === 0) return 'no row follows the header. Add some, or remove balances from the network file';
-  if (rows.some(unitTest(header))) return null;
-  return withTokenName('the amounts need a unit. Name their column "amount (POKT)" or "amount (uPOKT)"');
-}
-
-/** A payment without a unit is in uPOKT. A balance cannot be corrected, so it must state one. */
-function unitTest(header: Row): (row: Row) => boolean {
-  const [amount, unit] = [findColumn(header, 'amount'), findColumn(header, 'unit')];
-  const ofTitle = unitOfTitle(header.cells[amount]!);
-  return ({ cells }) => Boolean(ofTitle ?? unitOfCell(cells[amount] ?? '') ?? cells[unit]);
-}
-
 function collectBalances(file: string, table: Table, context: Context): Map<string, bigint> {
-  const hasUnit = unitTest(table.header);
   const balances = new Map<string, bigint>();
   const lines = new Map<string, number>();
-  // A balance cannot be corrected.
-  readRows(table, { ...context, isStrict: true }, ({ line, to, amount, recipient }, row) => {
-    if (!hasUnit(row)) throw invalidValue('the amount needs a unit');
+  readRows(table, context, ({ line, to, amount, recipient }) => {
     const { problem, hasChecksum } = withNetworkProblem(recipient, context.known);
     if (problem?.kind === 'pool')
       throw invalidValue('this address is a pool. To fund the treasury, set treasury in the network file');

@@ -108,7 +108,7 @@ test('the genesis file has exactly what the files say, and the summary what that
   assert.deepEqual([genesis.networkId, genesis.params.get('validator_unstaking_blocks')], ['1e3', '518400']);
   assert.match(
     stdout,
-    /acme +100,000 POKT +25\.0%.*acme +100,017 POKT.*2 of 4 founders.*3 days to 6 days.*any 2 of acme/s,
+    /acme +100,000 POKT +25\.0%.*acme +100,017\.0 POKT.*2 of 4 founders.*3 days to 6 days.*any 2 of acme/s,
   );
 
   assert.equal((await runBeside(file, 'genesis build network.yaml')).stdout, stdout);
@@ -124,7 +124,10 @@ test('the summary has the yield, and the cost of full blocks', async () => {
     replace('params:', 'params:\n  treasury_reward_ppm: 10%'),
   ];
   assert.match(await summary(), /Staking earns only from fees and relays/);
-  assert.match(await summary(...rewards), /19,030 POKT .* earns 4\.4%\.\n.* 34,560,000 POKT, or 5,750% of the supply/);
+  assert.match(
+    await summary(...rewards),
+    /19,030\.0 POKT .* earns 4\.4%\.\n.* 34,560,000 POKT, or 5,750% of the supply/,
+  );
   const unequal = replace('0\ncommission: 7.5%\nstake: 1', '0\ncommission: 7.5%\nstake: 2');
   assert.match(await summary(...rewards, unequal, setting('vote_weight: validator')), /earns 2\.2% to 4\.4%/);
 });
@@ -375,11 +378,12 @@ test("`init` finds the address of a founder's entry and its peers", async () => 
   assert.match(other.stdout + other.stderr, /peers +4\n.*listen +\/ip4\/127\.0\.0\.1.*starts as a full node/s);
 });
 
-test('`genesis founder` warns of a stake without a unit and of an invisible character, and writes both', async () => {
+test('`genesis founder` refuses a stake without a unit, and warns of an invisible character', async () => {
   const file = save();
   const founder = `--home home --commission 5% --unencrypted --announce own.example --output ${toBech32(HOLDER, 'poto')}`;
   const run = async (line: string) => (await runBeside(file, `genesis founder ${line} ${founder}`)).stderr;
-  assert.match(await run('a.yaml --name A\u00a0B --stake 800000'), /U\+00A0.*means 0\.8 POKT.*--stake 800000pokt/s);
+  assert.match(await run('a.yaml --name A --stake 800000'), /AMOUNT_INVALID.*800000pokt or 800000upokt/);
+  assert.match(await run('a.yaml --name A\u00a0B --stake 800000upokt'), /U\+00A0/);
   assert.match(readFileSync(join(file, '../a.yaml'), 'utf8'), /A\u00a0B.*^stake: 800000upokt$/ms);
   for (const line of ['b.yaml --name 👩\u200d🚀', 'c.yaml --name Café --stake 800000pokt'])
     assert.doesNotMatch(await run(line), /warning: --/);

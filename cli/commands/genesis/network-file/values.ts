@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseTokens, withTokenName } from '../../../../actors/pocket/api/text/amounts.ts';
+import { parseTokens } from '../../../../actors/pocket/api/text/amounts.ts';
 import { parseBlocks } from '../../../../actors/pocket/api/text/params.ts';
 import { hasGroupPrefix, type Recipient, readRecipient } from '../../../../actors/pocket/api/text/recipient.ts';
 import { DEFAULT_ADDRESS_PREFIX } from '../../../../actors/pocket/chain/encoding/address-text.ts';
@@ -9,38 +9,14 @@ import { type Field, invalidValue } from './field.ts';
 
 /** The values of a network file. A genesis file cannot be corrected, so each amount and period needs its unit. */
 
-/** Where the point separates thousands, `20.000pokt` means twenty thousand. */
-function refuseThousandsPoint(text: string): void {
-  if (!/^[1-9]\d{0,2}\.\d{3}(?!\d)/.test(text)) return;
-  throw invalidValue(`"${text}" is ambiguous. For thousands, remove the point. For a fraction, add a zero`);
-}
-
-/** Reads thousands as the summary prints them. */
-function withoutThousandsCommas(text: string): string {
-  return /^[1-9]\d{0,2}(?:,\d{3})+(?:\.\d+)?\s?[a-zµ]*$/i.test(text) ? text.replaceAll(',', '') : text;
-}
-
-function refuseDecimalComma(text: string, mark: Notation['decimalMark']): void {
-  const mayBeDecimal =
-    mark === undefined ? /^\d+,(?!000)\d{3}(?![\d,.])/.test(text) : mark === 'comma' && text.includes(',');
-  if (mayBeDecimal)
-    throw invalidValue(`"${text}" is ambiguous. For thousands, remove the comma. For a fraction, use a point`);
-}
-
-/** @returns uPOKT */
-export function parseAmountWithUnit(written: string, { decimalMark }: Pick<Notation, 'decimalMark'>): bigint {
-  refuseDecimalComma(written, decimalMark);
-  const text = withoutThousandsCommas(written);
-  if (/^[1-9]\d*$/.test(text))
-    throw invalidValue(withTokenName(`the amount needs a unit: ${text}pokt or ${text}upokt`));
-  refuseThousandsPoint(text);
-  return parseTokens(text);
+/** `decimal_mark` describes the balances. Founders write their own entries, so it never settles a point in them. @returns uPOKT */
+export function parseAmountWithUnit(text: string, { decimalMark }: Pick<Notation, 'decimalMark'>): bigint {
+  const mark = decimalMark === 'point' && text.includes(',') ? '.' : undefined;
+  return parseTokens(text, { mark, expectsDecimalComma: decimalMark === 'comma' });
 }
 
 /** @returns blocks */
-export function parsePeriod(written: string, blockIntervalMs: number): bigint {
-  const text = /blocks$/i.test(written) ? withoutThousandsCommas(written) : written;
-  refuseThousandsPoint(text);
+export function parsePeriod(text: string, blockIntervalMs: number): bigint {
   const blocks = /^\d+$/.test(text) && text !== '0' ? null : parseBlocks(text, blockIntervalMs);
   if (blocks === null) throw invalidValue('expected a period with its unit, such as 21 days, 6 hours or 100 blocks');
   return blocks;

@@ -48,7 +48,7 @@ async function formatExample(layout: IbcLocalnetLayout, link: CompleteLink): Pro
   const voucher = voucherDenom(pathPrefix({ portId: TRANSFER_PORT, channelId: link.b.channel }) + nativePath(token));
   return [
     `Send 1000 u${token} from ${USERS.a} on a to ${USERS.b} on b, in another terminal in this directory:`,
-    `  ${program} ibc transfer ${USERS.a} ${link.a.channel} ${bob} 1000 \\`,
+    `  ${program} ibc transfer ${USERS.a} ${link.a.channel} ${bob} 1000u${token.toLowerCase()} \\`,
     `    --wait ${onA}`,
     `A few seconds later, ${USERS.b} has a voucher and the u${token} are in escrow:`,
     `  ${program} query balances ${bob} ${onB}`,

@@ -37,7 +37,9 @@ async function exceedInflow(leg: Leg): Promise<void> {
 /** @param leg leads to Potoroo */
 async function withLimit(network: Network, { to, received }: Leg, run: () => Promise<void>): Promise<void> {
   const token = [network.layout.ownerKey, to.channel, '--denom', received.path];
-  await network.submit('governance', 'set-rate-limit', ...token, '--max-inflow', '100', '--max-outflow', '200');
+  const unit = received.path.includes('/') ? '' : network.tokenPath;
+  const limits = ['--max-inflow', `100${unit}`, '--max-outflow', `200${unit}`];
+  await network.submit('governance', 'set-rate-limit', ...token, ...limits);
   try {
     await run();
   } finally {

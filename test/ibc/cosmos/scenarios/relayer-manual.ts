@@ -15,7 +15,13 @@ export async function testRelayerManual(network: Network, program: string): Prom
 
   const keys = await paste(createKeys);
   const addresses = (chain: string): string[] => keys.match(new RegExp(`(?<=^${chain} address +)\\w+`, 'gm')) ?? [];
-  await network.submit('account', 'send', network.layout.ownerKey, addresses('Potoroo')[0]!, '10000000');
+  await network.submit(
+    'account',
+    'send',
+    network.layout.ownerKey,
+    addresses('Potoroo')[0]!,
+    `10000000${network.tokenPath}`,
+  );
   const peer = await startCosmosPeer(program, 'hub-1', [addresses('Cosmos')[1]!]);
   try {
     await paste(link.replace('http://127.0.0.1:50832', network.url).replace('http://127.0.0.1:26657', peer.url));
