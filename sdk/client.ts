@@ -28,6 +28,9 @@ export type {
 } from './client/queries/options.ts';
 export type * from './client/queries/types.ts';
 export type { RelayOptions, RelayRequest, RelayResponse } from './client/relay.ts';
+export { findHazards } from './client/review/find-hazards.ts';
+export { type ReviewOptions, reviewMessage } from './client/review/review-message.ts';
+export type * from './client/review/types.ts';
 export {
   addressOfKey,
   type LocalSigner,

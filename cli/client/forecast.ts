@@ -4,12 +4,10 @@ import { messagesRunBy } from '../../actors/pocket/chain/transactions/message-co
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { requestDryRun } from '../../sdk/client/transactions/dry-run.ts';
-import { feeOf } from '../../sdk/client/transactions/prepare.ts';
 import { RecentChain } from '../../sdk/client/transactions/recent-chain.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { note } from '../terminal/terminal.ts';
-import { formatCost, warnOfExecution } from './receipt.ts';
-import { explain } from './text/explain.ts';
+import { formatCost } from './receipt.ts';
 import { unlessUnavailable } from './text/optional.ts';
 
 /** A command also works without a forecast, so it does not wait long for a busy node. */
@@ -18,15 +16,6 @@ const DRY_RUN_LIMITS = { timeoutMs: 5_000, retries: 1 };
 /** Null if the node is too old or too busy, or the message has no dry run. */
 export function tryDryRun(client: NodeClient, transaction: UnsignedTransaction): Promise<DryRunResult | null> {
   return unlessUnavailable(requestDryRun(client, transaction, DRY_RUN_LIMITS));
-}
-
-/** A transaction's fixed fee, and what it would do on the latest state. */
-export async function readForecast(
-  client: NodeClient,
-  transaction: UnsignedTransaction,
-): Promise<{ fee: bigint; forecast: DryRunResult | null }> {
-  const fee = feeOf(transaction, await RecentChain.of(client).params());
-  return { fee, forecast: await tryDryRun(client, transaction) };
 }
 
 /**
@@ -55,13 +44,6 @@ export async function showCost(
 /** True if the transaction would pay its fee for nothing. One that a node rejects costs nothing. */
 export function wouldFail(forecast: DryRunResult | null): boolean {
   return forecast?.accepted === true && forecast.result_code !== 0;
-}
-
-export async function warnOfFailure(client: NodeClient, forecast: DryRunResult | null): Promise<void> {
-  if (forecast === null) note('warning: the node gave no forecast. If the transaction fails, it still pays its fee');
-  else if (wouldFail(forecast))
-    note(await explain(client, `warning: on the latest state it would fail, and pay its fee (${forecast.error})`));
-  else warnOfExecution(forecast);
 }
 
 /** Its price is the only cost that a maximum fee does not limit. */

@@ -4,7 +4,7 @@ import { formatTokens, toPokt } from '../../actors/pocket/api/text/amounts.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import type { CommittedTransaction, TransactionCost } from '../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
-import { note, print, printJson } from '../terminal/terminal.ts';
+import { print, printJson } from '../terminal/terminal.ts';
 import { describeProposal, proposalOutcome, readProgress } from './propose.ts';
 import { readDeadlines, withDates } from './text/dates.ts';
 import { readAddressFormat, withBech32 } from './text/display.ts';
@@ -94,11 +94,6 @@ export async function printDryRun(
   }
   requireSuccess(result, 'the transaction');
   if (!json) await printEffect(client, describeEffect, null);
-  warnOfExecution(result);
-}
-
-export function warnOfExecution({ execution }: DryRunResult): void {
-  if (execution?.error) note(`warning: the referendum would not execute today (${execution.error})`);
 }
 
 /** @throws TX_REFUSED */

@@ -15,11 +15,17 @@ import {
 import { checkAllPayees } from '../../actors/pocket/chain/transactions/payees.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
+import { toDryRun } from '../../sdk/client/queries/results.ts';
 import type { Signer } from '../../sdk/client/signer.ts';
 import { checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
 import { broadcastTransaction, commitTransaction } from '../../sdk/client/transactions/broadcast.ts';
 import { requestDryRun } from '../../sdk/client/transactions/dry-run.ts';
-import { numericParams, type PrepareOptions, prepareTransaction } from '../../sdk/client/transactions/prepare.ts';
+import {
+  feeOf,
+  numericParams,
+  type PrepareOptions,
+  prepareTransaction,
+} from '../../sdk/client/transactions/prepare.ts';
 import { RecentChain } from '../../sdk/client/transactions/recent-chain.ts';
 import { type SignedTransaction, signTransaction } from '../../sdk/client/transactions/sign.ts';
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
@@ -29,23 +35,23 @@ import type { Command } from '../command.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { keyWithoutBech32, openKey, withKeysDirectory } from './find-key.ts';
-import { readForecast, showCost, warnOfFailure, wouldFail } from './forecast.ts';
+import { showCost, tryDryRun, wouldFail } from './forecast.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
 import { connect } from './network/connect.ts';
 import { prepareAmounts, requireSameToken } from './network/token.ts';
 import { forecastParams } from './params/read-changes.ts';
-import { warnOfPowerChanges } from './power-warnings.ts';
 import { activationHeightOf, groupMemoError, groupSender, toProposal } from './propose.ts';
 import { printDryRun, printEffect, printReceipt, type Subject } from './receipt.ts';
 import { type CommonFlags, resolveNode, type SelectedNode, withNode } from './resolve-node.ts';
+import { type ReviewFlags, withReview } from './review/options.ts';
+import { readHazards } from './review/read-hazards.ts';
+import { refuseHazards } from './review/refuse-hazards.ts';
 import { findSender, type Sender, signerOf } from './sender.ts';
-import { refuseFailure } from './sending/failure.ts';
 import { suggestOwningGroup } from './sending/owning-group.ts';
-import { warnOfStranding } from './sending/stranding.ts';
+import { settledDryRun } from './sending/pending.ts';
 import { slashWarning } from './slash-warning.ts';
 import { noteWithDates } from './text/dates.ts';
 import { explain } from './text/explain.ts';
-import { unlessUnavailable } from './text/optional.ts';
 
 /** The home's node may have just been started. Time allowed for its first response on a busy machine. */
 const START_MS = 60_000;
@@ -54,10 +60,8 @@ const STANDSTILL_MS = 60_000;
 const NOTE_EVERY_MS = 5_000;
 const CHECK_FIRST = 'Send it again only if `potoroo query tx` finds no such transaction up to that height.';
 
-export interface BroadcastFlags extends CommonFlags {
+export interface BroadcastFlags extends CommonFlags, ReviewFlags {
   wait: boolean;
-  dryRun?: boolean;
-  allowFailure?: boolean;
 }
 
 export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {
@@ -65,21 +69,16 @@ export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {
   networkId?: string;
   generateOnly?: boolean;
   group?: string;
-  /** Absent in a command that asks for no confirmation. */
-  yes?: boolean;
 }
 
 /** Adds the options of a command that broadcasts a transaction. */
 export function withBroadcast(command: Command): Command {
   const dryRun = 'show the result and the full cost on the latest state, and send nothing; needs no private key';
-  return withNode(command)
+  return withReview(withNode(command))
     .hook('preAction', prepareAmounts)
     .option('--wait', 'wait until the node is ready, and until the transaction is committed or expires', false)
     .addOption(new Option('--dry-run', dryRun).conflicts(['wait', 'generateOnly']))
-    .option(
-      '--allow-failure',
-      'send it even if it would fail and pay its fee; implied by --json, and in a script without --wait',
-    )
+    .option('--allow-failure', 'send it even if it would fail and pay its fee')
     .jsonOption();
 }
 
@@ -121,8 +120,10 @@ const CONNECTIONS = 64;
 /** A message, and the fields to print for it. */
 export interface Made extends Subject {
   readonly message: Message;
-  /** Runs once the cost is shown, and throws if the transaction must not be signed. */
-  review?(): void | Promise<void>;
+  /** The hex addresses of validators that the user chose by their name. */
+  readonly namedValidators?: readonly string[];
+  /** Runs after the review, and throws if the user does not want the transaction signed. */
+  confirm?(): void | Promise<void>;
   /** Advice to print if the transaction is refused or fails. */
   explainRefusal?(): Promise<string | null>;
 }
@@ -148,13 +149,12 @@ export async function submitMessage(
     const params = await chain.params();
     const warning = stakesValidator(made.message) ? slashWarning(made.message.amount, numericParams(params)) : null;
     if (warning !== null) note(warning);
-    note(await forecastParams(client, [made.message]));
-    await unlessUnavailable(warnOfPowerChanges(client, made.message));
     const draft = await prepareTransaction(client, message, prepareOptionsOf(flags), chain);
     // A proposal has its effect later, or never.
     const describeEffect = group === null ? made.describeEffect : undefined;
-    if (flags.dryRun) return showDryRun(client, draft, { shown, describeEffect }, flags.json);
-    const { fee, forecast } = await reviewDraft(client, draft, made, flags);
+    if (flags.dryRun) return showDryRun(client, draft, { ...made, shown, describeEffect }, flags);
+    const { fee, forecast } = await explained(reviewTransaction(client, draft, made, flags), made);
+    await made.confirm?.();
     // The lifetime begins after the confirmation. The maximum fee stays as it was shown.
     const terms = { ...prepareOptionsOf(flags), maxFee: draft.maxFee ?? null };
     const transaction = await prepareTransaction(client, message, terms, chain);
@@ -164,21 +164,22 @@ export async function submitMessage(
   });
 }
 
-/** Shows what the user must know before the key signs. @throws TX_REFUSED, and what the command's review does */
-async function reviewDraft(
+/** Shows what the user must know, and refuses the hazards. @throws the code of a hazard */
+async function reviewTransaction(
   client: NodeClient,
   draft: UnsignedTransaction,
-  made: Made,
-  flags: SubmitFlags,
+  { namedValidators }: Pick<Made, 'namedValidators'>,
+  flags: BroadcastFlags & { generateOnly?: boolean },
 ): Promise<{ fee: bigint; forecast: DryRunResult | null }> {
-  const { fee, forecast: first } = await readForecast(client, draft);
-  const forecast = flags.generateOnly ? first : await explained(refuseFailure(client, draft, first, flags), made);
+  note(await forecastParams(client, [draft.message]));
+  const fee = feeOf(draft, await RecentChain.of(client).params());
+  const forecast = await (flags.allowFailure ? tryDryRun : settledDryRun)(client, draft);
   await showCost(client, draft, { fee, forecast }, flags.generateOnly === true || flags.yes === false);
-  await warnOfFailure(client, forecast);
-  await warnOfStranding(client, draft.message, forecast);
+  if (forecast === null) note('warning: the node gave no forecast. If the transaction fails, it still pays its fee');
   const activation = activationHeightOf(draft.message);
   if (activation !== 0n) await noteWithDates(client, `it takes effect at height ${activation}`);
-  await made.review?.();
+  const known = { namedValidators, forecast: forecast && toDryRun(forecast) };
+  await refuseHazards(await readHazards(client, [draft.message], known, flags), flags, await client.addressPrefix());
   return { fee, forecast };
 }
 
@@ -227,33 +228,33 @@ export function prepareOptionsOf(flags: SubmitFlags): PrepareOptions {
 export async function submitSigned(transaction: SignedTransaction, flags: BroadcastFlags): Promise<void> {
   checkAllPayees(transaction.message);
   await withReadyNode(resolveNode(flags), flags, async (client) => {
-    note(await forecastParams(client, [transaction.message]));
-    const { fee, forecast: first } = await readForecast(client, transaction);
-    const forecast = await refuseFailure(client, transaction, first, flags);
-    await showCost(client, transaction, { fee, forecast }, false);
-    await warnOfFailure(client, forecast);
-    await warnOfStranding(client, transaction.message, forecast);
+    const { fee, forecast } = await reviewTransaction(client, transaction, {}, flags);
     await broadcast(client, transaction, { shown: {}, fee, forecast, isNew: false }, flags);
   });
 }
 
 /** Prints what a transaction from a file would do. @throws TX_REFUSED, and node errors */
 export async function dryRunFile(transaction: UnsignedTransaction, flags: BroadcastFlags): Promise<void> {
-  await withReadyNode(resolveNode(flags), flags, async (client) => {
-    note(await forecastParams(client, [transaction.message]));
-    await showDryRun(client, transaction, { shown: {} }, flags.json);
-  });
+  await withReadyNode(resolveNode(flags), flags, (client) => showDryRun(client, transaction, { shown: {} }, flags));
 }
 
+/** It ends as the command would, but asks nothing. @throws TX_REFUSED, and the code of a hazard */
 async function showDryRun(
   client: NodeClient,
   transaction: UnsignedTransaction,
-  subject: Subject,
-  json: boolean,
+  { namedValidators, ...subject }: Subject & Pick<Made, 'namedValidators'>,
+  flags: BroadcastFlags,
 ): Promise<void> {
+  note(await forecastParams(client, [transaction.message]));
   const result = await requestDryRun(client, transaction);
-  await printDryRun(client, result, subject, json);
-  await warnOfStranding(client, transaction.message, result);
+  const hazards = await readHazards(
+    client,
+    [transaction.message],
+    { namedValidators, forecast: toDryRun(result) },
+    flags,
+  );
+  await printDryRun(client, result, { ...subject, shown: { ...subject.shown, hazards } }, flags.json);
+  await refuseHazards(hazards, flags, await client.addressPrefix());
 }
 
 /** Prints a transaction file: indented for people, or on one line with --json. */

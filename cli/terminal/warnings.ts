@@ -1,20 +1,23 @@
 const MAX_PLACES = 5;
 
+/** The first few, and the number of the others. */
+export function listPlaces(places: readonly string[]): string {
+  const more = places.length > MAX_PLACES ? ` and ${(places.length - MAX_PLACES).toLocaleString('en-US')} more` : '';
+  return places.slice(0, MAX_PLACES).join(', ') + more;
+}
+
 /** Collects warnings, so that a problem which thousands of rows share takes one line. */
 export class Warnings {
-  readonly #found = new Map<string, { places: string[]; count: number }>();
+  readonly #places = new Map<string, string[]>();
 
   /** @param problem without a final full stop */
   add(place: string, problem: string): void {
-    const found = this.#found.get(problem) ?? { places: [], count: 0 };
-    if (found.count++ < MAX_PLACES) found.places.push(place);
-    this.#found.set(problem, found);
+    const places = this.#places.get(problem) ?? [];
+    places.push(place);
+    this.#places.set(problem, places);
   }
 
   lines(): string[] {
-    return Array.from(this.#found, ([problem, { places, count }]) => {
-      const more = count > MAX_PLACES ? ` and ${(count - MAX_PLACES).toLocaleString('en-US')} more` : '';
-      return `warning: ${places.join(', ')}${more}: ${problem}.`;
-    });
+    return Array.from(this.#places, ([problem, places]) => `warning: ${listPlaces(places)}: ${problem}.`);
   }
 }

@@ -21,6 +21,29 @@ export const CLIENT_ERRORS = {
   RELAY_REFUSED: 'A servicer did not serve the relay. The message gives its reason.',
 } as const;
 
+/** The hazards that have no other error. Commands refuse them, unless `--allow` names the code. */
+export const HAZARD_ERRORS = {
+  ADDRESS_UNSPENDABLE:
+    "Nobody can spend from the address, or anybody can: it is a pool, a placeholder, a missing group, a published key, or written like Ethereum's.",
+  ADDRESS_UNKNOWN:
+    'The address is in hex, which has no checksum, and neither the key directory nor the chain knows it. Use its Bech32 form.',
+  ADDRESS_OF_VALIDATOR: "The recipient is someone else's validator key. Tokens that go there are not delegated.",
+  OUTPUT_NOT_OWN:
+    'The stake would belong to an output address that is not the signer, one of your keys, or in `output_addresses`.',
+  VALIDATOR_BY_NAME: 'The validator of a delegation was chosen by its name, which anyone can take. Give its address.',
+  VALIDATOR_UNPROFITABLE: 'The validator of a delegation is paused, has stopped signing, or keeps all rewards.',
+  VALIDATOR_COULD_HALT:
+    'A validator that stakes or unpauses could halt the chain, and its node is not seen in sync. Send the transaction through that node.',
+  DELEGATOR_STRANDED: 'The balance would be too small for the fees to undelegate and withdraw.',
+  OWNER_CHANGE: 'The message replaces `acl_owner`. Only the new owner could undo that.',
+  PARAM_RISK: "The parameter's value weakens a guarantee of the network. The message says which.",
+  IBC_TRUST_BROKEN: 'Unstaking would become shorter while an IBC channel is open, so other chains could be deceived.',
+  ACTIVATION_UNSUPPORTED:
+    'The node lacks the protocol version or feature, which would activate within a day. Every such node would stop.',
+  REFERENDUM_CONFLICT:
+    'The referendum would undo a newer one, or an older one that has passed could undo it. See `--older-first`.',
+} as const;
+
 /** An error whose `data.problem` is the message without the fix, so that the command line can give its own advice. */
 export function errorWithFix(
   code: keyof typeof CLIENT_ERRORS,

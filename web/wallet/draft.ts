@@ -1,14 +1,10 @@
-import { hasGroupPrefix, readRecipient, withNetworkProblem } from '../../actors/pocket/api/text/recipient.ts';
-import { VOTE_WEIGHT } from '../../actors/pocket/chain/consensus/voting-rules.ts';
+import { readRecipient } from '../../actors/pocket/api/text/recipient.ts';
 import { divideUp, max } from '../../actors/pocket/chain/encoding/bigint.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { Delegation } from '../../sdk/client/queries/types.ts';
-import { isNearlyAll, minimumDelegationOf, readFeesToLeave } from '../../sdk/client/transactions/leaving.ts';
+import { feesToLeave, isNearlyAll, minimumDelegationOf, readPositions } from '../../sdk/client/transactions/leaving.ts';
 import * as messages from '../../sdk/client/transactions/messages.ts';
 import { formatAmount } from '../components/values.tsx';
-import { stakeOf } from '../data/holders/ranking.ts';
-import { readValidators } from '../data/holders/validators.ts';
-import { formatPercent } from '../text/format.ts';
 import type { Moved } from '../text/sentence/sentence.ts';
 import { parseAmountField } from './amount.ts';
 import { client } from './client.ts';
@@ -24,12 +20,8 @@ export interface Draft {
   readonly message: Message;
   /** What it would move on the latest state, where its fields do not say so. */
   readonly moved?: Moved | undefined;
-  /** A reason not to send it. */
-  readonly doubt?: string | undefined;
   /** What the holder should know, but need not accept. */
   readonly notes?: readonly string[];
-  /** A risk to the network, of which the command warns too. */
-  readonly caution?: string | undefined;
 }
 
 interface Context {
@@ -68,23 +60,16 @@ export async function draftMessage(context: Context, intent: Intent, answers: An
 }
 
 async function draftPayment(context: Context, typed: string, asked: Asked): Promise<Draft> {
-  const recipient = readRecipient(typed, await client.addressPrefix());
-  const { address: to, hasChecksum } = recipient;
-  const hasGroup = hasGroupPrefix(to) && (await client.group(to)) !== null;
-  const isValidator = (await client.actor('validator', to)) !== null;
-  const { problem } = withNetworkProblem(recipient, { hasGroup: () => hasGroup, isValidator: () => isValidator });
-  // A validator's key can spend, and needs funds for its fees.
-  if (problem !== null && problem.kind !== 'validator') throw new Error(`You cannot pay here: ${problem.text}.`);
-  const doubt = problem?.text ?? (hasChecksum ? undefined : 'hex has no checksum, so one wrong digit loses the tokens');
+  const { address: to } = readRecipient(typed, await client.addressPrefix());
   const build = (amount: bigint): Message => messages.send({ from: context.signer, to, amount });
   const { amount, notes } = await resolveSpending(context, asked, 1n, build);
-  return { message: build(amount), notes, doubt: doubt && `Check the recipient: ${doubt}.` };
+  return { message: build(amount), notes };
 }
 
 async function draftDelegation(context: Context, validator: string, asked: Asked): Promise<Draft> {
   const build = (amount: bigint): Message => messages.delegateStake({ signer: context.signer, validator, amount });
   const { amount, notes } = await resolveSpending(context, asked, max(1n, minimumDelegationOf(context.params)), build);
-  return { message: build(amount), notes, caution: await describePower(context, validator, amount, amount) };
+  return { message: build(amount), notes };
 }
 
 async function draftRedelegation(context: Context, from: string, to: string, asked: Asked): Promise<Draft> {
@@ -99,7 +84,6 @@ async function draftRedelegation(context: Context, from: string, to: string, ask
     message,
     moved: { ...moved, arrived: String(arrived) },
     notes,
-    caution: await describePower(context, to, arrived, arrived - amount),
   };
 }
 
@@ -118,7 +102,7 @@ async function resolveSpending(
   const { cost, balanceBefore, resultCode } = await client.dryRun(build(least), { signsText: true });
   // The review explains why even this fails.
   if (resultCode !== 0) return { amount: least, notes: [] };
-  const fees = await readFeesToLeave(client, signer, params, [build(least)]);
+  const fees = feesToLeave(signer, await readPositions(client, signer), params, [build(least)]);
   const vote = messages.voteOnReferendum({ signer, id: 1n, option: 'yes' });
   const kept = fees === 0n ? 0n : FEE_MARGIN * fees + RESERVED_VOTES * (await client.fee(vote));
   const amount = balanceBefore - cost.total - kept;
@@ -144,21 +128,4 @@ async function quoteSale(
 
 async function readPosition(delegator: string, validator: string): Promise<Delegation | undefined> {
   return (await client.delegations({ delegator, validator }).next()).value ?? undefined;
-}
-
-/** @param gain the uPOKT that the validator gains @param added those that all validators together gain */
-async function describePower(
-  { params }: Context,
-  validator: string,
-  gain: bigint,
-  added: bigint,
-): Promise<string | undefined> {
-  if (params.get(VOTE_WEIGHT) !== 'stake') return undefined;
-  const active = (await readValidators()).validators.filter((one) => one.paused_height < 0 && one.unstaking_height < 0);
-  const stakes = new Map(active.map((one) => [one.address, stakeOf(one)]));
-  const before = stakes.get(validator);
-  const total = [...stakes.values()].reduce((sum, stake) => sum + stake, added);
-  if (before === undefined || 3n * (before + gain) < total) return undefined;
-  const share = formatPercent(Number(before + gain) / Number(total));
-  return `This validator would have ${share} of the voting power. With a third or more, the chain halts whenever it is down.`;
 }

@@ -1,7 +1,8 @@
 import { transactionText } from '../../actors/pocket/chain/transactions/signed-text.ts';
 import type { DryRun } from '../../sdk/client/queries/types.ts';
-import { describeStranding, readFeesToLeave } from '../../sdk/client/transactions/leaving.ts';
-import { formatAmount } from '../components/values.tsx';
+import { findHazards } from '../../sdk/client/review/find-hazards.ts';
+import { describeLargeValidators } from '../../sdk/client/review/powers.ts';
+import { readReviewState } from '../../sdk/client/review/read-state.ts';
 import { client } from './client.ts';
 import { type Draft, draftMessage } from './draft.ts';
 import { explain } from './explain.ts';
@@ -17,22 +18,28 @@ export interface Plan extends Draft {
   readonly dryRun: DryRun;
   /** The holder must accept them before signing. */
   readonly warnings: readonly string[];
+  /** A risk to the network, of which the command warns too. */
+  readonly caution: string | undefined;
   /** What the wallet's prompt will say, apart from its last block and its ID. */
   readonly prompt: string;
 }
 
 /** @throws an error whose message is for the holder */
 export async function planTransaction(signer: string, intent: Intent, answers: Answers): Promise<Plan> {
-  const { memo = '' } = answers;
+  const { memo = '', to = '' } = answers;
   const params = await client.params();
   const draft = await draftMessage({ signer, params }, intent, answers);
   const transaction = await client.prepare(draft.message, { memo, signsText: true });
   const dryRun = await client.dryRun(transaction);
   if (dryRun.resultCode !== 0) throw new Error(`This would fail. ${explain(dryRun.error)}`);
-  const fees = await readFeesToLeave(client, signer, params, [draft.message]);
-  const stranding = describeStranding(dryRun.balanceAfter, fees, formatAmount);
-  const warnings = [draft.doubt, stranding && explain(stranding)].filter((text) => typeof text === 'string');
+  const state = await readReviewState(client, [draft.message], { typedAddresses: [to.trim()], forecast: dryRun });
+  const hazards = findHazards([draft.message], state);
+  // Nobody opens a wallet in order to burn tokens.
+  const burn = hazards.find(({ code }) => code === 'ADDRESS_UNSPENDABLE');
+  if (burn !== undefined) throw new Error(`You cannot pay here: ${burn.problem}.`);
+  const warnings = hazards.map(({ problem, remedy }) => `${explain(problem)} ${remedy}.`);
+  const [caution] = describeLargeValidators([draft.message], state).map(explain);
   const lines = transactionText(transaction, await client.notation()).split('\n');
   const prompt = lines.filter((line) => !LATER_LINES.test(line)).join('\n');
-  return { ...draft, memo, maxFee: transaction.maxFee!, dryRun, warnings, prompt };
+  return { ...draft, memo, maxFee: transaction.maxFee!, dryRun, warnings, caution, prompt };
 }

@@ -57,7 +57,7 @@ export function describeChanges(changes: readonly ParamChange[], current: Curren
     return [
       `${name} ${describeDifference({ name, value }, old, current)}`,
       `  ${paramMeaning(name)}`,
-      ...(broken.length > 0 ? warnings : findRisks({ name, value }, old, params)).map((text) => `warning: ${text}`),
+      ...(broken.length > 0 ? warnings : findRisks({ name, value }, old)).map((text) => `warning: ${text}`),
     ];
   });
 }
@@ -88,13 +88,11 @@ function describeDifference({ name, value }: ParamChange, old: string, current: 
 }
 
 /** What the chain allows, but may not be meant. */
-function findRisks({ name, value }: ParamChange, old: string, params: Params): string[] {
+function findRisks({ name, value }: ParamChange, old: string): string[] {
   const risks: string[] = [];
   if (PARAM_SPECS.has(name) && checkParamValue(name, old) !== null)
     risks.push("the old value is outside governance's range, so it cannot be restored");
   if (name === EVIDENCE_AGE && BigInt(value) > BigInt(old))
     risks.push('stake that is already leaving keeps its payout height, which may come before this age is reached');
-  if (name === 'validator_unstaking_blocks' && BigInt(value) < BigInt(old) && params.has('ibc_bytes_per_block'))
-    risks.push("other chains' IBC clients keep their trusting period, and are unsafe unless unstaking takes longer");
   return risks;
 }

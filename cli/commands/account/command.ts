@@ -4,7 +4,7 @@ import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { ADDRESS_FORMS } from '../../client/address.ts';
 import { AMOUNT_FORMS, parseAmountOrAll } from '../../client/amount.ts';
 import { withDenom } from '../../client/denom.ts';
-import { parseRecipientArgument, warnOfRecipients } from '../../client/recipient.ts';
+import { resolveRecipient } from '../../client/recipient.ts';
 import { resolveAmount } from '../../client/sending/whole-balance.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { readAddressFormat } from '../../client/text/display.ts';
@@ -39,13 +39,12 @@ function sendCommand(): Command {
 
 async function send(from: string, to: string, text: string, flags: SubmitFlags & { denom?: string }): Promise<void> {
   const asked = parseAmountOrAll(text, flags.denom);
-  const recipient = await parseRecipientArgument(to, flags);
+  const recipient = await resolveRecipient(to, flags);
   const isVoucher = flags.denom !== undefined && flags.denom !== NATIVE_DENOM;
   const token = isVoucher ? { denom: flags.denom } : {};
   await submitMessage(from, flags, async ({ address }, client) => {
-    const shownRecipient = (await readAddressFormat(client))(recipient.address);
-    await warnOfRecipients(client, [[recipient.hasChecksum ? shownRecipient : recipient.address, recipient]]);
-    const parties = { from: address, to: recipient.address };
+    const shownRecipient = (await readAddressFormat(client))(recipient);
+    const parties = { from: address, to: recipient };
     const build = (amount: bigint) => messages.send({ ...parties, amount, ...token });
     const amount = await resolveAmount(client, asked, { address, ...token, build }, flags);
     const sent = isVoucher ? `${amount} ${flags.denom}` : formatTokens(amount);

@@ -1,16 +1,10 @@
 import { Argument } from 'commander';
-import {
-  type Governance,
-  getGovernance,
-  listSessions,
-} from '../../../actors/pocket/api/routes/governance/governance.ts';
+import { getGovernance, listSessions } from '../../../actors/pocket/api/routes/governance/governance.ts';
 import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { hasGroupPrefix } from '../../../actors/pocket/api/text/recipient.ts';
 import { sessionStartFrom } from '../../../actors/pocket/chain/activation/conditions.ts';
 import { EARLY_BLOCKS } from '../../../actors/pocket/chain/consensus/early-blocks.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
-import { isOwnerParam } from '../../../actors/pocket/chain/state/params.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { missingOwnerError, newOwnerGroupOf } from '../../../actors/pocket/chain/transactions/new-owner.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
@@ -20,20 +14,16 @@ import { AMOUNT_FORMS } from '../../client/amount.ts';
 import { resolveRecipient } from '../../client/recipient.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import { describeTakeover, readTakeoverCost } from '../../client/takeover.ts';
-import { unlessUnavailable } from '../../client/text/optional.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { resolveParamValue, withoutReferendum } from './param-value.ts';
 import { removeRateLimitCommand, setRateLimitCommand } from './rate-limit-commands.ts';
 import { type GovernanceFlags, signedCommand, submitGovernance } from './signed-command.ts';
-import { requireSafeActivation } from './unreleased.ts';
 
 /** With `next`, the transaction gets this many blocks to be committed before the session starts. Early blocks take no time. */
 const MARGIN_BLOCKS = BigInt(5 + EARLY_BLOCKS);
 const HEIGHT_HELP = 'a future session start; `next` for the nearest one; 0 cancels';
 const UNRELEASED_HELP = 'schedule it within a day although this node lacks it. Nodes that still lack it then stop';
-
-type ActivationFlags = GovernanceFlags & { unreleased: boolean };
 
 export function governanceCommand(): Command {
   return new Command('governance')
@@ -65,7 +55,6 @@ function changeParameterCommand(): Command {
     .action((wanted: string, name: string, text: string, flags: GovernanceFlags) =>
       submitGovernance(wanted, flags, async (signer, client) => {
         const value = await resolveParamValue(client, name, text.trim(), flags);
-        if (isOwnerParam(name)) await warnOfOwner(text.trim(), value, flags);
         return {
           message: await withExistingOwner(client, messages.changeParameter({ name, value, signer })),
           shown: { name, value },
@@ -82,17 +71,11 @@ function setOwnersCommand(): Command {
     .notes('acl_owner signs, and is replaced too. It needs protocol version 5.')
     .action(async (wanted: string, given: string, flags: GovernanceFlags) => {
       const owner = await resolveAddress(withoutReferendum(given), flags);
-      await warnOfOwner(given, owner, flags);
       return submitGovernance(wanted, flags, async (signer, client) => ({
         message: await withExistingOwner(client, messages.setOwners({ owner, signer })),
         shown: { owner },
       }));
     });
-}
-
-/** It only warns. `withExistingOwner` checks groups and the referendum address. */
-async function warnOfOwner(given: string, owner: string, flags: GovernanceFlags): Promise<void> {
-  if (!hasGroupPrefix(owner)) await unlessUnavailable(resolveRecipient(given, flags));
 }
 
 /** Nodes of earlier releases accept a missing group as an owner. @throws PARAM_VALUE_INVALID */
@@ -113,20 +96,12 @@ function upgradeCommand(): Command {
   ])
     .argument('<version>', 'protocol version')
     .argument('<height>', HEIGHT_HELP)
-    .option('--unreleased', UNRELEASED_HELP, false)
-    .action((wanted: string, text: string, at: string, flags: ActivationFlags) => {
+    .option('--unreleased', UNRELEASED_HELP)
+    .action((wanted: string, text: string, at: string, flags: GovernanceFlags) => {
       if (!/^\d{1,5}$/.test(text)) throw usageError(`the version must be a whole number, not "${text}"`);
       const [version, given] = [Number(text), parseActivationHeight(at)];
       return submitGovernance(wanted, flags, async (signer, client) => {
-        const { height, governance } = await resolveActivation(client, given);
-        const { height: tip, supported_version } = governance;
-        if (height !== 0n && version > supported_version) {
-          await requireSafeActivation(
-            client,
-            { lacking: `protocol version ${version}`, height, tip },
-            flags.unreleased,
-          );
-        }
+        const height = given ?? (await readNextActivation(client));
         return {
           message: messages.upgrade({ version, height, signer }),
           shown: { version, activation_height: height },
@@ -143,15 +118,11 @@ function featureCommand(): Command {
     .argument('<name>', `name of the feature; this release has ${Object.keys(FEATURES).join(', ')}`)
     .addArgument(new Argument('<state>', 'the state from that height').choices(['on', 'off']))
     .argument('<height>', HEIGHT_HELP)
-    .option('--unreleased', UNRELEASED_HELP, false)
-    .action((wanted: string, name: string, state: string, at: string, flags: ActivationFlags) => {
+    .option('--unreleased', UNRELEASED_HELP)
+    .action((wanted: string, name: string, state: string, at: string, flags: GovernanceFlags) => {
       const [enabled, given] = [state === 'on', parseActivationHeight(at)];
       return submitGovernance(wanted, flags, async (signer, client) => {
-        const { height, governance } = await resolveActivation(client, given);
-        if (height !== 0n && enabled && !Object.hasOwn(FEATURES, name)) {
-          const tip = governance.height;
-          await requireSafeActivation(client, { lacking: `the feature ${name}`, height, tip }, flags.unreleased);
-        }
+        const height = given ?? (await readNextActivation(client));
         return {
           message: messages.feature({ name, enabled, height, signer }),
           shown: { name, enabled, activation_height: height },
@@ -167,12 +138,8 @@ function parseActivationHeight(text: string): bigint | null {
   throw usageError(`the height must be a whole number or "next", not "${text}"`);
 }
 
-/** The activation height, and the state from which it was derived. @param given null for the next session */
-async function resolveActivation(
-  client: NodeClient,
-  given: bigint | null,
-): Promise<{ height: bigint; governance: Governance }> {
-  if (given !== null) return { height: given, governance: await client.call(getGovernance, {}) };
+/** The nearest session start that the transaction can precede. @throws USAGE */
+async function readNextActivation(client: NodeClient): Promise<bigint> {
   const { height: tip, sessions } = await client.call(listSessions);
   const governance = await client.call(getGovernance, { height: tip });
   const blocks = governance.parameters.find(({ name }) => name === 'blocks_per_session');
@@ -181,7 +148,7 @@ async function resolveActivation(
   const end = BigInt(last.session_height + last.num_session_blocks);
   const height = sessionStartFrom(BigInt(tip) + MARGIN_BLOCKS, end, BigInt(blocks.value));
   note(`the activation height is ${height}`);
-  return { height, governance };
+  return height;
 }
 
 function daoSendCommand(): Command {

@@ -8,7 +8,6 @@ import { forceOption, maxDepositOption, toSubmission } from '../referendum/submi
 export interface GovernanceFlags extends SubmitFlags {
   referendum?: string;
   maxDeposit?: bigint;
-  force?: boolean;
 }
 
 /** A subcommand of `potoroo governance`. Its first argument is the owner's key. */

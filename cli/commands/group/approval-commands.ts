@@ -20,6 +20,7 @@ import { memoAndFeeOf } from '../../client/memo-and-fee.ts';
 import { learnTokenOffline } from '../../client/network/token.ts';
 import { requireHeight } from '../../client/require-height.ts';
 import { addressPrefixOption, localAddressPrefix } from '../../client/resolve-node.ts';
+import { reviewOffline } from '../../client/review/read-hazards.ts';
 import { signerOf } from '../../client/sender.ts';
 import { type Made, printTransactionFile, type SubmitFlags, submitMessage, withSigning } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
@@ -111,13 +112,13 @@ async function submit(
   { group: given, id }: Named,
   flags: SubmitFlags,
   make: (proposal: Proposal, signer: string, client: NodeClient) => Message | Promise<Message>,
-  review?: Made['review'],
+  confirm?: Made['confirm'],
 ): Promise<void> {
   const group = await resolveAddress(given, flags);
   return submitMessage(wanted, flags, async ({ address }, client) => {
     const proposal = await readProposal(client, group, id);
     requireNamed(proposal, { group, id });
-    return { message: await make(proposal, address, client), shown: { group, proposal: id }, review };
+    return { message: await make(proposal, address, client), shown: { group, proposal: id }, confirm };
   });
 }
 
@@ -143,6 +144,7 @@ async function approveOffline(wanted: string, named: Named, file: string, flags:
   };
   await learnTokenOffline(flags, networkId);
   note(describeTransaction(transaction));
+  await reviewOffline(message, { ...flags, networkId });
   await confirmSigning('Approve this message?', flags);
   printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);
   note(`Nothing was sent. Run \`potoroo tx broadcast\` before height ${validUntilHeight}.`);

@@ -17,7 +17,7 @@ import { quoted } from '../../terminal/columns.ts';
 import { confirmSigning, note } from '../../terminal/terminal.ts';
 import { describeMessage } from '../tx/describe.ts';
 import { invalidFile, readParts } from '../tx/read-file.ts';
-import { readOlderRivals, readRivals, warnOfRivals } from './execution.ts';
+import { readOlderRivals } from './execution.ts';
 import { idArgument, listCommand, showCommand } from './show-commands.ts';
 import { forceOption, maxDepositOption, toSubmission } from './submission.ts';
 import { resolveVoter } from './voter.ts';
@@ -51,7 +51,7 @@ function submitCommand(): Command {
     .addOption(forceOption())
     .option('--yes', 'do not ask to confirm the messages of the files', false)
     .notes(`For one message, add --referendum to its governance command instead.
-The messages are first tried on today's state. An invalid one is refused, and any other failure is a warning.
+The messages are first tried on today's state. If they would fail, the referendum is refused.
 \`referendum show\` repeats that test.`)
     .examples(
       'potoroo referendum submit alice "Should referenda own the fees?" --wait',
@@ -65,7 +65,7 @@ function submit(
   wanted: string,
   title: string,
   files: string[],
-  flags: SubmitFlags & { maxDeposit?: bigint; force?: boolean; yes: boolean },
+  flags: SubmitFlags & { maxDeposit?: bigint; yes: boolean },
 ): Promise<void> {
   if (/^\S+\.json$/.test(title)) throw invalidFile(`${title} stands in the place of the title. Put a title before it`);
   const parts = readParts(files, flags.networkId);
@@ -77,7 +77,7 @@ function submit(
     const made = await toSubmission(client, { signer, title, messages: changes }, flags);
     if (changes.length === 0) return made;
     note(describeMessage(made.message));
-    return { ...made, review: () => confirmSigning('Submit this referendum?', flags) };
+    return { ...made, confirm: () => confirmSigning('Submit this referendum?', flags) };
   });
 }
 
@@ -169,7 +169,6 @@ function execute(
       });
     }
     if (olderFirst) for (const older of await readOlderRivals(client, referendum)) await execute(wanted, older, flags);
-    await warnOfRivals(client, referendum.messages, await readRivals(client, referendum.id));
     return { message: messages.executeReferendum({ signer, referendum }), shown: { referendum: id, signer } };
   });
 }

@@ -2,7 +2,6 @@ import { Option } from 'commander';
 import { formatTokens, parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
 import { requiredDeposit } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { CodedError } from '../../../runtime/errors.ts';
 import { submitReferendum } from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { TokenDependentOption } from '../../client/network/token.ts';
@@ -11,13 +10,7 @@ import { requireRule } from '../../client/require-rule.ts';
 import type { Made, SubmitFlags } from '../../client/submit.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
-import { tryExecution, warnOfRivals } from './execution.ts';
-
-/**
- * Failures that lie in the messages themselves. Others, such as a treasury that is short, can end during the vote. In a
- * valid submission, an owner is wrong only because an earlier message has replaced it.
- */
-const MISTAKES = /^(?:NOT_OWNER|ACTIVATION_HEIGHT_INVALID(?=.*session start)):/;
+import { warnOfRivals } from './execution.ts';
 
 export function maxDepositOption(): Option {
   const description = 'the most to deposit for the referendum, such as 1000pokt (default: the current deposit)';
@@ -25,17 +18,14 @@ export function maxDepositOption(): Option {
 }
 
 export function forceOption(): Option {
-  return new Option(
-    '--force',
-    'submit the referendum although one of its messages is invalid; implied by --json and --allow-failure',
-  );
+  return new Option('--force', 'submit the referendum although it would not execute today');
 }
 
-/** Builds the submission of a referendum, and says what it costs. @throws USAGE, REFERENDUM_NOT_EXECUTABLE, TX_* */
+/** Builds the submission of a referendum, and says what it costs. @throws USAGE, TX_* */
 export async function toSubmission(
   client: NodeClient,
   fields: { signer: string; title: string; messages: readonly Message[] },
-  flags: SubmitFlags & { maxDeposit?: bigint; force?: boolean },
+  flags: SubmitFlags & { maxDeposit?: bigint },
 ): Promise<Made> {
   await requireRule(client, 'referenda');
   const params = await client.params();
@@ -50,25 +40,9 @@ export async function toSubmission(
   const deposit = requiredDeposit(param('referendum_deposit'), open.length);
   const { maxDeposit = deposit } = flags;
   const message = submitReferendum({ ...fields, maxDeposit });
-  const onlyWarns = flags.force || flags.allowFailure || flags.json;
-  if (fields.messages.length > 0 && !onlyWarns) await refuseMistakes(client, message);
   await warnOfRivals(client, fields.messages, open);
   note(
     `the deposit is ${formatTokens(deposit)}. It is burned unless ${param('referendum_quorum')}% of all stake votes yes`,
   );
   return { message, shown: { title: fields.title, max_deposit: maxDeposit } };
-}
-
-/** Saves the deposit of a referendum that could not be executed. @throws REFERENDUM_NOT_EXECUTABLE */
-async function refuseMistakes(client: NodeClient, submission: Message): Promise<void> {
-  const forecast = await tryExecution(client, submission);
-  if (forecast?.execution === undefined)
-    return note('warning: this node is too old or too busy to tell whether the referendum would execute');
-  const { error } = forecast.execution;
-  // A submission that fails takes no deposit, and is treated like any transaction that would fail.
-  if (forecast.result_code !== 0 || !MISTAKES.test(error)) return;
-  throw new CodedError(
-    'REFERENDUM_NOT_EXECUTABLE',
-    `the referendum would not execute (${error}). Correct it, or pass --force to submit it anyway`,
-  );
 }

@@ -42,7 +42,7 @@ function positionCommand(name: string, description: string): Command {
   return withSubmit(new Command(name))
     .description(description)
     .argument('<key>', 'key that signs and pays: name, address, or path of a key file')
-    .argument('<validator>', `address of the validator: ${ADDRESS_FORMS}; or its name, if unique`);
+    .argument('<validator>', `address of the validator: ${ADDRESS_FORMS}; to leave it, also its name`);
 }
 
 function delegateCommand(): Command {
@@ -52,13 +52,14 @@ function delegateCommand(): Command {
     .examples('potoroo stake delegate alice VALIDATOR 1000pokt --wait')
     .action(async (wanted: string, given: string, text: string, flags: SubmitFlags) => {
       const asked = parseAmountOrAll(text);
-      const validator = await resolveValidator(given, flags);
+      const { address: validator, namedValidators } = await resolveValidator(given, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         await reviewValidator(client, validator, flags);
         const build = (amount: bigint) => messages.delegateStake({ signer, validator, amount });
         const amount = await resolveAmount(client, asked, { address: signer, keptFees: 2n, build }, flags);
         return {
           message: build(amount),
+          namedValidators,
           shown: { signer, validator, amount },
           describeEffect: async () => `${formatTokens(amount)} delegated`,
         };
@@ -78,7 +79,7 @@ Rounding can make a delegation worth 1 uPOKT less than you paid. If you ask for 
     .examples('potoroo stake undelegate alice VALIDATOR all --wait')
     .action(async (wanted: string, given: string, text: string, flags: LeavingFlags) => {
       const asked = parseAmountOrAll(text);
-      const validator = await resolveValidator(given, flags);
+      const { address: validator } = await resolveValidator(given, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         const amount = await reviewAmount(client, { delegator: signer, validator }, asked, flags);
         const shown = { signer, validator, amount };
@@ -93,7 +94,7 @@ Rounding can make a delegation worth 1 uPOKT less than you paid. If you ask for 
 
 function redelegateCommand(): Command {
   return positionCommand('redelegate', 'Move delegated tokens to another validator')
-    .argument('<destination>', 'address or name of the new validator')
+    .argument('<destination>', 'address of the new validator')
     .argument('<amount>', AMOUNT_OR_ALL)
     .addOption(new Option('--force', FORCE).default(false).implies({ allowFailure: true }))
     .addOption(new Option('--yes', TAKE_ALL).conflicts('force'))
@@ -101,13 +102,15 @@ function redelegateCommand(): Command {
     .examples('potoroo stake redelegate alice OLD_VALIDATOR NEW_VALIDATOR all --wait')
     .action(async (wanted: string, from: string, to: string, text: string, flags: LeavingFlags) => {
       const asked = parseAmountOrAll(text);
-      const [validator, destination] = [await resolveValidator(from, flags), await resolveValidator(to, flags)];
+      const { address: validator } = await resolveValidator(from, flags);
+      const { address: destination, namedValidators } = await resolveValidator(to, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         await reviewValidator(client, destination, flags);
         const amount = await reviewAmount(client, { delegator: signer, validator }, asked, flags);
         const shown = { signer, validator, destination, amount };
         return {
           message: messages.redelegateStake(shown),
+          namedValidators,
           shown,
           describeEffect: (height) => describeRedelegation(client, { delegator: signer, validator }, height),
         };
@@ -121,7 +124,7 @@ function withdrawCommand(): Command {
     .notes('With --wait, it first waits for the earliest release.')
     .examples('potoroo stake withdraw alice VALIDATOR --wait')
     .action(async (wanted: string, given: string, flags: SubmitFlags & { delegator?: string }) => {
-      const validator = await resolveValidator(given, flags);
+      const { address: validator } = await resolveValidator(given, flags);
       const named = await resolveOptionalAddress(flags.delegator, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         const position = { validator, delegator: named ?? signer };
@@ -144,11 +147,10 @@ async function reviewValidator(client: NodeClient, address: string, flags: Submi
     if (runsAtOnce(flags)) throw new CodedError(validator === null ? 'ACTOR_UNKNOWN' : 'DELEGATION_CLOSED', problem);
     return note(`warning: ${problem}`);
   }
-  const { name = '', commission, pendingCommission: next, pendingCommissionHeight, pausedHeight } = validator;
+  const { name = '', commission, pendingCommission: next, pendingCommissionHeight } = validator;
   const rise = next === undefined ? '' : `, and ${formatCommission(next)} from height ${pendingCommissionHeight}`;
   const who = `${(await readAddressFormat(client))(address)} (${quoted(name)})`;
   note(`${who} takes a commission of ${formatCommission(commission)}${await withDates(client, rise)}`);
-  if (pausedHeight !== null) note('warning: this validator is paused, and earns nothing meanwhile');
 }
 
 /** @throws DELEGATION_UNKNOWN, NOTHING_TO_WITHDRAW */

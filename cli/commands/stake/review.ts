@@ -6,7 +6,7 @@ import { isNearlyAll, minimumDelegationOf } from '../../../sdk/client/transactio
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { readPosition } from '../../client/position.ts';
 import { requireRule } from '../../client/require-rule.ts';
-import { waitForPending } from '../../client/sending/failure.ts';
+import { waitForPending } from '../../client/sending/pending.ts';
 import { runsAtOnce, type SubmitFlags } from '../../client/submit.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
 import { unlessUnavailable } from '../../client/text/optional.ts';

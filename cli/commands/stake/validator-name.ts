@@ -17,16 +17,22 @@ const RESEMBLES_ADDRESS = /\w{20}|^\s*(?:0x)?[0-9a-f]{8,}\s*$/i;
 
 type Named = Pick<Actor, 'address' | 'name'>;
 
-/** Reads an address, a key's name, or the name in a validator's profile. @throws ADDRESS_INVALID, and the node's errors */
-export async function resolveValidator(text: string, flags: TargetFlags): Promise<string> {
+/**
+ * Reads an address, a key's name, or the name in a validator's profile. `namedValidators` has the address in the last case.
+ * @throws ADDRESS_INVALID, and the node's errors
+ */
+export async function resolveValidator(
+  text: string,
+  flags: TargetFlags,
+): Promise<{ address: string; namedValidators: string[] }> {
   try {
-    return await resolveAddress(text, flags);
+    return { address: await resolveAddress(text, flags), namedValidators: [] };
   } catch (error) {
     if (!hasCode(error, 'ADDRESS_INVALID') || RESEMBLES_ADDRESS.test(text)) throw error;
     refuseShortened(text);
     const address = await lookUp(text, flags);
     if (address === null) throw error;
-    return address;
+    return { address, namedValidators: [address] };
   }
 }
 
@@ -36,8 +42,7 @@ function lookUp(text: string, flags: TargetFlags): Promise<string | null> {
     if (validators === null) return null;
     const format = await readAddressFormat(client);
     const address = findByName(text, validators, format);
-    if (address !== null)
-      note(`${quoted(text)} is the validator ${format(address)}. Anyone can take a name, so check the address`);
+    if (address !== null) note(`${quoted(text)} is the validator ${format(address)}`);
     return address;
   });
 }

@@ -1,5 +1,4 @@
 import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
 import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
 import { GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
@@ -240,8 +239,6 @@ function editCommand(kind: ActorType): Command {
       const newZone = parseGeoZone(flags.geoZone);
       await submitForActor(kind, wanted!, flags, async (address, signer, client) => {
         const actor = await client.actor(name, address);
-        if (actor !== null && staked > actor.stakedAmount && actor.outputAddr !== toHex(signer))
-          note(`warning: the added stake will belong to the output address ${actor.outputAddr}, not to this key`);
         const geoZone = newZone ?? (hasChains ? actor?.geoZone : undefined);
         return editStake({
           actorType: name,

@@ -12,6 +12,8 @@ import {
   resolveNode,
   withNode,
 } from '../../client/resolve-node.ts';
+import { type ReviewFlags, withReview } from '../../client/review/options.ts';
+import { reviewAddress } from '../../client/review/read-hazards.ts';
 import { signerOf } from '../../client/sender.ts';
 import { displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
@@ -22,14 +24,14 @@ import { formatKeyProof } from './key-proof.ts';
 /** One to two days: time to carry the proof to another machine or person. */
 const VALID_BLOCKS = 172_800n;
 
-interface ProveKeyFlags extends CommonFlags {
+interface ProveKeyFlags extends CommonFlags, ReviewFlags {
   key?: string;
   networkId?: string;
   validUntil?: string;
 }
 
 export function proveKeyCommand(): Command {
-  return withKeysDirectory(withNode(new Command('prove-key')))
+  return withReview(withKeysDirectory(withNode(new Command('prove-key'))))
     .description('Let an account stake this validator key on a network with a validator allow list')
     .argument('<output>', `account or group that pays the stake and controls the validator: ${ADDRESS_FORMS}`)
     .option('--key <key>', 'name, address, or path of a key file (default: the validator key of the home)')
@@ -71,17 +73,17 @@ async function resolveTerms(
   if (validUntil !== undefined && !/^[1-9]\d{0,14}$/.test(validUntil))
     throw usageError('--valid-until must be a height above 0');
   if (networkId !== undefined && validUntil !== undefined) {
-    const { address, problem } = readRecipient(await addressText(output, flags), await localAddressPrefix(flags));
-    if (problem !== null) note(`warning: ${address}: ${problem.text}.`);
+    const { address } = readRecipient(await addressText(output, flags), await localAddressPrefix(flags));
+    await reviewAddress(null, address, flags);
+    return { output: address, networkId, height: BigInt(validUntil) };
+  }
+  return connect(resolveNode(flags), async (client) => {
+    const address = await resolveRecipient(output, flags);
+    await reviewAddress(client, address, flags);
     return {
       output: address,
-      networkId,
-      height: BigInt(validUntil),
+      networkId: networkId ?? (await fetchNetworkId(client)),
+      height: BigInt(validUntil ?? (await client.height()) + VALID_BLOCKS),
     };
-  }
-  return connect(resolveNode(flags), async (client) => ({
-    output: await resolveRecipient(output, flags),
-    networkId: networkId ?? (await fetchNetworkId(client)),
-    height: BigInt(validUntil ?? (await client.height()) + VALID_BLOCKS),
-  }));
+  });
 }

@@ -50,8 +50,8 @@ function submitBatch(files: string[], flags: Flags): Promise<void> {
     if (foreign !== undefined) throw invalidFile(`${foreign} is not a message of ${signer}. A batch has one signer`);
     const message = batch({ signer, messages: inner.map((part) => part.message) });
     note(describeMessage(message));
-    const review = () => confirmSigning('Sign this batch?', flags);
-    return { message, shown: { signer, messages: files.length }, review };
+    const confirm = () => confirmSigning('Sign this batch?', flags);
+    return { message, shown: { signer, messages: files.length }, confirm };
   });
 }
 

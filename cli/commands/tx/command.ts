@@ -5,6 +5,8 @@ import { tokenOption } from '../../client/amount.ts';
 import { openKey, withKeys } from '../../client/find-key.ts';
 import { learnTokenOffline } from '../../client/network/token.ts';
 import { type CommonFlags, localAddressPrefix } from '../../client/resolve-node.ts';
+import { type ReviewFlags, withReview } from '../../client/review/options.ts';
+import { reviewOffline } from '../../client/review/read-hazards.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
 import {
   type BroadcastFlags,
@@ -19,7 +21,7 @@ import { batchCommand } from './batch-command.ts';
 import { describeTransaction } from './describe.ts';
 import { invalidFile, readTransaction } from './read-file.ts';
 
-interface SignFlags extends CommonFlags {
+interface SignFlags extends CommonFlags, ReviewFlags {
   networkId?: string;
   bech32: boolean;
   yes: boolean;
@@ -39,7 +41,7 @@ export function txCommand(): Command {
 }
 
 function signCommand(): Command {
-  return withKeys(new Command('sign'))
+  return withReview(withKeys(new Command('sign')))
     .description('Show a transaction, sign it after confirmation, and print the signed file. Needs no network')
     .argument('<file>', 'file written by --generate-only')
     .argument('[key]', "key name, address, or path of a key file (default: the key of the transaction's signer)")
@@ -84,6 +86,7 @@ async function sign(file: string, given: string | undefined, flags: SignFlags): 
   await learnTokenOffline(flags, networkId);
   const lines = describeTransaction(transaction);
   note(flags.bech32 ? withBech32(lines, await localAddressPrefix(flags)) : lines);
+  await reviewOffline(transaction.message, { ...flags, networkId });
   const key = await openKey(wanted, flags);
   await confirmSigning('Sign this transaction?', flags);
   printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);

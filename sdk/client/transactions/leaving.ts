@@ -1,5 +1,6 @@
+import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { messagesRunBy, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Delegation } from '../queries/types.ts';
@@ -12,16 +13,25 @@ type Position = Pick<Delegation, 'validator' | 'shares' | 'validatorStatus'>;
 /** A delegation needs an undelegation and a withdrawal, and unbonding tokens only the withdrawal. */
 const [BONDED, UNBONDING] = [2n, 1n];
 
-/** The uPOKT with which an account can undelegate and withdraw everything, once these messages have run. */
-export async function readFeesToLeave(
+export async function readPositions(
   client: QueryClient,
   delegator: string,
+  options?: RequestOptions,
+): Promise<Delegation[]> {
+  const positions: Delegation[] = [];
+  for await (const position of client.delegations({ ...options, delegator })) positions.push(position);
+  return positions;
+}
+
+/** The uPOKT with which an account can undelegate and withdraw everything, once these messages have run. */
+export function feesToLeave(
+  delegator: string,
+  delegations: readonly Delegation[],
   params: Params,
-  planned: readonly Message[] = [],
-): Promise<bigint> {
-  const positions: Position[] = [];
-  for await (const position of client.delegations({ delegator })) positions.push(position);
-  const own = planned.flatMap(messagesRunBy).filter((one) => toHex(signerOf(one) ?? new Uint8Array()) === delegator);
+  planned: readonly Message[],
+): bigint {
+  const positions = delegations.filter((one) => one.delegator === delegator);
+  const own = planned.filter((one) => toHex(signerOf(one) ?? new Uint8Array()) === delegator);
   return countStepsToLeave(positions, own) * BigInt(params.get('message_stake_delegation_fee') ?? 0);
 }
 
@@ -46,12 +56,6 @@ export function countStepsToLeave(positions: readonly Position[], planned: reado
     }
   }
   return [...steps.values()].reduce((sum, count) => sum + count, 0n);
-}
-
-/** Begins in lower case, and has no final full stop. Null if the balance is enough. */
-export function describeStranding(balance: bigint, fees: bigint, format: (upokt: bigint) => string): string | null {
-  if (balance >= fees) return null;
-  return `this leaves ${format(balance)}, and the fees to undelegate and withdraw are ${format(fees)}. The account must be funded before it can leave`;
 }
 
 export function minimumDelegationOf(params: Params): bigint {

@@ -7,7 +7,6 @@ import { fetchNetworkId } from '../../../../sdk/client/transactions/prepare.ts';
 import { nodeAddressPrefix } from '../../../client/address.ts';
 import { listNamedKeys } from '../../../client/find-key.ts';
 import { groupMemoError, readGroup } from '../../../client/propose.ts';
-import { warnOfRecipients } from '../../../client/recipient.ts';
 import { defaultHome } from '../../../client/resolve-node.ts';
 import { prepareOptionsOf, type SubmitFlags, withSender, withSubmit } from '../../../client/submit.ts';
 import { Command } from '../../../command.ts';
@@ -96,10 +95,6 @@ async function sendMany(from: string, file: string, flags: Flags): Promise<void>
     const networkId = await fetchNetworkId(sending.client);
     if (networkId !== (flags.networkId ?? networkId))
       throw usageError(`the node belongs to the network ${networkId}, not ${flags.networkId}`);
-    await warnOfRecipients(
-      sending.client,
-      listed.map(({ line, recipient }) => [`line ${line}`, recipient]),
-    );
     const payer = sending.group ?? sending.sender.address;
     const name = flags.run ?? defaultRunName(payments);
     // Not in --home or beside the file: another node or a copy of the file must find the same journal.

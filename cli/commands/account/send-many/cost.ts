@@ -1,6 +1,6 @@
 import type { DryRunResult } from '../../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
-import { divideUp, max } from '../../../../actors/pocket/chain/encoding/bigint.ts';
+import { divideUp } from '../../../../actors/pocket/chain/encoding/bigint.ts';
 import { PROTOCOL_VERSION } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
 import { stateSpaceOf } from '../../../../actors/pocket/chain/state/state-size.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
@@ -9,7 +9,6 @@ import { estimateGrowth } from '../../../../sdk/client/transactions/growth-estim
 import { feeOf, randomNonce } from '../../../../sdk/client/transactions/prepare.ts';
 import { tryDryRun, wouldFail } from '../../../client/forecast.ts';
 import { requireSuccess } from '../../../client/receipt.ts';
-import { warnOfRest } from '../../../client/sending/stranding.ts';
 import { prepareOptionsOf, type SubmitFlags } from '../../../client/submit.ts';
 import { readAddressFormat } from '../../../client/text/display.ts';
 import { explain } from '../../../client/text/explain.ts';
@@ -127,7 +126,5 @@ export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<vo
       throw new CodedError('INSUFFICIENT_FUNDS', `${holding}, and needs ${formatTokens(cost)}. Fund it first`);
     const most = address === sender.address ? cost + fees - least : cost;
     if (balance < most) note(`warning: ${holding}, and may need ${formatTokens(most)}. The run could stop early`);
-    // The members pay the fees of a group.
-    if (address === sender.address) await warnOfRest(client, address, max(0n, balance - most));
   }
 }

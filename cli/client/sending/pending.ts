@@ -5,7 +5,6 @@ import type { UnsignedTransaction } from '../../../actors/pocket/chain/transacti
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { tryDryRun, wouldFail } from '../forecast.ts';
 import { unlessUnavailable } from '../text/optional.ts';
-import { notSentError } from './not-sent.ts';
 
 /** About one block. It is also the time that a transaction sent to another node gets to reach this one. */
 const POLL_MS = 1_000;
@@ -13,29 +12,15 @@ const MAX_POLLS = 10;
 /** With more in the mempool, the command does not try to wait for them. */
 const MAX_PENDING = 100;
 
-interface FailureFlags {
-  readonly wait: boolean;
-  readonly json: boolean;
-  readonly allowFailure?: boolean;
-}
-
-/**
- * Holds back a transaction that would fail. A pending transaction may remove the cause, so it is refused only if it
- * still fails after those. A script that reads the receipt's JSON, or does not wait for the result, only gets a warning.
- * @returns the latest forecast
- * @throws TX_REFUSED
- */
-export async function refuseFailure(
+/** As `tryDryRun`. A pending transaction may remove the cause of a failure, so a failure is tried again after those. */
+export async function settledDryRun(
   client: NodeClient,
   transaction: UnsignedTransaction,
-  forecast: DryRunResult | null,
-  { wait, json, allowFailure }: FailureFlags,
 ): Promise<DryRunResult | null> {
-  if (!wouldFail(forecast) || allowFailure || json || !(wait || process.stdout.isTTY)) return forecast;
-  if (!(await unlessUnavailable(waitForPending(client)))) return forecast;
-  const latest = await tryDryRun(client, transaction);
-  if (latest !== null && wouldFail(latest)) throw notSentError(latest);
-  return latest ?? forecast;
+  const first = await tryDryRun(client, transaction);
+  if (!wouldFail(first)) return first;
+  await unlessUnavailable(waitForPending(client));
+  return (await tryDryRun(client, transaction)) ?? first;
 }
 
 /** True once the transactions that are pending now have left the mempool. */

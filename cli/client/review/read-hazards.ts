@@ -1,0 +1,89 @@
+/** Gives the library's review what a command knows: the typed addresses, the user's keys, and the user's node. */
+
+import { existsSync } from 'node:fs';
+import { homeLayout } from '../../../actors/home-layout.ts';
+import { listPeers } from '../../../actors/pocket/api/routes/node.ts';
+import { isStakingMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { loadConfig } from '../../../config/load.ts';
+import { findAddressHazards } from '../../../sdk/client/review/addresses.ts';
+import { messagesDecidedBy } from '../../../sdk/client/review/decided-messages.ts';
+import { findHazards } from '../../../sdk/client/review/find-hazards.ts';
+import { describeUnsupported } from '../../../sdk/client/review/governance.ts';
+import { describeLargeValidators, isAboutPower } from '../../../sdk/client/review/powers.ts';
+import { readAccounts, readReviewState } from '../../../sdk/client/review/read-state.ts';
+import type { Hazard, ReviewState, SignerKnowledge } from '../../../sdk/client/review/types.ts';
+import { type NodeClient, splitUrls } from '../../../sdk/node/node-client.ts';
+import { note } from '../../terminal/terminal.ts';
+import { listNamedKeys } from '../find-key.ts';
+import { defaultHome, localAddressPrefix, resolveNode, type TargetFlags } from '../resolve-node.ts';
+import { explain } from '../text/explain.ts';
+import { unlessUnavailable } from '../text/optional.ts';
+import type { ReviewFlags } from './options.ts';
+import { refuseHazards } from './refuse-hazards.ts';
+
+type Flags = TargetFlags & ReviewFlags;
+
+/**
+ * Pass the result to `refuseHazards`. It also prints the cautions that are no hazard.
+ * @param known what the command line does not show. Its `typedAddresses` are added to those of the arguments
+ */
+export async function readHazards(
+  client: NodeClient,
+  messages: readonly Message[],
+  known: Omit<ReviewState, 'chain' | 'ownAddresses' | 'runningValidators'>,
+  flags: Flags,
+): Promise<Hazard[]> {
+  const decided = messages.flatMap(messagesDecidedBy);
+  const state = await readReviewState(client, messages, {
+    ...known,
+    ...(await readKnowledge(decided, flags)),
+    typedAddresses: [...(flags.typedAddresses ?? []), ...(known.typedAddresses ?? [])],
+    runningValidators: decided.filter(isStakingMessage).some(isAboutPower) ? await readRunning(client, flags) : [],
+  });
+  const hazards = findHazards(messages, state);
+  const governance = state.chain?.governance;
+  const cautions = [
+    ...describeLargeValidators(messages, state),
+    ...decided.flatMap((message) => (governance && describeUnsupported(message, governance)) ?? []),
+  ];
+  // A hazard says more about the same thing.
+  if (hazards.length === 0) for (const text of cautions) note(await explain(client, `warning: ${text}`));
+  return hazards;
+}
+
+/** The review on a machine without a network. `tx broadcast` repeats it with the chain's state. @throws as refuseHazards */
+export async function reviewOffline(message: Message, flags: Flags): Promise<void> {
+  const hazards = findHazards([message], await readKnowledge(messagesDecidedBy(message), flags));
+  if (hazards.length > 0) await refuseHazards(hazards, flags, await localAddressPrefix(flags));
+}
+
+/** The review of an address that a signature names without a message. @throws as refuseHazards */
+export async function reviewAddress(client: NodeClient | null, address: string, flags: Flags): Promise<void> {
+  const known = { ...(await readKnowledge([], flags)), typedAddresses: flags.typedAddresses };
+  const state = client === null ? known : { ...known, chain: await readAccounts(client, [address], known) };
+  const hazards = findAddressHazards([{ address, role: 'other' }], state);
+  if (hazards.length > 0)
+    await refuseHazards(hazards, flags, await (client?.addressPrefix() ?? localAddressPrefix(flags)));
+}
+
+async function readKnowledge(messages: readonly Message[], flags: Flags): Promise<SignerKnowledge> {
+  const keys = (await listNamedKeys(flags)).map(({ address }) => address);
+  const { home, config } = homeLayout(flags.home ?? defaultHome());
+  // Other messages are spared the time to load a configuration.
+  const outputs = messages.some(isStakingMessage) && existsSync(config) ? loadConfig(home).output_addresses : [];
+  return { ownAddresses: [...keys, ...(outputs ?? [])] };
+}
+
+/** The validator key of the node that takes the transaction. The command has waited until that node was in sync. */
+async function readRunning(client: NodeClient, flags: Flags): Promise<string[]> {
+  const { url, home } = resolveNode(flags);
+  // Two requests could reach different nodes.
+  if (splitUrls(url).length > 1) return [];
+  const peers = await unlessUnavailable(client.call(listPeers));
+  if (peers !== null) return [peers.self.address];
+  const signer = home && loadConfig(home.home).signer;
+  const key = signer?.remote === '' ? await unlessUnavailable(readKeyInfo(signer.key_file)) : null;
+  return key === null ? [] : [key.address];
+}
