@@ -20,6 +20,8 @@ export interface HomeLayout {
   readonly logs: string;
   /** Crash reports. Only the newest are kept. */
   readonly crashes: string;
+  /** Exists once the node has seen a fork, and keeps it from starting. */
+  readonly fork: string;
   /** Requests that killed an actor twice. */
   readonly deadLetters: string;
   /** Snapshots of the state, for nodes that are far behind. */
@@ -76,6 +78,7 @@ export function homeLayout(directory: string): HomeLayout {
     launches: join(home, 'launches'),
     logs: join(home, 'logs'),
     crashes: join(home, 'crashes'),
+    fork: join(home, 'fork.json'),
     deadLetters: join(home, 'dead-letters'),
     snapshots: join(home, 'snapshots'),
     trieCache: join(home, 'trie-cache'),
