@@ -6,6 +6,8 @@ export const P2P_ERRORS = {
   PEER_INVALID: 'The argument is not a multiaddr, peer id or validator address of another node.',
   PEER_UNKNOWN: 'The node has no such peer. See `potoroo peer list`.',
   PEER_BANNED: 'The peer is banned. Lift the ban with `potoroo peer unban` first.',
+  PEER_NEEDED:
+    'This validator would have no other validator left to exchange votes with, so the ban would halt the chain or get one of them slashed.',
   PEER_RULES_FULL: 'The node has reached its limit of 1,000 added peers or bans. Remove some first.',
   PEER_RULES_INVALID:
     'The file of added peers and bans (p2p.rules_file) cannot be read. The node runs without it, and refuses changes. The message gives the cause and the fix.',

@@ -105,7 +105,7 @@ async function change(
   else print(describe(result));
   if (request.kind !== 'ban' || !result.validator) return;
   note(
-    'warning: this peer is a validator. Its votes and blocks still count, and now reach this node only through other validators.',
+    'This peer is a validator. Its votes and blocks still count, and now reach this node only through other validators.',
   );
 }
 

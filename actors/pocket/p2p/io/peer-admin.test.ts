@@ -103,6 +103,17 @@ describe('the operator', { concurrency: true }, () => {
     assert.equal((await change(node, 'unban', address)).changed, false);
   });
 
+  it('cannot ban the last validator that its own could reach', async (t) => {
+    const peer = await startNode(t, { index: 1 });
+    const node = await startNode(t, { index: 0, peers: [peer.address] });
+    await untilValidators(1, node);
+    for (const index of [2, 3]) await ban(node, hexOf(index));
+    for (const name of [hexOf(1), peer.network.peerId, peer.address])
+      await assert.rejects(ban(node, name), { code: 'PEER_NEEDED' });
+    await change(node, 'unban', hexOf(2));
+    assert.equal((await ban(node, hexOf(1))).changed, true);
+  });
+
   it('sees and lifts a ban for protocol violations', async (t) => {
     const peer = await startNode(t, { index: 1 });
     const node = await startNode(t, { index: 0, peers: [peer.address] });

@@ -103,7 +103,7 @@ export class PeerAdmin {
     };
   }
 
-  /** @throws PEER_INVALID, PEER_UNKNOWN, PEER_BANNED, PEER_RULES_* */
+  /** @throws PEER_INVALID, PEER_UNKNOWN, PEER_BANNED, PEER_NEEDED, PEER_RULES_* */
   async change(change: PeerChange): Promise<PeerChangeResult> {
     const peer = this.#parse(change.peer);
     const validator = this.#isValidator(peer);
@@ -163,6 +163,10 @@ export class PeerAdmin {
 
   async #ban(peer: string, durationMs: number): Promise<Outcome> {
     const nowMs = this.#options.clock.now();
+    if (this.#isLastValidator(peer, nowMs)) {
+      const problem = `${peer} is the only other validator that is not banned, and no votes could pass without it`;
+      throw new CodedError('PEER_NEEDED', `${problem}. Lift another ban, or pause your validator first`);
+    }
     await this.#update((rules) => withBan(rules, peer, nowMs + durationMs, nowMs));
     return { peer, changed: true, until: new Date(nowMs + durationMs).toISOString() };
   }
@@ -236,6 +240,15 @@ export class PeerAdmin {
       validators.has(peer) ||
       this.#peerIdsOf(peer).some((peerId) => sessions.get(peerId)?.isValidator || discovery.isValidator(peerId))
     );
+  }
+
+  /** True if this node validates, and no third validator is left to forward between it and the peer. */
+  #isLastValidator(peer: string, nowMs: number): boolean {
+    const { validators, certificates, ruleBook, sessions } = this.#options;
+    const addressOf = (one: string): string => sessions.get(one)?.info().address || (ruleBook.addressOf(one) ?? one);
+    const banned = activeBans(ruleBook.rules, nowMs).map((ban) => addressOf(ban.peer));
+    const others = validators.current.filter((one) => one !== certificates.address && !banned.includes(one));
+    return validators.isCurrent(certificates.address) && others.length === 1 && others[0] === addressOf(peer);
   }
 
   #connectedStatus(session: Session): PeerStatus {
