@@ -102,12 +102,13 @@ describe('configuration from the environment', () => {
     for (const [environment, message] of cases) assert.throws(() => trace(environment), { message });
   });
 
-  it('ignores the variables of other programs, and warns about a whole section or a missing separator', () => {
-    const environment = { POTOROO_HOME: '/x', POTOROO_VERSION: '9', POTOROO_RPC: 'x', POTOROO_DATABASE_URL: 'x' };
+  it('refuses a whole section or a missing separator, and ignores the variables of other programs', () => {
+    assert.throws(() => trace({ POTOROO_RPC: 'x' }), { message: /^POTOROO_RPC is no setting.* POTOROO_RPC__KEY/ });
+    assert.throws(() => trace({ POTOROO_DATABASE_URL: 'x' }), { message: /use POTOROO_DATABASE__URL/ });
+    const environment = { POTOROO_HOME: '/x', POTOROO_VERSION: '9', POTOROO_RPC_PORT: 'tcp://10.0.0.1:50832' };
     assert.deepEqual(trace(environment).overrides, []);
     assert.deepEqual(environmentWarnings(environment), [
-      'POTOROO_RPC is ignored. Set each key of the section separately, as POTOROO_RPC__KEY',
-      'POTOROO_DATABASE_URL is ignored. To set that key, use POTOROO_DATABASE__URL',
+      'POTOROO_RPC_PORT is ignored. To set that key, use POTOROO_RPC__PORT',
     ]);
   });
 });

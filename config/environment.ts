@@ -24,6 +24,9 @@ const TOP_LEVEL_KEYS = [
   'EXTENSIONS',
 ];
 
+/** The value of the variable NAME_PORT that Kubernetes sets for each Service. */
+const SERVICE_LINK = /^(?:tcp|udp|sctp):\/\//;
+
 export type Environment = Readonly<Record<string, string | undefined>>;
 export type Path = readonly (string | number)[];
 
@@ -42,6 +45,8 @@ type Container = Record<string | number, unknown>;
  * @throws CONFIG_INVALID if a variable names no key, CONFIG_UNREADABLE if its file or JSON cannot be read
  */
 export function applyEnvironment(config: unknown, environment: Environment): Override[] {
+  for (const [variable, fix] of findMisspelled(environment))
+    if (!SERVICE_LINK.test(environment[variable] ?? '')) throw invalid(variable, `is no setting. ${fix}`);
   // In this order, a list or map is set before its entries, and entry 9 before entry 10.
   const variables = Object.keys(environment).filter(isSetting);
   if (variables.length === 0 || !isContainer(config)) return [];
@@ -59,21 +64,26 @@ export function applyEnvironment(config: unknown, environment: Environment): Ove
   });
 }
 
-/** A warning for each variable that names a whole section, or lacks the two underscores between levels. */
+/** A warning for each variable that looks like a setting, but is ignored because Kubernetes has set it. */
 export function environmentWarnings(environment: Environment): string[] {
+  return findMisspelled(environment).map(([variable, fix]) => `${variable} is ignored. ${fix}`);
+}
+
+/** The variables that name a whole section, or lack the two underscores between levels, each with its fix. */
+function findMisspelled(environment: Environment): [string, string][] {
   const candidates = Object.keys(environment).filter((name) => name.startsWith(PREFIX) && !isSetting(name));
   // Nearly every process has only this variable, and need not build the schema.
   if (candidates.every((name) => name === 'POTOROO_HOME')) return [];
-  const warnings = new Map<string, string>();
+  const fixes = new Map<string, string>();
   for (const [name, { properties }] of Object.entries(configJsonSchema().properties!)) {
     if (properties === undefined) continue;
     const section = PREFIX + name.toUpperCase();
-    warnings.set(section, `Set each key of the section separately, as ${section}${SEPARATOR}KEY`);
+    fixes.set(section, `Set each key of the section separately, as ${section}${SEPARATOR}KEY`);
     for (const key of Object.keys(properties).map((one) => one.toUpperCase())) {
-      warnings.set(`${section}_${key}`, `To set that key, use ${section}${SEPARATOR}${key}`);
+      fixes.set(`${section}_${key}`, `To set that key, use ${section}${SEPARATOR}${key}`);
     }
   }
-  return candidates.filter((name) => warnings.has(name)).map((name) => `${name} is ignored. ${warnings.get(name)}`);
+  return candidates.filter((name) => fixes.has(name)).map((name) => [name, fixes.get(name)!]);
 }
 
 function isSetting(name: string): boolean {
