@@ -2,6 +2,7 @@ import { type CommonFlags, resolveHomeToRead, withNode } from '../../client/reso
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
+import { checkHexLiterals } from './hex-literals.ts';
 
 /** The result is held in memory, and the query competes with the node's commits. */
 const LIMITS = { maxRows: 10_000, timeoutMs: 30_000 };
@@ -17,6 +18,7 @@ In JSON, each value is a string or null. For larger results, programs and other 
 `)
     .examples('potoroo db query "select height, time from v_blocks order by height desc limit 5" --home ./node')
     .action(async (query: string, { json, ...target }: CommonFlags) => {
+      checkHexLiterals(query);
       const [{ withChain }, { selectText }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('./select-text.ts'),
