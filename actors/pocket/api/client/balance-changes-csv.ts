@@ -7,9 +7,32 @@ export function toCsvLine(change: BalanceEntry, formatAddress = (hex: string): s
   const { timestamp_ms, height, address, amount, reason, counterparty, memo, hash, detail, burned, cursor } = change;
   const other = change.foreign_address ?? (counterparty && formatAddress(counterparty));
   const time = new Date(timestamp_ms).toISOString();
-  return [time, height, formatAddress(address), amount, reason, other, memo, hash, detail, burned, cursor, 'upokt']
+  return [
+    time,
+    height,
+    formatAddress(address),
+    amount,
+    reason,
+    other,
+    asText(memo ?? ''),
+    hash,
+    detail,
+    burned,
+    cursor,
+    'upokt',
+  ]
     .map((value) => toCell(String(value ?? '')))
     .join(',');
+}
+
+/** Digits with what a spreadsheet accepts around them in a number, a date or a time. */
+const NUMERIC = /^(?=.*\d)(?:[\d\s.,:/%()+\-\p{Sc}et]|[ap]m|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)+$/isu;
+/** A spreadsheet keeps 15 digits, and no leading zero. */
+const EXACT_INTEGER = /^(?:0|-?[1-9]\d{0,14})$/;
+
+/** An apostrophe keeps a spreadsheet from converting a memo such as 0071, 1e5 or 3/4. Quotes do not. */
+function asText(memo: string): string {
+  return NUMERIC.test(memo) && !EXACT_INTEGER.test(memo) ? `'${memo}` : memo;
 }
 
 /**
