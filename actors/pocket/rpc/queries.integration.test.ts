@@ -179,6 +179,9 @@ test('a node started from a snapshot answers for earlier heights as a pruned nod
       assert.equal((await node.query(route, { ...body, per_page: 1 })).pruned_below, 4, route);
     }
     assert.match((await node.query('tx', { hash: '00'.repeat(32) })).message, /from height 4 on/);
+    const history = ['query', 'txs', '7a'.repeat(20), '--node', node.url, '--all'];
+    assert.match((await potoroo(...history)).stderr, /^error HEIGHT_PRUNED: .*below height 4/m);
+    assert.equal((await potoroo(...history, '--allow-pruned')).code, 0);
   } finally {
     await writer`delete from beginning`;
     await writer`update block set transactions = ${TXS}, size_bytes = 1000 where height = 3`;

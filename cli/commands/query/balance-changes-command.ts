@@ -44,8 +44,8 @@ export function balanceChangesCommand(): Command {
   return withNode(new Command('balance-changes'))
     .description('List every change of a uPOKT balance, with its reason, counterparty, memo and transaction')
     .argument('[address]', `${ADDRESS_FORMS} (default: all accounts)`)
-    .option('--height <height>', 'only this block; 0 means the latest', parseHeightArgument)
-    .option('--from-height <height>', 'the first block', parseHeightArgument)
+    .option('--height <height>', 'only this block', parseHeightArgument)
+    .option('--from-height <height>', 'the first block; 0 is the genesis', wholeNumber(0, Number.MAX_SAFE_INTEGER))
     .option('--to-height <height>', 'the last block', parseHeightArgument)
     .option('--from-time <time>', 'only blocks at or after this UTC date or ISO 8601 time', checkTime)
     .option(

@@ -21,6 +21,7 @@ interface Flags extends CommonFlags {
   limit?: number;
   cursor?: string;
   all: boolean;
+  allowPruned?: boolean;
   wide?: boolean;
 }
 
@@ -118,6 +119,7 @@ export function historyCommands(): Command[] {
       )
       .option('--cursor <cursor>', 'continue after the page that returned this cursor')
       .option('--all', 'read all pages, to the beginning of the history', false)
+      .option('--allow-pruned', "with --all, end without an error where a pruned node's history begins")
       .option('--wide', 'print one line for each item, in hex and uPOKT')
       .jsonOption("print the node's JSON response, one line per page")
       .examples(`potoroo query ${history.name} alice`, `potoroo query ${history.name} alice --all --json`)
@@ -142,9 +144,9 @@ async function list(client: NodeClient, history: History, address: string, flags
     else print([...titles, ...rows].flatMap(formatRow));
     cursor = page.next_cursor;
     if (cursor === undefined && page.pruned_below !== undefined) {
-      note(
-        `This node does not have the blocks below height ${page.pruned_below}. Use an archive node for earlier items.`,
-      );
+      const problem = `This node does not have the blocks below height ${page.pruned_below}. Use an archive node for earlier items`;
+      if (flags.all && !flags.allowPruned) throw new CodedError('HEIGHT_PRUNED', `${problem}, or pass --allow-pruned.`);
+      note(`${problem}.`);
     }
   } while (flags.all && cursor !== undefined);
   if (cursor !== undefined && !flags.json) note(`There is more. Continue with --cursor ${cursor}, or use --all.`);

@@ -36,7 +36,7 @@ export const getBalance = defineRoute({
   request: addressHeightRequest,
   response: z
     .object({
-      balance: integer('uPOKT. It exceeds 64 bits above 9.2 trillion POKT: /v1/query/account has it as a string.'),
+      balance: integer('uPOKT. Many parsers round it above 9 billion POKT: /v1/query/account has it as a string.'),
     })
     .describe('Balance as an exact integer.'),
 });
