@@ -3,6 +3,7 @@ import { getEventListeners, once } from 'node:events';
 import { createServer } from 'node:http';
 import { describe, it } from 'node:test';
 import { create } from '@bufbuild/protobuf';
+import { atHeight, scriptedTransport } from '../../actors/pocket/api/client/testing/scripted-transport.ts';
 import { MsgRecoverClientSchema } from '../../actors/pocket/chain/gen/ibc/client_pb.ts';
 import { packIbcMessage } from '../../actors/pocket/chain/ibc/messages.ts';
 import { signBatch } from '../../actors/pocket/chain/relays/batch-signature.ts';
@@ -54,6 +55,65 @@ it('reads every page of delegations at the height of the first', async () => {
     ['@0', 'next@7'],
   );
   await assert.rejects(client.delegations({}).next(), { code: 'ARGUMENT_INVALID' });
+});
+
+it('refuses height 0 once it is not the latest, where a node would answer for another block', async () => {
+  const nodeAt = (tip: number) =>
+    scriptedNode((path) =>
+      path === '/v1/query/account'
+        ? { tip, address: 'ab', coins: [{ amount: '5', denom: 'upokt' }] }
+        : { tip, code: 'ACTOR_NOT_FOUND', message: '' },
+    );
+  assert.equal(await nodeAt(0).balance(other, { height: 0n }), 5n);
+  assert.equal(await nodeAt(3).balance(other), 5n);
+  assert.equal(await nodeAt(3).balance(other, { height: 1n }), 5n);
+  const queries: ((client: sdk.Client, options: { height: bigint | number }) => Promise<unknown>)[] = [
+    (client, at) => client.balance(other, at),
+    (client, at) => client.balancesOf([other], at),
+    (client, at) => collect(client.tokenBalances(other, at)),
+    (client, at) => client.actor('validator', other, at),
+    (client, at) => client.actors('validator', at),
+    (client, at) => collect(client.delegations({ delegator: other, ...at })),
+    (client, at) => collect(client.balanceChanges(at)),
+    (client, { height }) => collect(client.balanceChanges({ toHeight: height })),
+    (client, at) => client.session(other, '0001', at),
+    (client, at) => client.referendum(1, at),
+    (client, at) => client.group(other, at),
+    (client, at) => client.proposal(other, 1, at),
+    (client, at) => client.proposals(other, at),
+    (client, at) => client.verifiedBalance(other, { kind: 'block' } as sdk.Trust, at),
+  ];
+  for (const name of ['block', 'blockTransactions', 'supply', 'params', 'governance', 'epoch'] as const)
+    queries.push((client, at) => client[name](at));
+  for (const name of ['referenda', 'services', 'groups', 'claims'] as const)
+    queries.push((client, at) => client[name](at));
+  for (const query of queries) {
+    for (const height of [0, 0n])
+      await assert.rejects(
+        query(nodeAt(3), { height }),
+        { code: 'ARGUMENT_INVALID', message: /1 or more/ },
+        `${query}`,
+      );
+  }
+});
+
+it('signs nothing while its URLs serve two networks, unless it is told which one to use', async () => {
+  const clientOf = (second: string, networkId?: string) => {
+    const transport = scriptedTransport(({ url }) => atHeight(7, url.port === '1' ? 'test' : second));
+    return new Client(['http://127.0.0.1:1', 'http://127.0.0.1:2'], { transport, networkId });
+  };
+  const message = messages.send({ from: signer, to: other, amount: 1n });
+  const client = clientOf('main');
+  for (const call of [
+    client.send(key, message),
+    client.sign(key, message),
+    client.prepare(message),
+    client.networkId(),
+  ].map((one) => one.catch((error) => error)))
+    assert.match((await call).message, /two networks, test and main/);
+  assert.equal(await client.height(), 7n);
+  assert.equal(await clientOf('main', 'main').networkId(), 'main');
+  assert.equal(await clientOf('test').networkId(), 'test');
 });
 
 describe('messages', () => {

@@ -1,10 +1,11 @@
-import type { ConnectionOptions, RequestOptions } from '../../actors/pocket/api/client/connection.ts';
+import type { CallOptions, ConnectionOptions, RequestOptions } from '../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
+import type { ResponseSchema } from '../../actors/pocket/api/routes/route.ts';
 import type { Trust } from '../../actors/pocket/chain/proofs/state-proof.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import type { Hex } from './arguments.ts';
-import { refuseHeight } from './queries/options.ts';
+import { findZeroHeight, refuseHeight } from './queries/options.ts';
 import { QueryClient } from './queries/query-client.ts';
 import type { CommittedTransaction, DryRun } from './queries/types.ts';
 import type { RelayOptions, RelayRequest, RelayResponse } from './relay.ts';
@@ -26,8 +27,28 @@ const loadRelays = () => import('./relay.ts');
 
 /** A client for one network. It holds no connection or timer between calls, so it needs no closing. */
 export class Client extends QueryClient {
+  #hasOneNetwork = false;
+
+  /**
+   * Every query passes its options through here. Height 0 is right only while the genesis is the latest block, which the
+   * response shows.
+   */
+  override requestJson<T>(
+    path: string,
+    body: unknown,
+    schema: ResponseSchema<T>,
+    options: CallOptions = {},
+  ): Promise<T> {
+    const answer = super.requestJson(path, body, schema, options);
+    const name = findZeroHeight(options);
+    if (name === undefined) return answer;
+    const fix = "1 or more, or left out for the latest block. An account's genesis balance is its first balance change";
+    return answer.finally(() => checkArgument(this.observed.height === 0, name, fix));
+  }
+
   /** The network that transactions are signed for. @throws NETWORK_UNKNOWN */
   async networkId(options?: RequestOptions): Promise<string> {
+    await this.#checkSigningNetwork({});
     return (await loadTransactions()).fetchNetworkId(this, options);
   }
 
@@ -63,11 +84,13 @@ export class Client extends QueryClient {
    * `signTransaction`
    */
   async send(signer: Signer, message: Message, options: SendOptions = {}): Promise<CommittedTransaction> {
+    await this.#checkSigningNetwork(options);
     return (await loadTransactions()).sendTransaction(this, message, signer, options);
   }
 
   /** Signs a message and sends nothing. To pay exactly once, store the result before you pass it to `submit`. */
   async sign(signer: Signer, message: Message, options: PrepareOptions = {}): Promise<StoredTransaction> {
+    await this.#checkSigningNetwork(options);
     return (await loadTransactions()).signForStorage(this, message, signer, options);
   }
 
@@ -88,6 +111,7 @@ export class Client extends QueryClient {
   async prepare(message: Message, options: PrepareOptions = {}): Promise<UnsignedTransaction> {
     refuseHeight(options);
     const { checkPrefixes, prepareTransaction } = await loadTransactions();
+    await this.#checkSigningNetwork(options);
     await this.waitUntilReady(options);
     await checkPrefixes(message, () => this.addressPrefix(options));
     return prepareTransaction(this, message, options);
@@ -150,6 +174,13 @@ export class Client extends QueryClient {
   /** Sends one relay to a servicer of the session, and verifies the response. @throws RELAY_REFUSED, SESSION_* */
   async relay(signer: Signer, request: RelayRequest, options?: RelayOptions): Promise<RelayResponse> {
     return (await loadRelays()).sendRelay(this, signer, request, options);
+  }
+
+  /** The first network that a client signs for stands, so a URL that strays later does not stop its payments. */
+  async #checkSigningNetwork({ networkId }: PrepareOptions): Promise<void> {
+    if (this.#hasOneNetwork || networkId !== undefined) return;
+    await this.checkOneNetwork();
+    this.#hasOneNetwork = this.observed.network !== undefined;
   }
 }
 

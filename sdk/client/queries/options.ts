@@ -5,7 +5,7 @@ import type { Hex } from '../arguments.ts';
 import type { ChainEvent, ReferendumStatus } from './types.ts';
 
 export interface QueryOptions extends RequestOptions {
-  /** Queries the state after this block. Default, and 0: the latest. */
+  /** Queries the state after this block. Heights begin at 1. Default: the latest. */
   readonly height?: bigint | number | undefined;
 }
 
@@ -48,11 +48,11 @@ export interface HistoryOptions extends RequestOptions {
 export interface BalanceChangesOptions extends RequestOptions {
   /** Only this account. Its list begins with its balance in the genesis. */
   readonly address?: Hex | undefined;
-  /** Only this block. 0 means the latest. */
+  /** Only this block. Heights begin at 1. */
   readonly height?: bigint | number | undefined;
   /** The first block. */
   readonly fromHeight?: bigint | number | undefined;
-  /** Default, and 0: the latest block when the first page is read. */
+  /** The last block, from 1. Default: the latest block when the first page is read. */
   readonly toHeight?: bigint | number | undefined;
   /** Only blocks at or after this time, in ms since 1970. */
   readonly fromTimeMs?: number | undefined;
@@ -101,6 +101,11 @@ export function toJsonHeight(name: string, height: bigint | number): number {
 /** The field of a request, in which 0 means the latest block. */
 export function atHeight(options: QueryOptions = {}): { height: number } {
   return { height: toJsonHeight('height', options.height ?? 0) };
+}
+
+/** The option that is 0, which a node takes for the latest block, although `height - 1n` of block 1 means the genesis. */
+export function findZeroHeight(options: object): 'height' | 'toHeight' | undefined {
+  return (['height', 'toHeight'] as const).find((name) => [0, 0n].includes(Object(options)[name]));
 }
 
 /** For a method that takes no height. A program without types would otherwise mistake the latest answer for an old one. */

@@ -260,6 +260,12 @@ export class Connection {
     }
   }
 
+  /** @throws NODE_WRONG_NETWORK if the URLs serve several networks, and no `networkId` chooses one */
+  protected async checkOneNetwork(): Promise<void> {
+    await this.#rank();
+    this.#pool.checkUnambiguous();
+  }
+
   /**
    * Waits for a slot, which no timeout counts. A request keeps it during its pauses, so a busy node slows the whole
    * client down. Submissions have a line of their own, because they expire.

@@ -18,6 +18,8 @@ export class NodePool {
   /** The network that was configured, or else the first one seen. */
   #network: string | undefined;
   readonly #isConfigured: boolean;
+  /** Another network that one of several URLs has reported. */
+  #rival: string | undefined;
   #height = 0;
   #heightSeenMs = Number.NEGATIVE_INFINITY;
   #paramsHeight: number | undefined;
@@ -84,6 +86,13 @@ export class NodePool {
     return checkPosition(url, { network, height }, this.#network, minHeight);
   }
 
+  /** @throws NODE_WRONG_NETWORK if only the order of the URLs, and which are up, decides between two networks */
+  checkUnambiguous(): void {
+    if (this.#isConfigured || this.#rival === undefined) return;
+    const message = `${this.name} serve two networks, ${this.#network} and ${this.#rival}. Correct the URLs, or set networkId.`;
+    throw new CodedError('NODE_WRONG_NETWORK', message, { found: this.#rival, expected: this.#network });
+  }
+
   /** True if another node is worth a try, because this one says that it is syncing. A new client has no other sign. */
   doubts({ isSyncing }: NodePosition): boolean {
     if (!isSyncing) return false;
@@ -119,6 +128,8 @@ export class NodePool {
     for (const { endpoint, position } of awaited) this.check(endpoint.name, (await position) ?? {}, 0);
     for (const { endpoint, position } of probes) {
       void position.then((found) => {
+        if (found?.network !== undefined && found.network !== (this.#network ?? found.network))
+          this.#rival = found.network;
         endpoint.isAvoided = !found || this.check(endpoint.name, found, this.#height - SURVEY_LAG_BLOCKS) !== null;
       });
     }
