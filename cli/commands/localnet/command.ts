@@ -163,6 +163,8 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
     )
     .action(async (flags: Flags) => {
       const { dir: directory, databaseUrl } = flags;
+      // A URL may hold a password or an API key. The title replaces the arguments that `ps` shows.
+      if (databaseUrl !== undefined || flags.service !== undefined) process.title = 'potoroo localnet';
       if (databaseUrl !== undefined) requireDatabaseUrl(databaseUrl);
       if (!flags.relays && flags.service !== undefined) {
         throw usageError('--service cannot be used with --no-relays');

@@ -8,7 +8,7 @@ import { sendNodeCommand } from '../../../local-network/control.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from '../../../local-network/files.ts';
 import { type NetworkOptions, prepareNetwork } from '../../../local-network/setup/network.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { bundledProgram, until } from '../../../test/support/command.ts';
+import { BIN, bundledProgram, until } from '../../../test/support/command.ts';
 import { RunningProcess } from '../../../test/support/running-command.ts';
 
 const RUNNER = bundledProgram('run-localnet');
@@ -39,6 +39,14 @@ function untilRunning(layout: LocalnetLayout): Promise<NodeStatus[]> {
     return nodes.every((node) => node.state === 'running') && nodes;
   });
 }
+
+it('hides the URLs among its arguments from the list of processes', () => {
+  const printTitle = "data:text/javascript,process.on('exit', () => console.log(process.title))";
+  for (const option of ['--service', '--database-url']) {
+    const words = ['--import', printTitle, BIN, 'localnet', '--dir', temporaryDirectory(), option, 'invalid'];
+    assert.equal(spawnSync(process.execPath, words, { encoding: 'utf8' }).stdout, 'potoroo localnet\n');
+  }
+});
 
 describe('a running local network', () => {
   it('exits after the requested blocks, with one line of JSON', async () => {

@@ -88,7 +88,7 @@ async function run(
     );
     const failures = [load, chaos].flatMap((one) => (one ? [failure(one)] : []));
     const isInterrupted = (await Promise.race([work, interrupt.interrupted, ...failures])) === 'interrupted';
-    // The last target must recover before the run can check that nothing was lost.
+    // The last target must recover before the run can check that no transaction was lost.
     if (isInterrupted && chaos !== undefined) {
       screen.print(
         'chaos stopped: waiting for the last recovery, then comparing all nodes (press Ctrl-C again to exit now)',
@@ -203,7 +203,7 @@ export async function checkRun(
 /** Returns the exit code. */
 export function printVerdict(broken: readonly string[], screen: Screen): number {
   for (const reason of broken) screen.print(`GUARANTEE_BROKEN: ${reason}`);
-  if (broken.length === 0) screen.print('all checks passed: equal blocks and states on all nodes, nothing lost');
+  if (broken.length === 0) screen.print('all checks passed: equal blocks and states on all nodes, no transaction lost');
   return broken.length === 0 ? EXIT_OK : EXIT_FAILED;
 }
 
