@@ -128,7 +128,7 @@ describe('potoroo', () => {
     assert.equal(created.code, 0, created.stderr);
     const { address, encrypted } = JSON.parse(created.stdout);
     assert.equal(encrypted, false);
-    writeFileSync(join(directory, 'password'), 'secret\n');
+    writeFileSync(join(directory, 'password'), 'secret\n', { mode: 0o600 });
     const bob = ['keys', 'create', '--name', 'bob', '--password-file', join(directory, 'password'), '--keys-dir', keys];
     assert.equal((await runCommand(...bob)).code, 0);
     const listed = JSON.parse((await runCommand('keys', 'list', '--keys-dir', keys, '--json')).stdout);

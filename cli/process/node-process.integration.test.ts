@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmodSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
@@ -35,7 +35,7 @@ describe('the node process', () => {
     assert.match(node.output, /stopped while it was starting/);
   });
 
-  it('warns at startup about an invalid proxy and about a password that others can read, and logs neither secret', async (t) => {
+  it('warns at startup about an invalid proxy, hides a password that others can read, and logs neither secret', async (t) => {
     const home = await createHome({ databaseUrl: NO_DATABASE.replace('nobody', 'nobody:hunter2') });
     // Some JSON encoders escape slashes.
     writeFileSync(home.config, readFileSync(home.config, 'utf8').replaceAll('/', '\\/'));
@@ -43,7 +43,8 @@ describe('the node process', () => {
     const node = startNode(home, { https_proxy: `socks5://user:hunter2@127.0.0.1:${DOWN_PORT}` });
     t.after(() => node.end());
     await node.waitForOutput(/the database does not answer/);
-    assert.match(node.output, /database.url contains a password/);
+    assert.match(node.output, /could read the database password/);
+    assert.equal(statSync(home.config).mode & 0o777, 0o600);
     assert.match(node.output, /PROXY_INVALID.*HTTPS_PROXY/);
     assert.doesNotMatch(node.output, /hunter2/);
   });

@@ -1,11 +1,12 @@
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, fstatSync, openSync } from 'node:fs';
 import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
 import type { NodeOptions, RunningNode } from '../../actors/nodes/pocket.ts';
 import { explainFullDisk } from '../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
 import { loadConfig, parseConfigText, readConfigText, valueAt } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import { shellWord } from '../../runtime/formats/shell.ts';
-import { protectSecret } from '../../runtime/io/files/secret-access.ts';
+import { protectSecret, restrictToOwner } from '../../runtime/io/files/secret-access.ts';
 import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
 import { programName } from '../terminal/terminal.ts';
@@ -25,7 +26,7 @@ export function pocketNode(
   return {
     load: (layout) => withAddressFiles({ ...loadConfig(layout.home), ...overrides }, layout),
     start(options) {
-      warnIfExposed(options);
+      protectConfig(options);
       warnAboutEnvironment(options.log);
       return start(options);
     },
@@ -43,16 +44,24 @@ function withAddressFiles(config: NodeConfig, layout: HomeLayout): NodeConfig {
   };
 }
 
-function warnIfExposed({ home, config, log }: NodeOptions): void {
-  const { url } = config.database;
+/** Closes a config.json with a database password to other users. @throws KEY_FILE_PERMISSIONS if that fails */
+function protectConfig({ home, config, log }: NodeOptions): void {
+  const keys = (['url', 'read_url'] as const).filter(
+    (key) => withoutPassword(config.database[key]) !== config.database[key],
+  );
+  if (keys.length === 0) return;
   const file = homeLayout(home).config;
-  if (withoutPassword(url) === url) return;
+  const { value } = parseConfigText(readConfigText(file), file);
   // A password from the environment is not in the file.
-  if (valueAt(parseConfigText(readConfigText(file), file).value, ['database', 'url']) !== url) return;
+  if (keys.every((key) => valueAt(value, ['database', key]) !== config.database[key])) return;
   const fd = openSync(file, 'r');
   try {
     if (protectSecret(fd, file) === null) return;
-    log.warn({ file }, 'database.url contains a password and other users can read the file; run chmod 600 on it');
+    if (fstatSync(fd).uid === process.geteuid?.()) restrictToOwner(fd);
+    const exposed = protectSecret(fd, file);
+    if (exposed !== null)
+      throw new CodedError('KEY_FILE_PERMISSIONS', `${exposed.message} It has a database password.`);
+    log.warn({ file }, 'other users could read the database password in this file; it is now private');
   } finally {
     closeSync(fd);
   }

@@ -1,8 +1,7 @@
-import { closeSync, openSync } from 'node:fs';
 import type { Protection } from '../../actors/pocket/keys/key-format.ts';
 import { parseNewPassword, parsePasswordCandidates } from '../../actors/pocket/keys/password-file.ts';
+import { readSecretBytes } from '../../actors/pocket/keys/secret-file.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { readBytes } from '../../runtime/io/files/file.ts';
 import { usageError } from './terminal.ts';
 
 const ENTER = new Set(['\r', '\n']);
@@ -65,25 +64,21 @@ export function checkNewKeyFlags({ unencrypted, passwordFile }: PasswordFlags): 
   }
 }
 
-/** The password for a new key. @throws USAGE, KEY_PASSWORD_UNREADABLE */
+/** The password for a new key. @throws USAGE, KEY_FILE_PERMISSIONS, KEY_PASSWORD_UNREADABLE */
 export function newPasswordFromFile(path: string): string {
   return parseNewPassword(passwordFile(path), path);
 }
 
-/** Reads the candidate passwords for an existing key. @throws USAGE */
+/** Reads the candidate passwords for an existing key. @throws USAGE, KEY_FILE_PERMISSIONS */
 export function passwordsFromFile(path: string): string[] {
   return parsePasswordCandidates(passwordFile(path), path);
 }
 
 function passwordFile(name: string): Uint8Array {
   try {
-    const fd = openSync(name, 'r');
-    try {
-      return readBytes(fd, { name, code: 'KEY_PASSWORD_UNREADABLE', maxBytes: MAX_FILE_BYTES });
-    } finally {
-      closeSync(fd);
-    }
+    return readSecretBytes({ name, code: 'KEY_PASSWORD_UNREADABLE', maxBytes: MAX_FILE_BYTES });
   } catch (error) {
+    if (hasCode(error, 'KEY_FILE_PERMISSIONS')) throw error;
     throw usageError(`the password file cannot be read: ${toErrorRecord(error).message}`);
   }
 }

@@ -463,7 +463,7 @@ describe('an invalid command line', { timeout: 120_000 }, () => {
   it('exits with 1 if it is well-formed but fails', async () => {
     const keys = join(directory, 'keys');
     const password = join(directory, 'password');
-    writeFileSync(password, 'right\n');
+    writeFileSync(password, 'right\n', { mode: 0o600 });
     await potorooOrThrow('keys', 'create', '--name', 'a', '--password-file', password, '--keys-dir', keys);
     writeFileSync(password, 'wrong\n');
     const to = '00'.repeat(20);

@@ -31,7 +31,7 @@ it("a Byron node forges with cardano-node's files and flags, as the manual shows
     'delegate-keys.000.key': cardanoCliKey(delegateOf(0)),
     'delegation-cert.000.json': JSON.stringify(Object.values(genesis.heavyDelegation)[0]),
   };
-  for (const [name, content] of Object.entries(files)) writeFileSync(join(directory, name), content);
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(directory, name), content, { mode: 0o600 });
   const command = commandLines('docs/byron.md').find((line) => line.includes('--signing-key'))!;
   const parameters = [BIN, ...command.split(/\s+/).slice(1), '--port', '0'];
   const node = new RunningProcess([process.execPath, ...parameters], { cwd: directory });

@@ -126,7 +126,7 @@ test('a node with a primary and a standby', { skip }, async (t) => {
     assert.match(psql([...queries.values()].join('\n')), /\|utility\.MessageSend\|0\|$/m);
 
     const [chosen, before] = [join(home, 'chosen'), readFileSync(password_file)];
-    writeFileSync(chosen, "a long: pass\\word'\r\n");
+    writeFileSync(chosen, "a long: pass\\word'\r\n", { mode: 0o600 });
     await db('reader', '--password-file', chosen, '--statement-timeout', '7');
     await network.until('the new password works', () => psql('show statement_timeout') === '7s\n');
     writeFileSync(password_file, before);

@@ -27,7 +27,7 @@ const mnemonic = createMnemonic();
 
 async function recover(index: number): Promise<string> {
   const words = join(directory, 'words');
-  writeFileSync(words, mnemonic);
+  writeFileSync(words, mnemonic, { mode: 0o600 });
   const options = [
     '--index',
     `${index}`,

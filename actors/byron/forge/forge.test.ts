@@ -45,7 +45,7 @@ function clockAt(slot: number): VirtualClock {
 /** A block producer's directory, with its keys. */
 function producerDirectory(): string {
   const directory = temporaryDirectory();
-  writeFileSync(join(directory, 'key.json'), formatKeyFile(MAKER.seed, MAKER.key.subarray(32)));
+  writeFileSync(join(directory, 'key.json'), formatKeyFile(MAKER.seed, MAKER.key.subarray(32)), { mode: 0o600 });
   const name = [...certificates.keys()].sort()[TURN] as string;
   writeFileSync(join(directory, 'certificate.json'), JSON.stringify(JSON.parse(genesis).heavyDelegation[name]));
   return directory;

@@ -4,7 +4,7 @@ export const KEYSTORE_ERRORS = {
   KEY_FILE_INVALID: 'The file is not a key file of a known version, or its fields are inconsistent.',
   KEY_FILE_MISSING: 'There is no key file at this path.',
   KEY_FILE_PERMISSIONS:
-    'Other users can access the key or password file, or this user cannot read it. See docs/reference/node.md#permissions-of-keys-and-passwords.',
+    'Other users can access a file with a key, a password or another secret, or this user cannot read it. See docs/reference/node.md#permissions-of-keys-and-passwords.',
   KEY_NAME_INVALID: 'A key name must have 1 to 64 letters, digits, dots, dashes or underscores.',
   KEY_PASSWORD_UNREADABLE: 'The password file is too large, or is not UTF-8 or UTF-16 text.',
   KEY_PASSWORD_MISSING: 'The key file is encrypted and no password was given, or the password for a new key is empty.',

@@ -4,8 +4,6 @@ import { basename, dirname, join } from 'node:path';
 import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { shellWord } from '../../../runtime/formats/shell.ts';
 import { decodeText } from '../../../runtime/formats/text.ts';
-import { readBytes } from '../../../runtime/io/files/file.ts';
-import { protectSecret } from '../../../runtime/io/files/secret-access.ts';
 import { syncDirectory, writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { isDesktopFile } from '../../../runtime/util/list-directory.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
@@ -13,6 +11,7 @@ import { addressOf } from '../chain/encoding/address.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { encodeKeyFile, type KeyFile, openSeed, type Protection, parseKeyFile } from './key-format.ts';
 import { parsePasswordCandidates } from './password-file.ts';
+import { readSecretBytes } from './secret-file.ts';
 
 /** What a key file shows without a password. */
 export interface KeyInfo {
@@ -72,7 +71,7 @@ export async function createKey(directory: string, options: CreateKeyOptions): P
 /** Renames a key. A crash can leave it under both names. @throws KEY_EXISTS, KEY_NAME_INVALID, KEY_FILE_* */
 export async function renameKey({ path }: KeyInfo, name: string): Promise<KeyInfo> {
   const fresh = join(dirname(path), checkedName(name) + ENDING);
-  await writeSecretFile(fresh, await readKeyText(path));
+  await writeSecretFile(fresh, readKeyText(path));
   await deleteKey({ path });
   return readKeyInfo(fresh);
 }
@@ -117,7 +116,7 @@ export async function listKeys(directory: string): Promise<KeyListing> {
 
 /** A key file's unencrypted fields. @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS, KEY_FILE_INVALID */
 export async function readKeyInfo(path: string): Promise<KeyInfo> {
-  return infoOf(await readKeyFile(path), path);
+  return infoOf(readKeyFile(path), path);
 }
 
 /**
@@ -125,14 +124,14 @@ export async function readKeyInfo(path: string): Promise<KeyInfo> {
  * @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS, KEY_FILE_INVALID, KEY_PASSWORD_MISSING, KEY_PASSWORD_WRONG
  */
 export async function loadKey(path: string, ...passwords: readonly string[]): Promise<LoadedKey> {
-  const file = await readKeyFile(path);
+  const file = readKeyFile(path);
   const seed = await openSeed(file, path, passwords);
   return { ...infoOf(file, path), seed };
 }
 
 /** Reads the candidate passwords from a private file. @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS */
 export async function readPasswords(path: string): Promise<string[]> {
-  return parsePasswordCandidates(await readSecret(path), path);
+  return parsePasswordCandidates(readSecret(path), path);
 }
 
 function infoOf(file: KeyFile, path: string): KeyInfo {
@@ -157,29 +156,17 @@ async function fileNames(directory: string): Promise<string[]> {
   }
 }
 
-async function readKeyFile(path: string): Promise<KeyFile> {
-  return parseKeyFile(await readKeyText(path), path);
+function readKeyFile(path: string): KeyFile {
+  return parseKeyFile(readKeyText(path), path);
 }
 
-async function readKeyText(path: string): Promise<string> {
-  return decodeText(await readSecret(path), { name: path, code: 'KEY_FILE_INVALID' });
+function readKeyText(path: string): string {
+  return decodeText(readSecret(path), { name: path, code: 'KEY_FILE_INVALID' });
 }
 
-/** Reads a private file. It is opened only once, so it cannot be swapped between the permission check and the read. */
-async function readSecret(path: string): Promise<Uint8Array> {
-  const handle = await openKeyFile(path);
+function readSecret(path: string): Uint8Array {
   try {
-    const exposed = protectSecret(handle.fd, path);
-    if (exposed !== null) throw new CodedError('KEY_FILE_PERMISSIONS', exposed.message, { path, mode: exposed.mode });
-    return readBytes(handle.fd, { name: path, code: 'KEY_FILE_INVALID', maxBytes: FILE_BYTES_MAX });
-  } finally {
-    await handle.close();
-  }
-}
-
-async function openKeyFile(path: string): Promise<FileHandle> {
-  try {
-    return await open(path, 'r');
+    return readSecretBytes({ name: path, code: 'KEY_FILE_INVALID', maxBytes: FILE_BYTES_MAX });
   } catch (error) {
     if (hasCode(error, 'ENOENT')) throw new CodedError('KEY_FILE_MISSING', `There is no key file ${path}.`, { path });
     if (hasCode(error, 'EACCES') || hasCode(error, 'EPERM')) {

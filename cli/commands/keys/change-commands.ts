@@ -23,19 +23,22 @@ export function passwdCommand(): Command {
     .option('--new-password-file <file>', 'file with the new password on its first line (default: prompt)')
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
     .jsonOption()
-    .notes('Backups and other copies of the key file keep their old password.')
+    .notes(`Backups and other copies of the key file keep their old password.
+A validator key gets a new password only while no node or \`potoroo signer serve\` uses it.`)
     .examples(
       'potoroo keys passwd alice',
       'potoroo keys passwd alice --password-file ./secret --new-password-file ./new-secret',
     )
     .action(async (wanted: string, flags: Flags) => {
       const { value: key } = await unlockKey(wanted, inOwnDirectory(flags));
+      // A running signer would fail only at its next restart, when nobody is watching.
+      if (!flags.unencrypted) checkUnused(key, await findValidatorHome(key));
       // Drop the password file, or the current password would be reused as the new one.
       const { passwordFile: _, ...given } = flags;
       await showKey(await protectKey(key, await chooseProtection(given)), flags);
       await warnIfValidatorKey(key, ({ home, passwordFile }) => {
         const where = passwordFile === '' ? 'a file that signer.password_file names' : passwordFile;
-        return `This is the validator key of ${home}. Before the node restarts, write the new password to ${where}.`;
+        return `This is the validator key of ${home}. Before you start the node, write the new password to ${where}.`;
       });
     });
 }

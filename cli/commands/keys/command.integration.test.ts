@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, it } from 'node:test';
 import { homeLayout } from '../../../actors/home-layout.ts';
@@ -99,6 +99,26 @@ describe('potoroo keys', () => {
     assert.equal(child.public_key, 'bc70d210a69bec65469a6c89ce81a246c9b0f31cd7768dd70c4efb1e56483468');
   });
 
+  it('refuses each file with a secret that other users can read', async () => {
+    await createKey(keys, { unencrypted: true, name: 'alice' });
+    const words = `${'abandon '.repeat(11)}about`;
+    for (const [text, ...command] of [
+      ['secret', 'create', '--password-file'],
+      ['secret', 'export', 'alice', '--out', join(directory, 'out'), '--password-file'],
+      ['secret', 'derive', 'alice', '1', '--new-password-file'],
+      [RAW, 'import', '--unencrypted'],
+      [words, 'recover', '--unencrypted', '--mnemonic-file'],
+      ['secret', 'recover', '--unencrypted', '--mnemonic-file', file('words', words), '--passphrase-file'],
+      ['secret', 'passwd', 'alice', '--new-password-file'],
+    ] as const) {
+      const path = file('given', text);
+      chmodSync(path, 0o644);
+      assert.equal(await run(...command, path), 'KEY_FILE_PERMISSIONS', command.join(' '));
+      chmodSync(path, 0o600);
+      assert.match((await run(...command, path)).address, /^[0-9a-f]{40}$/);
+    }
+  });
+
   it('explains what is wrong with a key file', async () => {
     mkdirSync(keys, { mode: 0o700 });
     writeFileSync(join(keys, 'half.json'), '{"version": 1,', { mode: 0o600 });
@@ -125,7 +145,10 @@ describe('potoroo keys', () => {
     const inUse = await potoroo('keys', 'delete', 'validator', '--yes', '--validator', '--keys-dir', keys);
     assert.equal(inUse.code, 1);
     assert.match(inUse.stderr, /^error KEY_OF_VALIDATOR: /m);
+    const passwd = ['keys', 'passwd', 'validator', '--new-password-file', file('new', 'secret'), '--keys-dir', keys];
+    assert.match((await potoroo(...passwd)).stderr, /^error KEY_OF_VALIDATOR: .*stop it first/m);
     record.close();
+    assert.equal((await runCommand(...passwd)).code, 0);
     writeFileSync(layout.config, '{"signer": {"key_file": "elsewhere.json"}}');
     assert.equal(await run('delete', 'validator', '--yes'), 'KEY_OF_VALIDATOR');
     assert.equal((await run('delete', 'validator', '--yes', '--validator')).deleted, true);

@@ -8,7 +8,7 @@ import {
   writeSecretFile,
 } from '../../../actors/pocket/keys/keystore.ts';
 import { createMnemonic, seedOfMnemonic } from '../../../actors/pocket/keys/mnemonic.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
+import { readSecretText } from '../../../actors/pocket/keys/secret-file.ts';
 import { withKeys } from '../../client/find-key.ts';
 import type { CommonFlags } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
@@ -104,5 +104,5 @@ export async function readMnemonic(file: string | undefined): Promise<string> {
 /** @throws USAGE, without the name: it may be the secret itself, passed by mistake */
 function readSecret(name: string): string {
   if (!existsSync(name)) throw usageError('--mnemonic-file and --passphrase-file take the path of an existing file');
-  return readText({ name, code: 'MNEMONIC_INVALID', maxBytes: MAX_FILE_BYTES });
+  return readSecretText({ name, code: 'MNEMONIC_INVALID', maxBytes: MAX_FILE_BYTES });
 }

@@ -7,7 +7,7 @@ import {
   portableKey,
   readPortableKey,
 } from '../../../actors/pocket/keys/portable-key.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
+import { readSecretText } from '../../../actors/pocket/keys/secret-file.ts';
 import { keysDirectory, unlockKey, withKeys } from '../../client/find-key.ts';
 import type { CommonFlags } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
@@ -46,7 +46,7 @@ A private key cannot be passed as an argument, because process lists and the she
       'potoroo keys import ./private.hex --name bob --password-file ./secret',
     )
     .action(async (file: string, flags: NewKeyFlags) => {
-      const text = readText({ name: file, code: 'KEY_FILE_INVALID', maxBytes: MAX_KEY_BYTES });
+      const text = readSecretText({ name: file, code: 'KEY_FILE_INVALID', maxBytes: MAX_KEY_BYTES });
       const { value: seed, typed } = await unlockWithPassword(flags, file, (...passwords) =>
         readPortableKey(text, file, passwords),
       );

@@ -45,8 +45,10 @@ export function protectSecret(fd: number, path: string): { message: string; mode
   const file = fstatSync(fd);
   // Windows has neither user ids nor these modes.
   if (uid === undefined || (file.mode & (GROUP | OTHERS)) === 0) return null;
+  // A terminal, as behind /dev/stdin, stores nothing.
+  if (file.isCharacterDevice()) return null;
   const access = classifySecretAccess(file, statSync(dirname(realpathSync(path))), uid);
-  if (access === 'restrict') restrictToOwner(fd, file.mode);
+  if (access === 'restrict') restrictToOwner(fd);
   if (access !== 'refuse') return null;
   const mode = (file.mode & 0o777).toString(8);
   const fix =
@@ -58,9 +60,10 @@ export function protectSecret(fd: number, path: string): { message: string; mode
   return { message: `${path} is open to other users: ${fix}${otherwise}`, mode };
 }
 
-function restrictToOwner(fd: number, mode: number): void {
+/** Removes the access of all others, unless the file system is read-only. */
+export function restrictToOwner(fd: number): void {
   try {
-    fchmodSync(fd, mode & 0o700);
+    fchmodSync(fd, fstatSync(fd).mode & 0o700);
   } catch (error) {
     // Secrets are mounted read-only.
     if (!hasCode(error, 'EROFS')) throw error;

@@ -70,9 +70,9 @@ export async function testFaults(world: World, seeds: readonly number[]): Promis
   const { peer } = world.pairs[0]!;
   const directory = join(world.directory, 'faults');
   mkdirSync(directory);
-  writeFileSync(join(directory, 'words'), `${'abandon '.repeat(11)}about`);
-  writeFileSync(join(directory, 'login'), `${SECRETS.login}\n`);
-  writeFileSync(join(directory, 'headers'), `X-Api-Key: ${SECRETS.key}\n`);
+  writeFileSync(join(directory, 'words'), `${'abandon '.repeat(11)}about`, { mode: 0o600 });
+  writeFileSync(join(directory, 'login'), `${SECRETS.login}\n`, { mode: 0o600 });
+  writeFileSync(join(directory, 'headers'), `X-Api-Key: ${SECRETS.key}\n`, { mode: 0o600 });
   const keys = await Promise.all(seeds.map((seed) => createKey(directory, seed)));
   const owner = await loadKey(network.layout.ownerKey);
   const pair = { directory, network, node: new PotorooNode(network.url), owner, peer };

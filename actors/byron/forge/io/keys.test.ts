@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
@@ -13,9 +13,10 @@ import { type LeaderCredentials, readLeaderCredentials } from './keys.ts';
 const delegate = delegateOf(0);
 const binary = cardanoCliKey(delegate);
 
-function read(key: Uint8Array | string): LeaderCredentials {
+function read(key: Uint8Array | string, mode = 0o600): LeaderCredentials {
   const [keyFile, certificateFile] = ['key', 'certificate'].map((name) => join(temporaryDirectory(), name));
   writeFileSync(keyFile!, key);
+  chmodSync(keyFile!, mode);
   writeFileSync(certificateFile!, JSON.stringify(Object.values(JSON.parse(genesisText()).heavyDelegation)[0]));
   return readLeaderCredentials(keyFile!, certificateFile!, MAGIC);
 }
@@ -27,6 +28,10 @@ test('keys of cardano-cli and cardano-sl give the same signatures as OpenSSL', (
     const message = Buffer.from(`a file of ${key.length} bytes`);
     assert.equal(toHex(read(key).sign(message)), toHex(sign(delegate.seed, message)));
   }
+});
+
+test('a key that other users can read is refused', () => {
+  assert.throws(() => read(binary, 0o644), { code: 'FORGE_KEY', message: /chmod 600/ });
 });
 
 test('an unusable key is refused with the cause, and the message never quotes it', () => {

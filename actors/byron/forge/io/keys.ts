@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { decodeText, parseJson } from '../../../../runtime/formats/text.ts';
 import { readBytes } from '../../../../runtime/io/files/file.ts';
+import { protectSecret } from '../../../../runtime/io/files/secret-access.ts';
 import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
 import { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { CborReader } from '../../chain/cbor-reader.ts';
@@ -70,7 +71,7 @@ export function readLeaderCredentials(keyFile: string, certificateFile: string, 
 }
 
 function readSigningKey(name: string): SigningKey {
-  const bytes = readFile(name);
+  const bytes = readFile(name, { isSecret: true });
   if (bytes[0] === LEGACY_KEY || equalBytes(bytes.subarray(0, CLI_KEY.length), CLI_KEY)) return fromCbor(name, bytes);
   const json = toJson(name, bytes, 'a signing key of cardano-cli or of `potoroo byron localnet`');
   if (json instanceof Object && 'cborHex' in json) return fromCbor(name, checked(name, ENVELOPE, json).cborHex);
@@ -97,10 +98,12 @@ function fromCbor(name: string, bytes: Uint8Array): SigningKey {
   throw wrong(name, 'this cardano-cli key is corrupt or encrypted: its secret does not match its public key');
 }
 
-function readFile(name: string): Uint8Array {
+function readFile(name: string, { isSecret = false } = {}): Uint8Array {
   let fd: number | undefined;
   try {
     fd = openSync(name, 'r');
+    const exposed = isSecret ? protectSecret(fd, name) : null;
+    if (exposed !== null) throw new CodedError('FORGE_KEY', exposed.message, { file: name });
     return readBytes(fd, { name, code: 'FORGE_KEY', maxBytes: FILE_BYTES_MAX });
   } catch (error) {
     throw error instanceof CodedError ? error : wrong(name, toErrorRecord(error).message);

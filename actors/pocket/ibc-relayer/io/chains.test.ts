@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -110,8 +110,8 @@ test('a login and headers go only to their own URL, and no error shows them', as
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-credentials-'));
   context.after(() => rmSync(directory, { recursive: true }));
   const [login_file, headers_file] = [join(directory, 'login'), join(directory, 'headers')];
-  writeFileSync(login_file, 'me:s3cret:ü\r\n');
-  writeFileSync(headers_file, '\ufeff# The provider\r\nX-Project:  s3cret/key \r\n');
+  writeFileSync(login_file, 'me:s3cret:ü\r\n', { mode: 0o600 });
+  writeFileSync(headers_file, '\ufeff# The provider\r\nX-Project:  s3cret/key \r\n', { mode: 0o600 });
   const received: unknown[] = [];
   const quote: Handler = (_, response) => {
     const { authorization, 'x-project': project } = response.req.headers;
@@ -137,10 +137,12 @@ test('a login and headers go only to their own URL, and no error shows them', as
     'A: s3cret\rB: c',
     'Authorization: s3cret',
   ]) {
-    writeFileSync(headers_file, text);
+    writeFileSync(headers_file, text, { mode: 0o600 });
     await assert.rejects(cosmosAt(context, quote, { login_file, headers_file }), { code: 'CONFIG_INVALID', message });
   }
   await assert.rejects(cosmosAt(context, quote, { login_file: 'me:s3cret' }), { code: 'CONFIG_UNREADABLE', message });
+  chmodSync(login_file, 0o644);
+  await assert.rejects(cosmosAt(context, quote, { login_file }), { code: 'KEY_FILE_PERMISSIONS', message });
 });
 
 test('closing a chain ends a request that gets no response', async (context) => {

@@ -1,7 +1,7 @@
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { readText } from '../../../../runtime/io/files/file.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { findSecrets } from '../../../../runtime/io/http/upstream/backend-secrets.ts';
 import { HIDDEN } from '../../../../runtime/logging/secrets.ts';
+import { readSecretText } from '../../keys/secret-file.ts';
 import type { EndpointConfig } from '../config.ts';
 
 /** Servers accept about this much for all headers. */
@@ -21,7 +21,7 @@ export interface Credentials {
   redactLong(text: string): string;
 }
 
-/** Reads an endpoint's login and headers. No error quotes a file. @throws CONFIG_UNREADABLE, CONFIG_INVALID */
+/** Reads an endpoint's login and headers. No error quotes a file. @throws CONFIG_*, KEY_FILE_PERMISSIONS */
 export function readCredentials({ url, login_file, headers_file }: EndpointConfig): Credentials {
   const { host } = new URL(url);
   const headers = headers_file ? readHeaders(headers_file, host) : new Map<string, string>();
@@ -63,8 +63,9 @@ function readHeaders(file: string, host: string): Map<string, string> {
 
 function readFile(name: string, key: string): string {
   try {
-    return readText({ name, code: 'CONFIG_UNREADABLE', maxBytes: MAX_FILE_BYTES });
+    return readSecretText({ name, code: 'CONFIG_UNREADABLE', maxBytes: MAX_FILE_BYTES });
   } catch (error) {
+    if (hasCode(error, 'KEY_FILE_PERMISSIONS')) throw error;
     // The path is not quoted, because the secret itself may have been given in its place.
     const fix = `must name a readable text file of at most ${MAX_FILE_BYTES} bytes`;
     throw new CodedError('CONFIG_UNREADABLE', `The ${key} ${fix} (${toErrorRecord(error).code}).`);
