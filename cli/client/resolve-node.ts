@@ -293,10 +293,13 @@ export function withHeight(command: Command): Command {
   return command.option('--height <height>', 'query the state after this block (default: the latest)');
 }
 
-/** @param text the option's value. If absent, the result is 0, which means the latest height. @throws USAGE */
-export function parseHeightArgument(text = '0'): number {
-  if (!/^\d{1,15}$/.test(text)) throw usageError('the height must be a whole number; 0 means the latest');
-  return Number(text);
+/** @param text the option's value. If absent, the result is 0, which a node takes for the latest height. @throws USAGE */
+export function parseHeightArgument(text?: string): number {
+  if (text === undefined) return 0;
+  if (/^\d{1,15}$/.test(text) && Number(text) > 0) return Number(text);
+  throw usageError(
+    'the height must be a whole number from 1. Leave it out for the latest block. For the genesis, use SQL, as in `potoroo db query "select * from accounts_at(0)"`',
+  );
 }
 
 /** Normalises a transaction hash argument to lower case without 0x. @throws USAGE */

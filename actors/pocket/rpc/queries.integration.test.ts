@@ -4,6 +4,7 @@ import { createServer, type Socket } from 'node:net';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
 import { Registry } from 'prom-client';
+import { runCommand } from '../../../cli/testing/in-process.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../../../runtime/io/postgres/embedded/embedded.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
@@ -303,6 +304,21 @@ test('cursors walk the whole history of an account, across and within blocks', a
   assert.match(rest.stdout, /^4 .*\n +2023-11-14T22:13:22Z /m);
   const wide = await potoroo('query', 'txs', address, '--node', node.url, '--all', '--wide');
   assert.match(wide.stdout, /^4 .* 2023-11-14T22:13:22\.000Z$/m);
+});
+
+test('a command refuses height 0, which the node would take for the latest', async () => {
+  const { url } = await start();
+  const address = toHex(ALICE);
+  for (const command of [
+    'block 0',
+    `balance ${address} --height 0`,
+    `balances ${address} --height 0`,
+    'balance-changes --height 0',
+    'balance-changes --to-height 0',
+  ]) {
+    const { stderr } = await runCommand('query', ...command.split(' '), '--node', url);
+    assert.match(stderr, /^error USAGE: .*whole number from 1/, command);
+  }
 });
 
 test('validators are listed as of a given height, with pagination', async () => {
