@@ -16,6 +16,9 @@ const COLUMNS = {
 } as const;
 type Column = keyof typeof COLUMNS | 'amount';
 
+/** What an exchange may call the memo, in a title that has a space between its words. `Percentage` is none. */
+const LIKE_MEMO = /memo|referen|tag(?!e)|\bref\b|(?:payment|deposit) ?id\b/i;
+
 export const CONTAINS_ADDRESS = /\b(?:(?:0x)?[0-9a-f]{40}|[a-z]{2,16}1[0-9a-z]{38})\b/i;
 /** A mistyped address still has a longer word than any label. */
 export const RESEMBLES_ADDRESS = /\w{20}/;
@@ -42,6 +45,12 @@ function missingHeader(text: string): CodedError {
 
 export function ignoredColumnsOf({ header }: Table): string[] {
   return header.cells.filter((cell) => cell !== '' && columnOf(cell) === undefined);
+}
+
+/** The positions of the ignored columns whose titles suggest a memo. */
+export function findMemoLikeColumns({ cells }: Row): number[] {
+  const wordsOf = (title: string): string => toHalfWidth(title).replace(/[_-]|(?<=[a-z])(?=[A-Z])/g, ' ');
+  return cells.flatMap((cell, index) => (columnOf(cell) === undefined && LIKE_MEMO.test(wordsOf(cell)) ? index : []));
 }
 
 /** Only punctuation is dropped: an unknown character may be part of a unit. */

@@ -86,6 +86,15 @@ test('a bad row is refused with its line', () => {
   for (const [file, message] of files) assert.throws(() => read(file), { code: 'PAYMENTS_INVALID', message });
 });
 
+test('a row is marked if an ignored column seems to hold its memo', () => {
+  const marks = (title: string) =>
+    read(`to,memo,${title},POKT\n${A},,17,1\n${A},x,17,1\n${A},17,17,1\n${A},,,1`).map((row) => row.ignoredMemoTitle);
+  for (const title of ['destination tag', 'DestinationTag', 'Memo/Tag', 'memo_id', 'Reference', 'Ref.', 'paymentId'])
+    assert.deepEqual(marks(title), [title, title, undefined, undefined]);
+  for (const title of ['name', 'percentage', 'stage', 'refund', 'employee id'])
+    assert.deepEqual(marks(title).filter(Boolean), [], title);
+});
+
 test('a decimal point does not settle a comma between thousands', () => {
   const notation = { prefix: 'poto', names: new Map(), decimalMark: 'point' } as const;
   assert.throws(() => parsePayments(`to,POKT,memo\n${A},1,500`, notation), /1,500 may be one amount/);

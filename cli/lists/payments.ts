@@ -1,6 +1,6 @@
 import { parseUnit, splitUnit, tokenName, type Unit, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
 import { type Recipient, readRecipient } from '../../actors/pocket/api/text/recipient.ts';
-import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex, normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/encoding/memo.ts';
 import { NATIVE_DENOM } from '../../actors/pocket/chain/ibc/paths.ts';
 import { checkPayee } from '../../actors/pocket/chain/transactions/payees.ts';
@@ -10,6 +10,7 @@ import { type DecimalMark, parseCellAmount, SCIENTIFIC, unitOfCell } from './amo
 import {
   CONTAINS_ADDRESS,
   findColumn,
+  findMemoLikeColumns,
   findPaymentTable,
   ignoredColumnsOf,
   normalizeTitle,
@@ -34,9 +35,13 @@ export interface Payment {
   readonly memo: string;
 }
 
-/** A row, with what the text of its address shows. */
+/** A row, with what only its text shows. */
 export interface ListedPayment extends Payment {
   readonly recipient: Recipient;
+  /** The address as it is written, if that is in hex. */
+  readonly typedHex: string | undefined;
+  /** The title of an ignored column in which this row seems to have a memo. */
+  readonly ignoredMemoTitle: string | undefined;
 }
 
 export interface Notation {
@@ -98,6 +103,7 @@ function rowParser({ header, rows, separator }: Table, notation: Notation): (row
   }
   // A part of the amount in the column of the addresses would not pass for an address.
   const maySplit = separator === ',' && findColumn(header, 'address') !== amountColumn + 1;
+  const memoLike = findMemoLikeColumns(header);
   return (row) => {
     const { line, cells } = row;
     const [written = '', address = '', memo = '', ownUnit = ''] = columns.map((column) => cells[column]);
@@ -114,7 +120,16 @@ function rowParser({ header, rows, separator }: Table, notation: Notation): (row
     if ((amount + memo).includes('\ufffd'))
       throw invalidPayments('a character cannot be read. Save the file as UTF-8, or pass --encoding');
     checkMemo(memo);
-    return { line, to, amount: parseCellAmount(amount, unit, decimalMark), memo, recipient };
+    const ignoredMemo = memoLike.find((column) => cells[column] && cells[column] !== memo);
+    return {
+      line,
+      to,
+      amount: parseCellAmount(amount, unit, decimalMark),
+      memo,
+      recipient,
+      typedHex: normalizeHex(address) === to ? address : undefined,
+      ignoredMemoTitle: ignoredMemo === undefined ? undefined : header.cells[ignoredMemo],
+    };
   };
 }
 

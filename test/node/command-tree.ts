@@ -66,7 +66,7 @@ const EXTRAS: readonly (readonly [RegExp, string])[] = [
 const OTHER_COMMANDS = /^(?:byron|kubernetes|ibc (?:key|add-chain)|init|signer|peer add|keys (?!show)|tx sign)/;
 /** Their help mentions an address or an amount, but they take none. */
 const OTHER_VALUES =
-  /^(?:--(?:address-prefix|allow-private|denom|decimal-mark|salt|token)|service-url|receiver|csv|key@host:port)$/;
+  /^(?:--(?:address-prefix|allow|allow-private|denom|decimal-mark|salt|token)|service-url|receiver|csv|key@host:port)$/;
 
 function each(names: string, value: string): Record<string, string> {
   return Object.fromEntries(names.split(' ').map((name) => [name, value]));

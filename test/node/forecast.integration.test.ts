@@ -13,7 +13,7 @@ import { A, ALICE, B, BOB, holderGenesis, POKT, REFERENDUM } from '../../actors/
 import { runCommand } from '../../cli/testing/in-process.ts';
 import { createHome } from '../../config/home.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { Client, messages, signerFromKey } from '../../sdk/client.ts';
+import { addressToBech32, Client, messages, signerFromKey } from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
 import { checkUnitsAndNames } from './command-tree.ts';
@@ -64,7 +64,10 @@ function save(name: string, text: string): string {
 
 test('commands show the price of growth, and a list that raises it costs no more than was shown', async () => {
   const sendMany = (to: string[], amount: bigint, exit = 0) => {
-    const file = save('list.csv', ['to,uPOKT', ...to.map((address) => `${address},${amount}`)].join('\n'));
+    const file = save(
+      'list.csv',
+      ['to,uPOKT', ...to.map((address) => `${addressToBech32(address)},${amount}`)].join('\n'),
+    );
     return run(`account send-many alice ${file} --yes --journal ${layout.home}/payments`, exit);
   };
   const balance = await client.balance(ALICE.hex);
@@ -233,10 +236,24 @@ test('a list is not refused for a cost that it may never have', async () => {
     run(
       `account send-many alice ${save('list.csv', ['to,uPOKT,memo', ...rows].join('\n'))} --dry-run --journal ${layout.home}/payments`,
     );
-  const to = '7'.repeat(40);
+  const to = addressToBech32('7'.repeat(40));
   const fees = parseTokens(/^fees +(.+)/m.exec(await tryList(`${to},1,a`, `${to},1,b`))![1]!);
   const rest = (await client.balance(ALICE.hex)) - fees;
   assert.match(await tryList(`${to},${rest},a`, `${to},1,b`), /^warning: .* could stop early/m);
+});
+
+test('a list meets the hazards of a single payment, and those of its columns, with their lines', async () => {
+  const rows = ['bob,1,', `${'9'.repeat(40)},1,`, 'bob,2,1042', `0x${'ab'.repeat(20)},1,`, `${'9'.repeat(40)},2,`];
+  const file = save('hazards.csv', ['to,uPOKT,destination tag', ...rows].join('\n'));
+  const send = `account send-many alice ${file} --run hazards --journal ${layout.home}/payments`;
+  const balance = await client.balance(ALICE.hex);
+  for (const form of ['--yes', '--yes --json', '--dry-run', `--generate-only --output-dir ${layout.home}/unsigned`]) {
+    const output = await run(`${send} ${form}`, 1);
+    assert.match(output, /^error PAYMENTS_MEMO_IGNORED: line 4: the column "destination tag"/m);
+    assert.match(output, /ADDRESS_UNKNOWN: line 3, line 6: .*ADDRESS_UNSPENDABLE: line 5: /s);
+  }
+  assert.equal(await client.balance(ALICE.hex), balance);
+  await run(`${send} --dry-run --allow PAYMENTS_MEMO_IGNORED,ADDRESS_UNKNOWN,ADDRESS_UNSPENDABLE`);
 });
 
 test('a statement of one date has that day, and fits a terminal', async () => {

@@ -137,7 +137,7 @@ potoroo governance change-parameter ${from} message_send_fee_owner ${to} --group
 function writePayments(name: string, count: number) {
   const path = join(directory, `${name}.csv`);
   const payees = Array.from({ length: count }, (_, row) => hash('sha1', `${name} ${row}`));
-  writeFileSync(path, ['address,uPOKT', ...payees.map((payee) => `${payee},7`)].join('\n'));
+  writeFileSync(path, ['address,uPOKT', ...payees.map((payee) => `${addressToBech32(payee, 'test')},7`)].join('\n'));
   const balances = async () => {
     const found = new Set<bigint>();
     for (const payee of payees) found.add(await client.balance(payee));
@@ -152,16 +152,21 @@ describe('token holders on the same network', { concurrency: true }, () => {
     const options = ['--yes', '--keys-dir', layout.keys, '--journal', join(layout.home, 'payments')];
     await killAtFirstBroadcast(client.url, 'account', 'send-many', 'bob', path, ...options);
     const send = 'potoroo account send-many bob killed.csv --yes';
+    await assert.rejects(paste(`${send} --run mistyped`), /PAYMENTS_REPEATED: line 2, .* unfinished/);
     const run = (await paste(`${send} --field run`)).trim();
+    await assert.rejects(paste(send), new RegExp(`PAYMENTS_ALREADY_PAID: .*run ${run} .* UTC`));
+    assert.equal((await paste(`${send} --run ${run}`)).match(/ paid earlier /g)?.length, 130);
     assert.deepEqual(await balances(), [7n]);
     await assert.rejects(paste(`${send} --journal lost`), /PAYMENTS_REPEATED: transaction/);
 
     writePayments('killed', 129);
     await assert.rejects(paste(`${send} --run ${run}`), /PAYMENTS_CHANGED: .*line 131/);
     const longer = writePayments('killed', 131);
-    await assert.rejects(paste(send), new RegExp(`PAYMENTS_REPEATED: line 2 .*--run ${run}`));
+    await assert.rejects(paste(send), new RegExp(`PAYMENTS_REPEATED: line 2, .*--run ${run}`));
     await paste(`${send} --run ${run}`);
     assert.deepEqual(await longer.balances(), [7n]);
+    assert.match(await paste(`${send} --run next 2>&1`), new RegExp(`^run ${run} paid 131 of these rows on `, 'm'));
+    assert.deepEqual(await longer.balances(), [14n]);
   });
 
   test('send-many replaces an offline transaction only once it has expired', async () => {

@@ -8,6 +8,7 @@ import { nodeAddressPrefix } from '../../../client/address.ts';
 import { listNamedKeys } from '../../../client/find-key.ts';
 import { groupMemoError, readGroup } from '../../../client/propose.ts';
 import { defaultHome } from '../../../client/resolve-node.ts';
+import { refuseHazards } from '../../../client/review/refuse-hazards.ts';
 import { prepareOptionsOf, type SubmitFlags, withSender, withSubmit } from '../../../client/submit.ts';
 import { Command } from '../../../command.ts';
 import type { DecimalMark } from '../../../lists/amount.ts';
@@ -18,16 +19,8 @@ import { quoteAll, reviewCost } from './cost.ts';
 import { Journal } from './journal.ts';
 import { printRun, writeUnsigned } from './output.ts';
 import { defaultRunName, progressOf, splitIntoTransactions } from './plan.ts';
-import {
-  addAttempts,
-  incomplete,
-  type Planned,
-  pay,
-  type Run,
-  refuseRepeated,
-  refuseUnrecorded,
-  resume,
-} from './run.ts';
+import { alreadyPaid, findIgnoredMemos, formatRunTime, readMessageHazards, reviewRepeats } from './review.ts';
+import { addAttempts, incomplete, type Planned, pay, type Run, refuseUnrecorded, resume } from './run.ts';
 
 /** The most rows with the longest memos, as UTF-16, with room for other columns. */
 const MAX_FILE_BYTES = 16 * 2 ** 20;
@@ -62,13 +55,14 @@ run stops, and the next command shows the new sum.
 The file:
   The columns are address (or to, recipient), amount, and optionally memo (or tag), whose outer spaces are dropped.
   A column unit (or denom, currency, token, asset) can give each row's unit; IBC vouchers cannot be sent.
-  Other columns are ignored, and so are empty rows and a title above the header. Any other row that is not a
-  payment, such as a total, is refused with its line, and nothing is signed.
+  Other columns are ignored, unless one looks like a memo. So are empty rows and a title above the header. Any other
+  row that is not a payment, such as a total, is refused with its line, and nothing is signed.
   Commas, semicolons, tabs or | separate the cells. 1,234.5 and 1.234,5 and 1 234,5 are the same amount.
 
 Resuming:
   Rows are signed again only once their transaction has failed in a block or has expired. The node must still
-  have the blocks since then. A list is compared with the last 100 runs. Without its journal, a run is noticed
+  have the blocks since then. A list is compared with the last 100 runs: it is refused if it shares rows with an
+  unfinished one, or has no --run and shares rows with any. Without its journal, a run is noticed
   only among the signer's last 1000 transactions, and is then refused.
 
 Offline keys and groups:
@@ -90,7 +84,7 @@ async function sendMany(from: string, file: string, flags: Flags): Promise<void>
   if (Boolean(flags.generateOnly) !== (flags.outputDir !== undefined))
     throw usageError('--generate-only and --output-dir must be used together');
   const listed = await readPayments(file, flags);
-  const payments = listed.map(({ recipient: _recipient, ...payment }) => payment);
+  const payments = listed.map(({ line, to, amount, memo }) => ({ line, to, amount, memo }));
   await withSender(from, flags, async (sending) => {
     const networkId = await fetchNetworkId(sending.client);
     if (networkId !== (flags.networkId ?? networkId))
@@ -100,8 +94,11 @@ async function sendMany(from: string, file: string, flags: Flags): Promise<void>
     // Not in --home or beside the file: another node or a copy of the file must find the same journal.
     const journal = await Journal.open(flags.journal ?? join(defaultHome(), 'payments'), networkId, payer);
     try {
+      const recorded = journal.read(name);
+      const attempts = [...(recorded?.attempts ?? [])];
       await advance(
-        { ...sending, name, networkId, payer, payments, journal, attempts: journal.read(name), costs: [] },
+        { ...sending, name, networkId, payer, payments, journal, recorded, attempts, costs: [] },
+        listed,
         flags,
       );
     } finally {
@@ -119,26 +116,55 @@ async function readPayments(name: string, flags: Flags): Promise<ListedPayment[]
   return payments;
 }
 
-async function advance(run: Run, flags: Flags): Promise<void> {
+async function advance(run: Run, listed: readonly ListedPayment[], flags: Flags): Promise<void> {
+  const wasPending = run.attempts.some(({ state }) => state === 'pending');
   await resume(run);
   const { unpaid } = progressOf(run.payments, run.attempts);
   const transactions = await planTransactions(run, unpaid);
   let planned: readonly Planned[] = [];
-  if (unpaid.length === 0) {
-    note(`run ${run.name} already covers every row. To pay them again, pass --run with a new name`);
-  } else {
-    if (flags.run === undefined) refuseRepeated(run);
-    await refuseUnrecorded(run);
-    const quotes = await quoteAll(run, transactions, flags);
-    await reviewCost(run, quotes);
-    planned = quotes;
+  if (unpaid.length > 0) {
+    const lines = new Set(unpaid.map(({ line }) => line));
+    planned = await review(
+      run,
+      transactions,
+      listed.filter(({ line }) => lines.has(line)),
+      flags,
+    );
     await confirmSigning('Sign these payments?', flags);
+  } else {
+    const { time } = run.recorded!;
+    if (flags.run === undefined && !wasPending) throw alreadyPaid(run, time);
+    note(
+      `no new payment: run ${run.name} of ${formatRunTime(time)} has every row. To pay them again, pass --run with a new name`,
+    );
   }
   try {
     if (!flags.dryRun) await send(run, planned, flags);
   } finally {
     await printRun(run, flags.json);
   }
+}
+
+/** Shows what the rows cost, and refuses their hazards. @throws the code of a hazard, INSUFFICIENT_FUNDS */
+async function review(
+  run: Run,
+  transactions: readonly Payment[][],
+  rows: readonly ListedPayment[],
+  flags: Flags,
+): Promise<Planned[]> {
+  const prefix = await run.client.addressPrefix();
+  // A list that was paid before may lack funds for that reason, and the advice to fund it would do harm.
+  await refuseHazards(reviewRepeats(run, flags.run !== undefined), flags, prefix);
+  await refuseUnrecorded(run);
+  const quotes = await quoteAll(run, transactions, flags);
+  const balanceAfter = await reviewCost(run, quotes);
+  const hazards = [
+    ...findIgnoredMemos(rows),
+    ...(await readMessageHazards(run, quotes, { rows, balanceAfter }, flags)),
+    ...quotes.flatMap((quote) => quote.hazards),
+  ];
+  await refuseHazards(hazards, flags, prefix);
+  return quotes;
 }
 
 async function send(run: Run, transactions: readonly Planned[], flags: Flags): Promise<void> {

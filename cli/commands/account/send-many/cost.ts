@@ -1,17 +1,20 @@
-import type { DryRunResult } from '../../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
-import { divideUp } from '../../../../actors/pocket/chain/encoding/bigint.ts';
+import { divideUp, max } from '../../../../actors/pocket/chain/encoding/bigint.ts';
 import { PROTOCOL_VERSION } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
 import { stateSpaceOf } from '../../../../actors/pocket/chain/state/state-size.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { toDryRun } from '../../../../sdk/client/queries/results.ts';
+import { findFailures } from '../../../../sdk/client/review/failures.ts';
 import { requestDryRun } from '../../../../sdk/client/transactions/dry-run.ts';
 import { estimateGrowth } from '../../../../sdk/client/transactions/growth-estimate.ts';
 import { feeOf, randomNonce } from '../../../../sdk/client/transactions/prepare.ts';
 import { tryDryRun, wouldFail } from '../../../client/forecast.ts';
 import { requireSuccess } from '../../../client/receipt.ts';
+import { isAllowed } from '../../../client/review/options.ts';
+import type { PlacedHazard } from '../../../client/review/refuse-hazards.ts';
+import { settledDryRun } from '../../../client/sending/pending.ts';
 import { prepareOptionsOf, type SubmitFlags } from '../../../client/submit.ts';
 import { readAddressFormat } from '../../../client/text/display.ts';
-import { explain } from '../../../client/text/explain.ts';
 import { type Payment, totalOf } from '../../../lists/payments.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
 import { note, progressNotes } from '../../../terminal/terminal.ts';
@@ -26,6 +29,8 @@ interface Quote extends Planned {
   /** The most that its new state can cost, and the least. */
   readonly growth: bigint;
   readonly leastGrowth: bigint;
+  /** What its dry run has shown. */
+  readonly hazards: readonly PlacedHazard[];
 }
 
 /**
@@ -37,7 +42,7 @@ export async function quoteAll(run: Run, transactions: readonly Payment[][], fla
   const [{ protocolVersion }, { height, stateSize }] = await Promise.all([client.governance(), client.health()]);
   const params = (await client.params()).set(PROTOCOL_VERSION, String(protocolVersion));
   const bytePrice = stateSize?.bytePrice ?? 0n;
-  const { sizes, measured } = await measureGrowth(run, transactions, bytePrice, flags);
+  const { sizes, measured, failures } = await measureGrowth(run, transactions, bytePrice, flags);
   const envelope = { networkId, nonce: randomNonce(), validUntilHeight: height };
   const given = prepareOptionsOf(flags).maxFee;
   // The list itself can raise the price. The transactions of a round, and all files, may be committed in any order.
@@ -55,7 +60,8 @@ export async function quoteAll(run: Run, transactions: readonly Payment[][], fla
     const isCertain = index < measured && !payments.some(({ to }) => recipients.has(to));
     for (const { to } of payments) recipients.add(to);
     const leastGrowth = isCertain ? bytePrice * BigInt(size) : 0n;
-    return { payments, fee, growth, leastGrowth, maxFee: given === undefined ? forecast : given };
+    const hazards = failures.get(index) ?? [];
+    return { payments, fee, growth, leastGrowth, hazards, maxFee: given === undefined ? forecast : given };
   });
 }
 
@@ -65,37 +71,45 @@ async function measureGrowth(
   transactions: readonly Payment[][],
   bytePrice: bigint,
   flags: SubmitFlags,
-): Promise<{ sizes: number[]; measured: number }> {
+): Promise<{ sizes: number[]; measured: number; failures: Map<number, PlacedHazard[]> }> {
   const progress = progressNotes();
   const sizes = transactions.map((payments) => estimateGrowth(messageOf(run, payments)));
   // The size of a proposal also depends on those before it.
   const isMeasurable = bytePrice > 0n && run.group === null;
   const tried = isMeasurable ? transactions : transactions.slice(0, flags.dryRun ? MAX_CHECKED : 1);
+  const failures = new Map<number, PlacedHazard[]>();
   let measured = 0;
   for (const [index, payments] of tried.entries()) {
     progress(`${index} of ${tried.length} transactions are checked`);
     const unsigned = await prepareUnsigned(run, payments, prepareOptionsOf(flags));
-    const result = await (flags.dryRun ? requestDryRun : tryDryRun)(run.client, unsigned);
+    // Pending transactions are awaited only once.
+    const tryRun = failures.size > 0 || isAllowed('TX_REFUSED', flags) ? tryDryRun : settledDryRun;
+    const result = await (flags.dryRun ? requestDryRun : tryRun)(run.client, unsigned);
     if (result === null) break;
-    await reviewResult(run, result, `the transaction that begins with line ${payments[0]!.line}`, flags);
+    const place = `the transaction that begins with line ${payments[0]!.line}`;
+    if (flags.dryRun && !result.accepted) requireSuccess(result, place);
+    if (wouldFail(result)) {
+      const hazards = findFailures([unsigned.message], { forecast: toDryRun(result) });
+      failures.set(
+        index,
+        hazards.map((hazard) => ({ ...hazard, place })),
+      );
+    }
     if (isMeasurable) measured++;
     if (isMeasurable && result.result_code === 0)
       sizes[index] = Number(divideUp(BigInt(result.cost.state_growth), bytePrice));
   }
   if (flags.dryRun && tried.length < transactions.length)
-    note(`warning: only the first ${tried.length} transactions were tried`);
-  return { sizes, measured };
+    note(`only the first ${tried.length} transactions were tried`);
+  return { sizes, measured, failures };
 }
 
-/** The warning comes before the confirmation. @throws TX_REFUSED with --dry-run */
-async function reviewResult(run: Run, result: DryRunResult, subject: string, { dryRun }: SubmitFlags): Promise<void> {
-  if (dryRun) requireSuccess(result, subject);
-  else if (wouldFail(result))
-    note(await explain(run.client, `warning: ${subject} would fail, and pay its fee (${result.error})`));
-}
-
-/** Shows the sums. @throws INSUFFICIENT_FUNDS, so that a list does not stop halfway for lack of funds */
-export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<void> {
+/**
+ * Shows the sums.
+ * @returns the least that the sender keeps
+ * @throws INSUFFICIENT_FUNDS, so that a list does not stop halfway for lack of funds
+ */
+export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<bigint> {
   const { client, networkId, payer, sender, group } = run;
   const sumOf = (part: 'fee' | 'growth' | 'leastGrowth' | 'maxFee'): bigint =>
     quotes.reduce((sum, one) => sum + (one[part] ?? 0n), 0n);
@@ -119,6 +133,7 @@ export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<vo
   const least = sumOf('fee') + sumOf('leastGrowth');
   const costs = group === null ? { [payer]: total + least } : { [payer]: total, [sender.address]: least };
   const formatAddress = await readAddressFormat(client);
+  let rest = 0n;
   for (const [address, cost] of Object.entries(costs)) {
     const balance = await client.balance(address);
     const holding = `${formatAddress(address)} has ${formatTokens(balance)}`;
@@ -126,5 +141,7 @@ export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<vo
       throw new CodedError('INSUFFICIENT_FUNDS', `${holding}, and needs ${formatTokens(cost)}. Fund it first`);
     const most = address === sender.address ? cost + fees - least : cost;
     if (balance < most) note(`warning: ${holding}, and may need ${formatTokens(most)}. The run could stop early`);
+    if (address === sender.address) rest = max(0n, balance - most);
   }
+  return rest;
 }

@@ -7,7 +7,7 @@ import { inUseError } from '../../../../runtime/io/files/file-lock.ts';
 import { takeLease } from '../../../../runtime/io/files/lease.ts';
 import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { listDirectory } from '../../../../runtime/util/list-directory.ts';
-import type { Attempt } from './plan.ts';
+import type { Attempt, RecordedRun } from './plan.ts';
 
 const FORMAT = 'potoroo/payments/1';
 /** A new list is compared with this many runs, which takes seconds if all have the largest size. */
@@ -16,6 +16,7 @@ const RECENT_RUNS = 100;
 const whole = z.string().regex(/^\d+$/).transform(BigInt);
 const runSchema = z.object({
   format: z.literal(FORMAT),
+  rowCount: z.int().optional(),
   attempts: z.array(
     z.object({
       state: z.enum(['pending', 'committed', 'failed']),
@@ -60,31 +61,35 @@ export class Journal {
     return new Journal(directory, lease.release);
   }
 
-  /** Empty for a new run. @throws PAYMENTS_JOURNAL_DAMAGED */
-  read(run: string): Attempt[] {
+  /** Null for a new run. @throws PAYMENTS_JOURNAL_DAMAGED */
+  read(run: string): RecordedRun | null {
     const source = { name: this.pathOf(run), code: 'PAYMENTS_JOURNAL_DAMAGED' };
-    if (!existsSync(source.name)) return [];
+    if (!existsSync(source.name)) return null;
     const file = runSchema.safeParse(parseJson(readFileSync(source.name, 'utf8'), source)).data;
-    if (file !== undefined) return file.attempts;
+    if (file !== undefined) return { ...file, name: run, time: statSync(source.name).mtime };
     throw new CodedError(source.code, `${source.name} is not a journal of the format ${FORMAT}. Restore it`);
   }
 
   /** Resolves once it would survive a power failure. */
-  async write(run: string, attempts: readonly Attempt[]): Promise<void> {
-    const text = JSON.stringify({ format: FORMAT, attempts }, (_, value) =>
+  async write(run: string, rowCount: number | undefined, attempts: readonly Attempt[]): Promise<void> {
+    const text = JSON.stringify({ format: FORMAT, rowCount, attempts }, (_, value) =>
       typeof value === 'bigint' ? String(value) : value,
     );
     writeFileAtomically(this.pathOf(run), text, 0o600);
     await syncDirectory(this.#directory);
   }
 
-  /** Newest first. */
-  recentRuns(): { name: string; time: Date }[] {
-    return listDirectory(this.#directory)
+  /** The recent ones, newest first. Each is read when its turn comes. @throws PAYMENTS_JOURNAL_DAMAGED */
+  *otherRuns(own: string): Generator<RecordedRun> {
+    const recent = listDirectory(this.#directory)
       .filter((file) => file.endsWith('.json'))
       .map((file) => ({ name: basename(file, '.json'), time: statSync(join(this.#directory, file)).mtime }))
       .sort((a, b) => b.time.getTime() - a.time.getTime())
       .slice(0, RECENT_RUNS);
+    for (const { name } of recent) {
+      const run = name === own ? null : this.read(name);
+      if (run !== null) yield run;
+    }
   }
 
   pathOf(run: string): string {

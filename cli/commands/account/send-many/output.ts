@@ -14,21 +14,24 @@ import type { Run } from './run.ts';
 
 /** Prints every row with its state. */
 export async function printRun(
-  { client, name, payer, payments, attempts, journal, costs }: Run,
+  { client, name, payer, payments, attempts, recorded, journal, costs }: Run,
   json: boolean,
 ): Promise<void> {
   const formatAddress = await readAddressFormat(client);
   const { attemptOf } = progressOf(payments, attempts);
+  const earlier = new Set(recorded?.attempts);
   const rows = payments.map((payment) => {
     const attempt = attemptOf.get(payment);
     const { hash, proposal } = attempt ?? {};
-    return { ...payment, amount: String(payment.amount), state: stateOf(attempt), hash, proposal };
+    const state = stateOf(attempt);
+    const isEarlier = attempt?.state === 'committed' && earlier.has(attempt);
+    return { ...payment, amount: String(payment.amount), state, earlier: isEarlier, hash, proposal };
   });
-  const cells = rows.map(({ line, to, amount, state, hash = '-', proposal, memo }) => [
+  const cells = rows.map(({ line, to, amount, state, earlier: isEarlier, hash = '-', proposal, memo }) => [
     line,
     formatAddress(to),
     formatTokens(amount),
-    proposal === undefined ? state : `${state} (${proposal})`,
+    `${state}${isEarlier ? ' earlier' : ''}${proposal === undefined ? '' : ` (${proposal})`}`,
     hash,
     memo && quoted(memo),
   ]);

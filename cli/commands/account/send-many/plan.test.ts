@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Payment } from '../../../lists/payments.ts';
-import { type Attempt, defaultRunName, findRepeated, progressOf, splitIntoTransactions } from './plan.ts';
+import { type Attempt, defaultRunName, progressOf, splitIntoTransactions } from './plan.ts';
 
 const row = (line: number, amount: bigint, memo = ''): Payment => ({ line, to: 'a1'.repeat(20), amount, memo });
 
@@ -18,10 +18,8 @@ test('rows are matched by content, equal ones count separately, and only a failu
   assert.deepEqual(unlisted, [row(8, 8n)]);
 });
 
-test('a sorted list is the same run, and one whose memos lost their zeros is noticed', () => {
+test('a sorted list is the same run', () => {
   assert.equal(defaultRunName([row(1, 5n), row(2, 6n)]), defaultRunName([row(3, 6n), row(4, 5n)]));
-  assert.equal(findRepeated([row(1, 4n), row(2, 5n, '7')], [attempt('pending', row(1, 5n, '007'))])?.line, 2);
-  assert.equal(findRepeated([row(1, 5n)], [attempt('failed', row(1, 5n))]), undefined);
 });
 
 test('a row with a memo has a transaction of its own', () => {

@@ -21,6 +21,16 @@ export interface Attempt {
   proposal?: number | undefined;
 }
 
+/** A run as the journal has it. */
+export interface RecordedRun {
+  readonly name: string;
+  /** Of its last record. */
+  readonly time: Date;
+  /** The length of its list. Older journals lack it. */
+  readonly rowCount?: number | undefined;
+  readonly attempts: readonly Attempt[];
+}
+
 interface Progress {
   /** The transaction that has paid a row, or still can. */
   readonly attemptOf: ReadonlyMap<Payment, Attempt>;
@@ -47,24 +57,17 @@ export function noncePrefix(payer: string, run: string): string {
 /** Equal rows count separately: of two, one may be paid. */
 export function progressOf(payments: readonly Payment[], attempts: readonly Attempt[]): Progress {
   const rows = new Map(payments.map((row): [string, Payment[]] => [keyOf(row), []]));
-  for (const row of payments) rows.get(keyOf(row))!.push(row);
+  for (const row of [...payments].reverse()) rows.get(keyOf(row))!.push(row);
   const attemptOf = new Map<Payment, Attempt>();
   const unlisted: Payment[] = [];
   for (const attempt of attempts.filter(({ state }) => state !== 'failed')) {
     for (const payment of attempt.payments) {
-      const row = rows.get(keyOf(payment))?.shift();
+      const row = rows.get(keyOf(payment))?.pop();
       if (row === undefined) unlisted.push(payment);
       else attemptOf.set(row, attempt);
     }
   }
   return { attemptOf, unpaid: payments.filter((row) => !attemptOf.has(row)), unlisted };
-}
-
-/** A row that another run may have paid. Memos are ignored, because a spreadsheet turns 007 into 7. */
-export function findRepeated(payments: readonly Payment[], attempts: readonly Attempt[]): Payment | undefined {
-  const keyWithoutMemo = (payment: Payment): string => keyOf({ ...payment, memo: '' });
-  const sent = new Set(attempts.flatMap((one) => (one.state === 'failed' ? [] : one.payments.map(keyWithoutMemo))));
-  return payments.find((row) => sent.has(keyWithoutMemo(row)));
 }
 
 /** The payments of each transaction. A memo belongs to a transaction, so a row that has one travels alone. */

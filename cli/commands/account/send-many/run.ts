@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tokenName } from '../../../../actors/pocket/api/text/amounts.ts';
+import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
 import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { MAX_PROPOSALS_PER_MEMBER } from '../../../../actors/pocket/chain/state/groups/group.ts';
 import type { Message } from '../../../../actors/pocket/chain/transactions/messages.ts';
@@ -22,7 +22,7 @@ import type { Payment } from '../../../lists/payments.ts';
 import { progressNotes } from '../../../terminal/terminal.ts';
 import type { Journal } from './journal.ts';
 import { findRecent, recordOutcome, settleGenerated, settleSigned } from './outcomes.ts';
-import { type Attempt, findRepeated, noncePrefix, progressOf } from './plan.ts';
+import { type Attempt, noncePrefix, progressOf, type RecordedRun } from './plan.ts';
 
 /** Transactions that are under way together. A round takes about two blocks. */
 export const ROUND_TRANSACTIONS = 32;
@@ -50,21 +50,10 @@ export interface Run extends Sending {
   readonly payments: readonly Payment[];
   readonly journal: Journal;
   readonly attempts: Attempt[];
+  /** What earlier commands have left. Null for a new run. */
+  readonly recorded: RecordedRun | null;
   /** The uPOKT that each transaction of this command has cost in its block. Undefined if the node does not tell. */
   readonly costs: (bigint | undefined)[];
-}
-
-/** For a run that the user has not named: its file may be an edited copy of another one. @throws PAYMENTS_REPEATED */
-export function refuseRepeated({ journal, name: own, payments, attempts }: Run): void {
-  const { unpaid } = progressOf(payments, attempts);
-  for (const { name, time } of journal.recentRuns().filter(({ name }) => name !== own)) {
-    const repeated = findRepeated(unpaid, journal.read(name));
-    if (repeated === undefined) continue;
-    throw new CodedError(
-      'PAYMENTS_REPEATED',
-      `line ${repeated.line} has the recipient and amount of a payment in run ${name} (${time.toISOString()}). To pay only what that run has not paid, pass --run ${name}. To pay every row, pass --run with a new name`,
-    );
-  }
 }
 
 /** Notices a journal that is missing or out of date, as on another machine. @throws PAYMENTS_REPEATED */
@@ -96,17 +85,20 @@ export async function resume(run: Run): Promise<void> {
     );
   const isWanted = run.signer !== null && progressOf(payments, attempts).unlisted.length === 0;
   await Promise.all(signed.map((attempt) => settleSigned(client, networkId, attempt, isWanted)));
-  if (pending.length > 0) await save(run);
+  // The file has not been accepted as the run's list yet.
+  if (pending.length > 0) await run.journal.write(run.name, run.recorded?.rowCount, attempts);
   const [unlisted] = progressOf(payments, attempts).unlisted;
   if (unlisted === undefined) return;
   throw new CodedError(
     'PAYMENTS_CHANGED',
-    `run ${run.name} has a payment of ${unlisted.amount} u${tokenName()} to ${unlisted.to} (then line ${unlisted.line}) that the file now lacks. Put the row back as it was`,
+    `run ${run.name} has a payment of ${formatTokens(unlisted.amount)} to ${unlisted.to} (then line ${unlisted.line}) that the file now lacks. Put the row back as it was`,
   );
 }
 
 /** Signs and submits the transactions. It stops after a round in which one fails. @throws PAYMENTS_INCOMPLETE */
 export async function pay(run: Run, transactions: readonly Planned[], options: PrepareOptions): Promise<void> {
+  // A run is also finished once its unpaid rows have been taken off the list.
+  if (transactions.length === 0 && (run.recorded?.rowCount ?? 0) > run.payments.length) await save(run);
   const size = run.group === null ? ROUND_TRANSACTIONS : 1;
   const progress = progressNotes();
   for (let done = 0; done < transactions.length; done += size) {
@@ -202,6 +194,6 @@ async function requireRoomForProposal({ client, group, sender }: Run): Promise<v
   throw incomplete(`a member can have ${MAX_PROPOSALS_PER_MEMBER} open proposals. Have the group execute them`);
 }
 
-function save({ journal, name, attempts }: Run): Promise<void> {
-  return journal.write(name, attempts);
+function save({ journal, name, payments, attempts }: Run): Promise<void> {
+  return journal.write(name, payments.length, attempts);
 }
