@@ -77,6 +77,29 @@ test('a key is also masked as a backend decodes or escapes it', () => {
     assert.doesNotMatch(pass(403, quoted), /same/, quoted);
 });
 
+test('a key made of words is masked in results, and the ID of a chain is not', () => {
+  const places = (text: string): string[] => [`https://a.example/v2/${text}`, `https://a.example/rpc?id=${text}`];
+  const pass = (url: string, result: unknown): unknown =>
+    JSON.parse(createFilter(url).pass(200, JSON.stringify({ id: 1, result }))).result;
+  for (const key of ['brave-otter-mango', 'red_fox_sky', 'brave-otter-mango-42', 'BraveOtterMangoTree'])
+    for (const url of places(key)) assert.equal(pass(url, key), '*'.repeat(key.length), url);
+  const ids = [
+    'gravity-bridge-3',
+    'theta-testnet-001',
+    'crypto-org-chain-mainnet-1',
+    'evmos_9001-2',
+    'Binance-Chain-Tigris',
+    'shentu-2.2',
+  ];
+  for (const id of ids) for (const url of places(id)) assert.equal(pass(url, id), id, url);
+  // These cannot be told from a key, so they stay only where a result names its chain.
+  for (const id of ['brave-otter-mango-1', 'FUNCTION-X', 'x7k2m9q4z8w1v5b3n6']) {
+    const result = { node_info: { network: id }, header: { chain_id: id }, chainId: id };
+    for (const url of places(id))
+      assert.deepEqual(pass(url, { ...result, key: id }), { ...result, key: '*'.repeat(id.length) });
+  }
+});
+
 test('the names in a URL change no result, and its common words no error', () => {
   const urls = {
     'https://11155111.rpc.example.com/main/evm/11155111': '11155111',

@@ -8,6 +8,10 @@ const KEY_LIKE = /^(?=.*[0-9])(?=.*[a-z])[\w.~+=%-]{16,}$/i;
 const MIN_DISTINCT_LENGTH = 8;
 /** A word in a name such as `gravity-bridge-3`, `tokenBalances` or `11155111`. Results contain such names too. */
 const WORD = /^(?:\d{0,11}|[A-Za-z][a-z]{0,14}(?:(?<=[a-z]{2})[A-Z][a-z]{2,14})*\d{0,2})$/;
+/** A name of at least this length, or of three words, may be a key such as `brave-otter-mango`. */
+const PASSPHRASE = /^.{16}|^[^-_.]+(?:[-_.][^-_.]+){2}/;
+/** The forms of chain IDs: `gravity-bridge-3`, `evmos_9001-2`, `crypto-org-chain-mainnet-1`, `Binance-Chain-Tigris`. */
+const CHAIN_ID = /^[a-z]+\d*(?:[-_][a-z]+\d*)?(?:[-_.]\d+)+$|(?:chain|(?:main|test|dev)net)\d*(?:[-_.]|$)/i;
 /** A backend may quote only a part of a long key. `Redactor` finds a text of this length even inside a word. */
 const EXCERPT_LENGTH = 16;
 const EXCERPT_STEP = 4;
@@ -52,11 +56,11 @@ function searchUrl(text: string): Candidates {
   const basic = new BackendUrl(text).authorization?.split(' ')[1] ?? '';
   const segments = pathname.split('/').filter(Boolean);
   const pairs = search.slice(1).split('&').map(splitPair);
-  const keyPairs = pairs.filter(({ name, value }) => CREDENTIAL_NAME.test(name) || KEY_LIKE.test(value));
+  const keyPairs = pairs.filter(({ name, value }) => CREDENTIAL_NAME.test(name) || isKeyLike(value));
   const certain = [
     ...login,
     ...keyPairs.flatMap(({ name, value }) => [value, name + value]),
-    ...segments.filter((segment) => KEY_LIKE.test(segment)),
+    ...segments.filter(isKeyLike),
   ];
   // Without a value, the name of a parameter is the key, perhaps with the padding of Base64.
   const names = pairs.flatMap(({ name, value }) =>
@@ -73,6 +77,12 @@ function searchUrl(text: string): Candidates {
   const target = pathname + search;
   const whole = possible.some((one) => isName(one) && target.includes(one)) ? [host + target] : [];
   return { certain: [...withDecoded(certain), basic], possible: withDecoded([...possible, ...whole]) };
+}
+
+/** For a path segment or a query value. Providers also select a chain there, by the ID that its results contain. */
+function isKeyLike(text: string): boolean {
+  if (!isName(text)) return KEY_LIKE.test(text);
+  return PASSPHRASE.test(text) && mayBeKey(text) && !CHAIN_ID.test(text);
 }
 
 function isName(text: string): boolean {
@@ -103,7 +113,8 @@ function withDecoded(texts: readonly string[]): string[] {
 }
 
 function searchHeader([name, value]: [string, string]): Candidates {
-  if (!CREDENTIAL_NAME.test(name) && !KEY_LIKE.test(value)) return { certain: [], possible: [] };
+  const isChainId = isName(value) && CHAIN_ID.test(value);
+  if (!CREDENTIAL_NAME.test(name) && (isChainId || !KEY_LIKE.test(value))) return { certain: [], possible: [] };
   // The token after a scheme such as `Bearer`, and the values of cookies.
   const parts = /cookie/i.test(name) ? value.split(/;?\s*[^;=]+=/) : [value.split(' ').at(-1)!];
   return { certain: [value, ...parts], possible: [] };

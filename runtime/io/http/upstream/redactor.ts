@@ -7,6 +7,8 @@ const ENDS_WITH_WORD = /(?<!%[0-9A-Fa-f]|\\|\\u00[0-9A-Fa-f])[0-9A-Za-z]$/;
 const LONGEST_ESCAPE = 6;
 /** A character that Ethereum results, which are mostly hexadecimal, rarely have. */
 const RARE_CHARACTER = /[^0-9A-Za-z",:]/;
+/** Enough for the name of a JSON member and the start of its value. */
+const CONTEXT_BYTES = 128;
 const EMPTY = new Uint8Array();
 
 /** Masks secrets with asterisks. The length never changes, so binary formats stay readable. */
@@ -15,9 +17,14 @@ export class Redactor {
   readonly #texts: readonly string[];
   /** One byte of each secret. The search ends at its last occurrence, which is much faster to find than a text. */
   readonly #markers: readonly number[];
+  readonly #keptAfter: RegExp | undefined;
 
-  /** @param secrets with one character per byte */
-  constructor(secrets: readonly string[]) {
+  /**
+   * @param secrets with one character per byte
+   * @param keptAfter a text is not masked if this matches the end of what precedes it
+   */
+  constructor(secrets: readonly string[], keptAfter?: RegExp) {
+    this.#keptAfter = keptAfter;
     // Longest first, because one secret may contain another.
     this.#texts = secrets.toSorted((a, b) => b.length - a.length);
     this.#secrets = this.#texts.map((secret) => Buffer.from(secret, 'latin1'));
@@ -32,6 +39,7 @@ export class Redactor {
       const searched = source.subarray(0, source.lastIndexOf(this.#markers[i]!) + secret.length);
       for (let at = searched.indexOf(secret); at >= 0; at = searched.indexOf(secret, at + secret.length)) {
         if (secret.length < UNMISTAKABLE_LENGTH && isInsideWord(source, at, at + secret.length)) continue;
+        if (this.#keptAfter?.test(source.toString('latin1', Math.max(0, at - CONTEXT_BYTES), at))) continue;
         masked ??= Buffer.from(source);
         masked.fill(MASK, at, at + secret.length);
       }

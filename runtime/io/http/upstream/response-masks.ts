@@ -10,6 +10,8 @@ const RESULT_START = /^\s*\{(?:\s*"(?:jsonrpc|id)"\s*:\s*(?:[\w.+-]+|"[^"\\]*")\
 const ERROR_NAME = Buffer.from('"error"');
 /** A header's name with so many masked characters has a key in it, and not a word of the URL's path. */
 const MASKED_KEY = /\*{12}/;
+/** Clients sign for the chain that a result names, so its ID stays whole even if it looks like a key in the URL. */
+const IN_CHAIN_ID = /"(?:network|chain|\w*chain[-_]?id|genesis_?hash)"\s*:\s*"[\w.:-]*$/i;
 const BATCH_START = /^\s*\[\s*\{/;
 
 /** Chooses how strictly each part of a backend's response is masked. */
@@ -24,7 +26,7 @@ export class ResponseMasks {
   constructor(secrets: BackendSecrets, splitJson: (text: string) => string[], masksResults = true) {
     const { credentials, shortCredentials, addresses, loopbackAddresses } = secrets;
     this.strict = new Redactor([...credentials, ...shortCredentials, ...addresses, ...loopbackAddresses]);
-    this.results = new Redactor(masksResults ? [...credentials, ...addresses] : []);
+    this.results = new Redactor(masksResults ? [...credentials, ...addresses] : [], IN_CHAIN_ID);
     this.#splitJson = splitJson;
   }
 
