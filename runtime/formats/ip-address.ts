@@ -67,3 +67,8 @@ function parseAddress(text: string): Address | null {
   const isNat64 = address.kind() === 'ipv6' && address.match(NAT64);
   return isNat64 ? ipaddr.fromByteArray(address.toByteArray().slice(12)) : address;
 }
+
+/** Clouds serve a machine's credentials at such an address. */
+export function isLinkLocalAddress(text: string): boolean {
+  return parseAddress(text)?.range() === 'linkLocal';
+}

@@ -60,3 +60,12 @@ test('the verdict is cached, survives a node outage, and follows the validator s
   node.validatorUrls = ['127.0.0.1:1', '1.2.3.4:1'];
   assert.equal(await isAllowed(), false);
 });
+
+test('link-local addresses need the allow list on a private network too', async () => {
+  const verdicts = (allowList: string[]) =>
+    Promise.all(
+      ['169.254.7.7', 'fe80::7'].map((address) => policyOf(['127.0.0.1:1'], allowList).policy.isAllowed(address, 80)),
+    );
+  assert.deepEqual(await verdicts([]), [false, false]);
+  assert.deepEqual(await verdicts(['169.254.7.7']), [true, false]);
+});

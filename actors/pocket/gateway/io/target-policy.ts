@@ -5,6 +5,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import {
   type AddressRule,
   isCoveredByRule,
+  isLinkLocalAddress,
   isPublicAddress,
   mayBePublicHost,
   parseAddressRule,
@@ -30,7 +31,7 @@ export interface TargetPolicyOptions {
 /**
  * Decides which servicer addresses may be connected to. Anyone can stake any URL, so a public network must not lead a
  * gateway into its operator's own network. Non-public addresses are allowed only if they are on the allow-list or no
- * validator is public.
+ * validator is public. Link-local ones always need the list.
  */
 export class TargetPolicy {
   readonly #api: Caller;
@@ -48,7 +49,7 @@ export class TargetPolicy {
   /** @param address a resolved IP address */
   async isAllowed(address: string, port: number): Promise<boolean> {
     if (isPublicAddress(address) || this.#rules.some((rule) => isCoveredByRule(address, port, rule))) return true;
-    return this.isPrivateNetwork();
+    return !isLinkLocalAddress(address) && this.isPrivateNetwork();
   }
 
   /** Never rejects. Call it at the start, so that there is a result if the node fails before the first connection. */
