@@ -54,7 +54,8 @@ async function open(context: Context<GatewayProtocol, GatewayStart>) {
     sessions,
     guard: (address, port) => targets.isAllowed(address, port),
   });
-  const valkey = gateway.valkey_url === '' ? undefined : await Valkey.open(gateway.valkey_url, log);
+  // Without Valkey, no limit would be shared at all, which is worse than losing a counter.
+  const valkey = gateway.valkey_url === '' ? undefined : await Valkey.open(gateway.valkey_url, log, 'warn');
   const shared = valkey && new SharedBudgets(valkey, toHex(random.bytes(RUN_ID_BYTES)));
   const usage = new UsageRecorder({ files: new UsageFiles(config.usage), shared, clock, log });
   const accounts = new Accounts({
@@ -65,7 +66,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>) {
   const admission = new Admission(settings, new RateLimits(clock, metrics, valkey && new SharedRateLimiter(valkey)));
   const fallbacks = new Fallbacks(common);
   const cacheValkey =
-    gateway.cache_valkey_url === '' ? undefined : await Valkey.open(gateway.cache_valkey_url, log, { isCache: true });
+    gateway.cache_valkey_url === '' ? undefined : await Valkey.open(gateway.cache_valkey_url, log, 'accept');
   const sharedCache = cacheValkey && new SharedCache(cacheValkey);
   const layers = createLayers({ ...common, keys, sessions, sender, fallbacks, accounts, shared: sharedCache });
   const { picker, handler } = layers;

@@ -113,3 +113,15 @@ test('a name may have only an IPv6 address, and a user may lack the dangerous co
   for (const one of [url, url.replace('safe:word@', '')])
     assert.match(String((await open(t, one)).lines[0]?.reason), /is a replica/);
 });
+
+test('a server that evicts keys is not used until that is changed', { skip: NO_VALKEY }, async (t) => {
+  const server = await ValkeyServer.start();
+  t.after(() => server.stop());
+  await server.command('config', 'set', 'maxmemory', '1gb', 'maxmemory-policy', 'allkeys-lru');
+  const { valkey, lines, take } = await open(t, server.url);
+  await assert.rejects(take(1), { code: 'VALKEY_UNAVAILABLE' });
+  assert.match(JSON.stringify(lines), /set maxmemory-policy to noeviction/);
+  await server.command('config', 'set', 'maxmemory-policy', 'noeviction');
+  await until('the connection', () => valkey.problem === null);
+  assert.equal(await take(1), 0);
+});

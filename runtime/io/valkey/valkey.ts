@@ -25,11 +25,16 @@ export function defineScript(body: string, { runsWhenFull = false } = {}): Scrip
 /** A server refuses this if it is full or a replica. */
 const CHECK = defineScript('return 1');
 
+type Eviction = 'accept' | 'warn' | 'refuse';
+
+/** A lost relay log costs its pay, and a fine if it was already claimed. */
+const EVICTS = 'Valkey deletes keys when its memory is full: set maxmemory-policy to noeviction';
+
 /** A connection to a Valkey or Redis server or cluster. It reconnects, and logs each outage and recovery once. */
 export class Valkey {
   readonly #location: ValkeyLocation;
   readonly #log: Logger;
-  readonly #isCache: boolean;
+  readonly #eviction: Eviction;
   #connection: Connection | undefined;
   #problem: ValkeyErrorCode | null = null;
   /** In a cluster the check reaches only one node, so a problem ends only after an interval with no failed command. */
@@ -37,8 +42,8 @@ export class Valkey {
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  private constructor(location: ValkeyLocation, log: Logger, isCache: boolean) {
-    this.#isCache = isCache;
+  private constructor(location: ValkeyLocation, log: Logger, eviction: Eviction) {
+    this.#eviction = eviction;
     this.#location = location;
     this.#log = log.child({ valkey: location.addresses.map(({ host, port }) => `${host}:${port}`).join() });
   }
@@ -46,10 +51,10 @@ export class Valkey {
   /**
    * Resolves after the first attempt to connect, even if it failed.
    * @param url valid by `valkeyUrlSchema`
-   * @param isCache true if the server may evict keys
+   * @param eviction what to do about a server that deletes keys when its memory is full
    */
-  static async open(url: string, log: Logger, { isCache = false } = {}): Promise<Valkey> {
-    const valkey = new Valkey(parseValkeyUrl(url)!, log, isCache);
+  static async open(url: string, log: Logger, eviction: Eviction = 'refuse'): Promise<Valkey> {
+    const valkey = new Valkey(parseValkeyUrl(url)!, log, eviction);
     await valkey.#watch();
     return valkey;
   }
@@ -111,11 +116,13 @@ export class Valkey {
         failure = error;
         continue;
       }
+      if (this.#connection.canEvict && this.#eviction === 'refuse') {
+        this.#disconnect();
+        failure = new Error(EVICTS);
+        continue;
+      }
       this.#hasFailedSinceCheck = false;
-      if (this.#connection.canEvict && !this.#isCache)
-        this.#log.warn(
-          'Valkey deletes keys when its memory is full, which loses relays: set maxmemory-policy to noeviction',
-        );
+      if (this.#connection.canEvict && this.#eviction === 'warn') this.#log.warn(EVICTS);
       return;
     }
     this.#report(failure);
