@@ -126,7 +126,41 @@ test("behind the manual's nginx, a browser's requests share a connection and ski
   assert.deepEqual(await send('/v1/query/tx?general', { hash }), committed);
   assert.equal(handlers!.callCount(), 1);
   assert.ok(connections!.callCount() < 4);
-  assert.equal((await call(`${proxy}/v1/node/crashes`, {})).status, 200);
+});
+
+test("the manual's nginx publishes no diagnostics, whatever rpc.cors_origins allows", {
+  skip: NO_NGINX,
+}, async (context) => {
+  await start({ cors_origins: ['*'] });
+  const proxy = await startNginx(context, node.url);
+  const statusOf = async (url: string): Promise<number> => {
+    const response = await fetch(url);
+    await response.body?.cancel();
+    return response.status;
+  };
+  const routes = ['crashes', '%63rashes', 'actors', 'history', 'relays', 'broadcasts'].map(
+    (name) => `/v1/node/${name}`,
+  );
+  for (const path of [
+    ...routes,
+    '/v1/node/crashes/none',
+    '/v1/subscribe?events=actor',
+    '/v1/subscribe?events=block,node',
+  ])
+    assert.equal(await statusOf(proxy + path), 403, path);
+  assert.equal(await statusOf(`${node.url}/v1/node/crashes`), 200);
+  assert.equal(await statusOf(`${proxy}/v1/subscribe?events=block`), 200);
+  const read = async (url: string) => [
+    (await call(`${url}/v1/health`, {})).body.diagnostics,
+    (await call(`${url}/v1/p2p/peers`, {})).body.peers.length,
+  ];
+  assert.deepEqual(
+    [await read(node.url), await read(proxy)],
+    [
+      [undefined, 1],
+      [false, 0],
+    ],
+  );
 });
 
 test('a commit is found if its event comes before the reply of the mempool, or is lost', async () => {

@@ -73,7 +73,7 @@ export const rpcConfigSchema = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      "Serve node diagnostics: `/v1/node`, the events `actor` and `node`, and the operator's views of the web page. Disable this on a public API.",
+      "Serve node diagnostics: `/v1/node`, the events `actor` and `node`, and the operator's views of the web page. A request that a proxy has forwarded never gets them.",
     ),
   cors_origins: z
     .array(z.string().refine(isOrigin, 'must be an origin like https://explorer.example, without a path, or *'))

@@ -37,7 +37,7 @@ export const RPC_ERRORS = {
   UNSUPPORTED_MEDIA_TYPE:
     'The content type is not application/json (415). Send the header content-type: application/json.',
   ORIGIN_FORBIDDEN:
-    'This origin or host name may not subscribe or read node diagnostics (403). Add the origin to rpc.cors_origins.',
+    'This origin or host name may not subscribe or read node diagnostics (403). Add the origin to rpc.cors_origins. Diagnostics are never served through a proxy.',
   REPORT_MISSING: 'No crash report has this name (404). /v1/node/crashes lists the stored reports.',
   REPORT_UNREADABLE:
     'The crash report is corrupt or has an unsupported version (500). Inspect the file in the home directory.',

@@ -81,7 +81,10 @@ const health = z
       .describe('As in its genesis file; absent if that is 500, and before protocol version 6.'),
     params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
     state_size: stateSize,
-    diagnostics: z.boolean().optional().describe('Present and false if `rpc.diagnostics` is off.'),
+    diagnostics: z
+      .boolean()
+      .optional()
+      .describe('Present and false if `rpc.diagnostics` is off, or if a proxy has forwarded the request.'),
     standbys: z.array(standbyStatus).optional().describe('The hosts of database.read_url; absent if it is not set.'),
   })
   .describe('Node health.')
@@ -228,6 +231,8 @@ export const listPeers = defineRoute({
   summary: 'List peers. Extension of V1.',
   response: z
     .object({ self: peer, peers: z.array(peer) })
-    .describe('This node and the peers it knows. Extension of V1.'),
+    .describe(
+      'This node and the peers it knows. Through a proxy, only the public addresses that peers announce. Extension of V1.',
+    ),
   errors: [503],
 });

@@ -6,7 +6,7 @@ import { EXTENSION_HEADER, type ParsedRequestOf } from '../../../api/routes/rout
 import { checkTypeFilter } from '../../../chain/transactions/message-codecs.ts';
 import type { RpcConfig } from '../../config.ts';
 import { Limiter } from '../../core/limiter.ts';
-import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';
+import { checkDiagnosticAccess, checkOrigin } from '../../core/live/origin-check.ts';
 import { hasChainEvents, type Subscription } from '../../core/live/subscription.ts';
 import type { ApiContext } from '../context.ts';
 import type { Queries } from '../queries/queries.ts';
@@ -55,7 +55,7 @@ function admit(
     const key = page ? 'rpc.diagnostics' : 'rpc.page';
     if (!page || !diagnostics)
       throw new CodedError('INVALID_REQUEST', `events: ${DIAGNOSTIC_EVENTS.join(' and ')} are disabled (${key})`);
-    checkHost(headers, cors_origins);
+    checkDiagnosticAccess(headers, cors_origins);
   }
   return { events: new Set(events), filter };
 }

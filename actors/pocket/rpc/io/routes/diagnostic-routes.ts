@@ -8,7 +8,7 @@ import { probeRelayRoles } from '../../../relay/status/probe.ts';
 import type { RpcConfig } from '../../config.ts';
 import { cached } from '../../core/cached.ts';
 import type { Reply } from '../../core/json.ts';
-import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';
+import { checkDiagnosticAccess, checkOrigin } from '../../core/live/origin-check.ts';
 import { redactText, redactValue } from '../../core/redact.ts';
 import { RPC_ERRORS } from '../../errors.ts';
 import type { ApiContext } from '../context.ts';
@@ -43,7 +43,7 @@ export function registerDiagnosticRoutes(
 export function diagnosticGuard({ cors_origins }: RpcConfig): (request: FastifyRequest) => Promise<void> {
   return async ({ headers }) => {
     checkOrigin(headers, cors_origins);
-    checkHost(headers, cors_origins);
+    checkDiagnosticAccess(headers, cors_origins);
   };
 }
 

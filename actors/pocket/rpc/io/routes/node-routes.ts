@@ -1,5 +1,7 @@
 import type { FastifyInstance } from 'fastify';
+import { mayBePublicHost } from '../../../../../runtime/formats/ip-address.ts';
 import { buildCommit } from '../../../../../runtime/io/process/build-commit.ts';
+import { isForwarded } from '../../../api/origin-check.ts';
 import {
   getBuild,
   getConsensusState,
@@ -26,7 +28,10 @@ export function registerNodeRoutes(app: FastifyInstance, context: ApiContext, st
     return { self: renderPeer(self), peers: peers.map(renderPeer) };
   });
 
-  register(app, getHealth, () => state.health());
+  registerRaw(app, getHealth, async (_request, { request }) => {
+    const health = await state.health();
+    return isForwarded(request.headers) ? { ...health, diagnostics: false } : health;
+  });
   registerRaw(app, getReadiness, async (_request, reply) => {
     const health = await state.health();
     reply.code(health.ready ? 200 : 503);
@@ -42,9 +47,18 @@ export function registerNodeRoutes(app: FastifyInstance, context: ApiContext, st
     const { height, round, step, sync } = await state.consensus();
     return { height, round, step, sync };
   });
-  register(app, listPeers, peers);
+  registerRaw(app, listPeers, async (_request, { request }) => {
+    const all = await peers();
+    return isForwarded(request.headers) ? { ...all, peers: all.peers.flatMap(toPublicPeer) } : all;
+  });
 }
 
 function renderPeer({ peerId, address, multiaddr, connected, direction, addresses }: PeerInfo) {
   return { peer_id: peerId, address, multiaddr, connected, direction, addresses };
+}
+
+/** What the clients of a proxy may learn of a peer: the public addresses that it announces, which `init --join` dials. */
+function toPublicPeer(peer: ReturnType<typeof renderPeer>): ReturnType<typeof renderPeer>[] {
+  const addresses = peer.addresses.filter((multiaddr) => mayBePublicHost(multiaddr.split('/')[2] ?? ''));
+  return addresses.length === 0 ? [] : [{ ...peer, address: '', multiaddr: '', direction: '', addresses }];
 }
