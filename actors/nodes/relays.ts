@@ -7,6 +7,7 @@ import { type HomeLayout, homeLayout } from '../home-layout.ts';
 import type { FishermanStart } from '../pocket/fisherman/config.ts';
 import { FISHERMAN_ERRORS } from '../pocket/fisherman/errors.ts';
 import type { GatewayStart } from '../pocket/gateway/config.ts';
+import { readLocalServicers } from '../pocket/gateway/io/local-servicers.ts';
 import { gatewayProtocol } from '../pocket/gateway/protocol.ts';
 import type { MinerStart } from '../pocket/miner/config.ts';
 import type { ServicerStart } from '../pocket/servicer/config.ts';
@@ -98,6 +99,7 @@ function groupOf(role: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
     ...common,
     addressFile: layout.relaysAddress,
     outputAddresses: config.output_addresses,
+    isPrivate: isBesideNode && readLocalServicers(layout.localServicers).own !== undefined,
   };
   const servicerSpec = withDrainTime(childSpec(supervision, 'pocket/servicer', servicerStart), servicer);
   return backoffGroup(config, role, [

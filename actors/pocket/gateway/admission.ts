@@ -1,5 +1,7 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import type { ParsedRequest } from '../relay/wire/json-rpc.ts';
+import { quoteName } from '../relay/wire/method-policy.ts';
+import { findRestricted } from '../relay/wire/restricted-requests.ts';
 import type { Account } from './accounts/account.ts';
 import type { Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';
@@ -38,6 +40,8 @@ export class Admission {
     if (callCount > max_batch_calls) throw gatewayError('GATEWAY_BATCH_TOO_LARGE', `The limit is ${max_batch_calls}.`);
     const violation = methods.findViolation(request) ?? clientMethods.findViolation(request);
     if (violation !== null) throw gatewayError('GATEWAY_METHOD_DENIED', violation);
+    const restricted = findRestricted(request, (name) => methods.lifts(name) || clientMethods.lifts(name));
+    if (restricted !== undefined) throw gatewayError('GATEWAY_METHOD_DENIED', explainRestriction(restricted, service));
     if (rate === null) return;
     if (callCount > rate.burst) {
       const message = `The batch has more calls than the rate limit allows at once (429). Send at most ${Math.floor(rate.burst)}.`;
@@ -45,4 +49,9 @@ export class Admission {
     }
     if (!(await this.#rates.take(rateKey, rate, callCount))) throw gatewayError('GATEWAY_RATE_EXCEEDED');
   }
+}
+
+function explainRestriction(name: string, service: string): string {
+  const quoted = quoteName(name);
+  return `${quoted} uses the backend's own accounts, administers it or shows its internals. To relay it, name it in gateway.services.${service}.allowed_methods, as in ["*", "/*", ${quoted}], or in --allow-methods of \`potoroo gateway local\`.`;
 }

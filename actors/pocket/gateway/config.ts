@@ -30,8 +30,10 @@ const applicationSchema = z.strictObject({
   api_keys: z
     .array(z.string().regex(/^[0-9A-Za-z_-]{16,128}$/, 'must be 16 to 128 letters, digits, - or _'))
     .max(1_000)
-    .default([])
-    .describe('API keys that select this application. If empty, the application pays for requests without a key.'),
+    .optional()
+    .describe(
+      'API keys that select this application. Without this setting, the application pays for requests without a key. With an empty list, it pays for nobody.',
+    ),
   requests_per_s: z
     .number()
     .min(0)
@@ -62,7 +64,7 @@ const applicationSchema = z.strictObject({
     .default(1_024)
     .describe('Maximum number of Ethereum filters for each API key. One more gets the JSON-RPC error -32005.'),
   allowed_methods: namePatternsSchema.describe(
-    "If not empty, this application's keys may call only these methods and paths.",
+    "If not empty, this application's keys may call only these methods and paths. Naming a restricted method allows it for these keys.",
   ),
   denied_methods: namePatternsSchema.describe("Methods and paths that this application's keys may not call."),
 });
@@ -116,8 +118,10 @@ export const gatewayConfigSchema = z.strictObject({
         .regex(/^(?:\*|[a-z][a-z0-9+.-]*:\/\/[^/\s*]+)$/i, 'must be * or an origin such as https://app.example.com'),
     )
     .max(1_000)
-    .default(['*'])
-    .describe('Origins of the web pages that may call the gateway. Requests from other pages are rejected.'),
+    .default([])
+    .describe(
+      'Origins of the web pages that may call the gateway. A request without an API key may also name their hosts in its Host header. `*` allows any website visited by someone who can reach the port.',
+    ),
   allowed_private_addresses: z
     .array(
       z.string().refine((text) => parseAddressRule(text) !== null, 'use an IP address, address:port or a CIDR range'),
@@ -125,7 +129,7 @@ export const gatewayConfigSchema = z.strictObject({
     .max(1_000)
     .default([])
     .describe(
-      'Loopback, private and link-local servicer addresses that the gateway may connect to on a public network, such as "127.0.0.1:8900" or "10.1.0.0/16". Not needed if no validator has a public address.',
+      'Loopback, private and link-local servicer addresses that the gateway may connect to on a public network, such as "127.0.0.1:8900" or "10.1.0.0/16". If no validator has a public address, only link-local ones need it.',
     ),
   timeout_ms: timeoutSchema.default(30_000).describe('Timeout for a request, including all retries.'),
   try_timeout_ms: timeoutSchema

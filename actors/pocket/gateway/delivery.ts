@@ -196,7 +196,10 @@ export class Delivery {
     if (one?.isLacking)
       return gatewayError('GATEWAY_BLOCK_UNAVAILABLE', `The call requires block ${one.requirement.height}.`);
     if (lastFailure === 'RELAY_REQUEST_FORBIDDEN' && !mayBeDone)
-      return gatewayError('GATEWAY_METHOD_DENIED', 'The servicers do not serve it.');
+      return gatewayError(
+        'GATEWAY_METHOD_DENIED',
+        'The servicers do not serve it. A servicer decides that with allowed_methods and denied_methods in servicer.services.',
+      );
     return gatewayError('GATEWAY_NO_ANSWER', `Last failure: ${lastFailure}.`);
   }
 }

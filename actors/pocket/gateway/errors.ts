@@ -10,6 +10,8 @@ export const GATEWAY_ERRORS = {
   GATEWAY_KEY_LIMIT_REACHED:
     'The API key has too many requests, WebSockets or streams open (429). Close one, or retry.',
   GATEWAY_ORIGIN_DENIED: "The web page's origin is not in gateway.cors_origins (403).",
+  GATEWAY_HOST_DENIED:
+    "The Host header is not allowed without an API key (403). Use the gateway's IP address, or add its own origin, such as https://gateway.example.org, to gateway.cors_origins.",
   GATEWAY_METHOD_DENIED: 'The method or path is not available through this gateway (403).',
   GATEWAY_RATE_EXCEEDED: 'The rate limit is exceeded (429). Retry in a second.',
   GATEWAY_BODY_TOO_LARGE: 'The request body exceeds gateway.max_body_bytes (413).',
@@ -66,6 +68,7 @@ const STATUS: Readonly<Record<GatewayErrorCode, number>> = {
   GATEWAY_BUDGET_SPENT: 402,
   GATEWAY_KEY_LIMIT_REACHED: 429,
   GATEWAY_ORIGIN_DENIED: 403,
+  GATEWAY_HOST_DENIED: 403,
   GATEWAY_METHOD_DENIED: 403,
   GATEWAY_RATE_EXCEEDED: 429,
   GATEWAY_BODY_TOO_LARGE: 413,

@@ -96,6 +96,68 @@ describe('HTTP', () => {
     assert.deepEqual([foreign.json.code, three.received.length], ['GATEWAY_ORIGIN_DENIED', 0]);
   });
 
+  test('by default, no foreign page or host name is served, by HTTP or by WebSocket', async () => {
+    const { application: address } = three.world;
+    const { url } = await startGateway({ applications: [{ address }, { address, api_keys: [KEY] }] });
+    const upgrade = {
+      connection: 'upgrade',
+      upgrade: 'websocket',
+      'sec-websocket-version': '13',
+      'sec-websocket-key': btoa('sixteen-bytes-ok'),
+    };
+    const send = (headers: Record<string, string>) =>
+      new Promise<string>((resolve, reject) => {
+        httpRequest(url, { headers })
+          .on('response', async (response) => resolve(response.statusCode! < 400 ? 'served' : await text(response)))
+          .on('upgrade', (_response, socket) => {
+            socket.destroy();
+            resolve('served');
+          })
+          .on('error', reject)
+          .end();
+      });
+    const [page, host] = [/GATEWAY_ORIGIN_DENIED.*gateway\.cors_origins/, /GATEWAY_HOST_DENIED.*gateway\.cors_origins/];
+    const cases: [Record<string, string>, RegExp][] = [
+      [{ origin: 'https://site.example' }, page],
+      [{ origin: 'null' }, page],
+      [{ origin: 'http://127.0.0.1:1' }, page],
+      [{ origin: 'https://site.example', 'x-api-key': KEY }, page],
+      [{ origin: 'http://site.example', host: 'site.example' }, page],
+      [{ 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'image' }, page],
+      [{ host: 'site.example:8800' }, host],
+      [{ host: 'localhost.site.example' }, host],
+      [{ host: 'gateway.example', 'x-api-key': KEY }, /^served$/],
+      [{ host: 'potoroo-gateway.default.svc:8800' }, /^served$/],
+      [{ origin: new URL(url).origin }, /^served$/],
+      [{}, /^served$/],
+    ];
+    three.reset(({ response }) => response.end('hello'));
+    for (const [headers, expected] of cases)
+      for (const more of [{ accept: '*/*' }, { accept: 'text/event-stream' }, upgrade])
+        assert.match(await send({ ...headers, ...more }), expected, JSON.stringify([headers, more]));
+  });
+
+  test('an application whose last key is revoked pays for nobody', async () => {
+    const { url } = await startGateway({ applications: [{ address: three.world.application, api_keys: [] }] });
+    assert.equal((await post(url, callOf('eth_chainId'))).status, 401);
+  });
+
+  test('the gateway and the servicers each refuse a restricted method, and that costs no servicer its score', async () => {
+    const closed = await post((await startGateway()).url, [callOf('eth_chainId'), { method: 'debug_setHead' }]);
+    assert.match(closed.json[0].message, /"debug_setHead".*gateway\.services\.0021\.allowed_methods/);
+    const { url, root } = await startGateway({ services: { '0021': { allowed_methods: ['*', 'debug_setHead'] } } });
+    for (let i = 0; i < 15; i++)
+      assert.match((await post(url, callOf('debug_setHead'))).json.message, /servicers do not.*allowed_methods/);
+    assert.ok(three.received.every(({ body }) => !body.includes('debug_setHead')));
+    const servicers = Object.values<{ state: string; score: number }>(
+      (await readReadiness(root)).services['0021']!.servicers,
+    );
+    assert.deepEqual(
+      servicers.map(({ state, score }) => `${state} ${score}`),
+      Array(3).fill('healthy 100'),
+    );
+  });
+
   test('compression works in both directions and gets round no limit', async () => {
     const { url } = await startGateway({
       max_body_bytes: 10_000,
@@ -148,7 +210,7 @@ describe('tries', () => {
     three.reset(({ backend, request, response }) =>
       backend < 3 ? response.writeHead(502).end() : response.end(JSON.stringify({ id: 7, result: request.url })),
     );
-    await post(url, callOf('requestAirdrop'));
+    await post(url, callOf('sendTransaction'));
     await fetch(`${url}/broadcast_tx_sync?tx=0x01`);
     assert.equal(three.received.length, 2);
     assert.match((await post(url, callOf('eth_call'))).json.result, /^\/rpc\?\*+$/);

@@ -24,6 +24,11 @@ export class Readiness {
     this.#options = options;
   }
 
+  /** Resolves when the URLs of `gateway local` have been checked again. */
+  async checkUrls(): Promise<void> {
+    await this.#options.ownUrls?.checkNow();
+  }
+
   /** @param only a service ID. By default, all services that are configured or that an application is staked for. */
   async report(only?: string): Promise<ReadinessReport> {
     const { chain, monitor, settings } = this.#options;

@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { finished, type Readable } from 'node:stream';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { Exchange, Handler, ServerReply } from '../../../runtime/io/http/server.ts';
+import { isForwarded, isHostAllowed } from '../api/origin-check.ts';
 import {
   formatRpcResponse,
   type ParsedRequest,
@@ -13,8 +14,9 @@ import type { Account } from './accounts/account.ts';
 import type { Accounts } from './accounts/accounts.ts';
 import type { Admission } from './admission.ts';
 import { type ClientHead, readClientHead } from './core/client-request.ts';
-import { corsHeaders, isOriginAllowed, isPreflight } from './core/cors.ts';
+import { corsHeaders, isPreflight } from './core/cors.ts';
 import { rebaseLinks } from './core/links.ts';
+import { checkKeylessAccess, checkOrigin } from './core/web-access.ts';
 import { gatewayError, MAY_BE_EXECUTED } from './errors.ts';
 import { describeGuarantees } from './guarantees-header.ts';
 import { compressResponse, Decompressor } from './io/compression.ts';
@@ -64,13 +66,14 @@ export class RequestHandler implements Handler {
     /** Set once the request counts towards the account's `max_in_flight`. */
     let holder: Account | undefined;
     try {
-      if (!isOriginAllowed(incoming, settings.config.cors_origins)) throw gatewayError('GATEWAY_ORIGIN_DENIED');
+      checkOrigin(incoming, settings.config.cors_origins);
       if (isPreflight(incoming)) return this.#reply(incoming, 204, [], '');
       const [statusRoute, health, readyService] = STATUS_ROUTE.exec(incoming.url ?? '') ?? [];
       if (health !== undefined) return this.#reply(incoming, 200, STATUS_HEADERS, '{"live":true}');
       if (statusRoute !== undefined) return await this.#ready(incoming, readyService);
       const head = readClientHead(incoming, settings);
       const account = accounts.find(head.key);
+      if (head.key === undefined) checkKeylessAccess(incoming, settings.config.cors_origins);
       const { client } = account;
       const plain = await this.#decompress(incoming, body, exchange);
       request = parseRequest({ method: head.method, path: head.path, headers: head.headers, body: plain });
@@ -113,7 +116,9 @@ export class RequestHandler implements Handler {
   }
 
   async #ready(incoming: IncomingMessage, service: string | undefined): Promise<ServerReply> {
-    const report = await this.#options.readiness.report(service);
+    const { readiness } = this.#options;
+    if (wantsCheck(incoming)) await readiness.checkUrls();
+    const report = await readiness.report(service);
     return this.#reply(incoming, report.ready ? 200 : 503, STATUS_HEADERS, JSON.stringify(report));
   }
 
@@ -161,6 +166,12 @@ export class RequestHandler implements Handler {
     const cors = corsHeaders(incoming, this.#options.settings.config.cors_origins);
     return { status, headers: [...headers, ...cors], body: typeof body === 'string' ? Buffer.from(body) : body };
   }
+}
+
+/** A check spends a provider's quota, so only a program on this machine can ask for one, as `potoroo status` does. */
+function wantsCheck({ url, headers, socket }: IncomingMessage): boolean {
+  const isLocal = socket.remoteAddress === socket.localAddress && !isForwarded(headers) && isHostAllowed(headers, []);
+  return url!.endsWith('?check') && isLocal && headers['sec-fetch-site'] === undefined;
 }
 
 /** Counts a stream while it is open, and ends it when its key is revoked. @throws GATEWAY_KEY_LIMIT_REACHED */

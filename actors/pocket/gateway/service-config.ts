@@ -22,9 +22,9 @@ export const serviceConfigSchema = z.strictObject({
   max_batch_calls: batchCallsSchema.optional().describe('Overrides gateway.max_batch_calls.'),
   max_compute_units: computeUnitsSchema.optional().describe('Overrides gateway.max_compute_units.'),
   allowed_methods: namePatternsSchema.describe(
-    'If not empty, only these methods and paths are relayed: ["eth_*", "net_version", "/status"].',
+    'If not empty, only these methods and paths are relayed: ["eth_*", "net_version", "/status"]. Those that sign with the accounts of a backend or administer it are relayed only if they are named: ["*", "/*", "eth_sendTransaction", "anvil_*"].',
   ),
-  denied_methods: namePatternsSchema.describe('Methods and paths that are never relayed: ["admin_*", "/unsafe*"].'),
+  denied_methods: namePatternsSchema.describe('Methods and paths that are never relayed: ["debug_*", "/genesis"].'),
   read_methods: namePatternsSchema.describe(
     'Methods and paths that change nothing, in addition to the built-in ones. Only reads are retried and hedged.',
   ),

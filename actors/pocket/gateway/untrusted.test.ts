@@ -80,7 +80,7 @@ test('a compressed response is validated and limited like any other, and cannot 
   };
   const compressed = (body: string): HttpResponse => ({ ...responseOf('', headers), body: gzipSync(body) });
   const rogue = await stakeRogueServicer(world, compressed(RESULT));
-  const url = await world.gateway({ max_answer_bytes: 10_000 });
+  const url = await world.gateway({ max_answer_bytes: 10_000, cors_origins: ['*'] });
   const call = () => fetch(`${url}/v1/0021`, CALL);
   const good = await call();
   assert.deepEqual(

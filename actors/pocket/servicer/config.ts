@@ -86,4 +86,6 @@ export interface ServicerStart extends RoleStart {
   readonly servicer: ServicerConfig;
   /** File to which the servicer writes its URL. */
   readonly addressFile: string;
+  /** True for `gateway local`, where only the node's own gateway can send relays. */
+  readonly isPrivate?: boolean;
 }

@@ -33,7 +33,7 @@ async function open(context: Context<ServicerProtocol, ServicerStart>) {
   const api = new NodeApi({ url: servicer.node_url, address_file: nodeAddressFile });
   const chain = new ChainView({ api, clock, log, onNetworkChanged: (error) => context.fail(error) });
   const miner = context.peer(minerProtocol);
-  const backends = new Backends(servicer.services, metrics, log);
+  const backends = new Backends(servicer.services, metrics, log, config.isPrivate);
   const valkey = servicer.valkey_url === '' ? undefined : await Valkey.open(servicer.valkey_url, log);
   const store = valkey ? new SharedRelayStore(valkey, log) : new LocalRelayStore(miner);
   const addresses = keys.map(({ address }) => address);

@@ -4,6 +4,7 @@ import { homeLayout } from '../../../actors/home-layout.ts';
 import type { RelayStatus, UrlStatus } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
 import { explainUrlState, needsAttention } from '../../../actors/pocket/relay/status/core/problems.ts';
 import { probeRelayRoles } from '../../../actors/pocket/relay/status/probe.ts';
+import { isRestrictedEntry } from '../../../actors/pocket/relay/wire/restricted-methods.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { type LocalnetStatus, localnetLayout } from '../../../local-network/files.ts';
 import { STEP_MS } from '../../../local-network/goal.ts';
@@ -15,6 +16,7 @@ import { shellWord } from '../../../runtime/formats/shell.ts';
 import { watchInterrupt } from '../../process/signals.ts';
 import { SCRIPT } from '../../script.ts';
 import { displayPath, print, programName, usageError } from '../../terminal/terminal.ts';
+import { parseAllowedMethods, writeAllowedMethods } from './allowed-methods.ts';
 import { checkChains } from './check-chains.ts';
 
 /** Ethereum's ID on Pocket Network. The gateway treats every ID alike, so the URLs may be of any chain. */
@@ -22,13 +24,16 @@ const SERVICE = '0021';
 /** From the start of the node to its first session, on a busy machine. */
 const SESSION_WAIT_MS = 60_000;
 
+export interface LocalFlags {
+  readonly dir: string;
+  readonly port?: number;
+  readonly allowMethods?: string;
+}
+
 /** Runs until it is interrupted. @throws USAGE, GATEWAY_CHAINS_DIFFER, PORT_BUSY, NODE_START_FAILED, and as withLocalnet */
-export async function runLocalGateway(
-  directory: string,
-  urls: readonly string[],
-  port: number | undefined,
-): Promise<void> {
-  const layout = localnetLayout(directory);
+export async function runLocalGateway(urls: readonly string[], { dir, port, allowMethods }: LocalFlags): Promise<void> {
+  const layout = localnetLayout(dir);
+  const allowed = allowMethods === undefined ? undefined : parseAllowedMethods(allowMethods);
   if (urls.length === 0 && !existsSync(layout.status)) {
     throw usageError('The first start needs at least one URL, such as http://127.0.0.1:8545.');
   }
@@ -38,6 +43,7 @@ export async function runLocalGateway(
   const { interrupted, detach } = watchInterrupt();
   await withLocalnet(layout, options, { script: SCRIPT, note: print }, async (network) => {
     print(`potoroo: starting a gateway in ${displayPath(layout.directory)}`);
+    if (allowed !== undefined) writeAllowedMethods(layout.home(1), SERVICE, allowed);
     // The gateway stores the chain again, so a start can move all URLs to another.
     if (isOneChain) rmSync(homeLayout(layout.home(1)).urlChain, { force: true });
     const roles = await Promise.race([start(network), interrupted]);
@@ -64,10 +70,12 @@ async function start(network: Localnet): Promise<RelayStatus> {
 function formatIntroduction(status: LocalnetStatus, roles: RelayStatus): string[] {
   const { home, config, gatewayAddress } = homeLayout(status.nodes[0]!.home);
   const url = `${readFileSync(gatewayAddress, 'utf8').trim()}/v1/${SERVICE}`;
-  const { cache, track_chain } = loadConfig(home).gateway.services[SERVICE] ?? {};
+  const { cache, track_chain, allowed_methods = [] } = loadConfig(home).gateway.services[SERVICE] ?? {};
+  const lifted = allowed_methods.filter(isRestrictedEntry);
   return [
     ...formatBackends(roles.gateway!.urls!),
     ...(cache && !track_chain ? ['tracking   on, because cache needs it'] : []),
+    ...(lifted.length > 0 ? [`allowed    ${lifted.join(', ')}`] : []),
     `settings   ${displayPath(config)}`,
     `health     ${programName()} status --home ${shellWord(displayPath(home))}`,
     `Call ${url} or ${url.replace('http', 'ws')}. Press Ctrl-C to stop.`,

@@ -1,5 +1,5 @@
 import { setTokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import { probeRelayRoles } from '../../../actors/pocket/relay/status/probe.ts';
+import { probeRelayRoles, refreshUrlChecks } from '../../../actors/pocket/relay/status/probe.ts';
 import { learnTokenOfHome } from '../../client/network/token.ts';
 import { type CommonFlags, resolveHomeToRead, withNode } from '../../client/resolve-node.ts';
 import { addDates } from '../../client/text/dates.ts';
@@ -38,6 +38,7 @@ Exit codes: 0 everything in the home is healthy and in sync; 1 something is not 
       const layout = resolveHomeToRead(flags);
       const table = new LiveTable(process.stdout);
       let knowsToken = false;
+      await refreshUrlChecks(layout);
       for await (const view of flags.watch ? watch(layout) : [await probeNode(layout)]) {
         if (view.health !== null) setTokenName(view.health.token);
         else if (!knowsToken && !flags.json) await learnTokenOfHome(layout);

@@ -8,7 +8,7 @@ const QUOTA = { error: { code: -32_005, message: 'daily request limit exceeded' 
 
 test(
   'a refused transaction is offered to another backend, and no other write is',
-  run({}, async (net) => {
+  run({ allowed_methods: ['*', '/*', 'eth_sendTransaction'] }, async (net) => {
     const send = async (method: string, ...steps: object[]) => {
       net.arrivals = [];
       net.script = () => steps.shift() ?? false;

@@ -196,5 +196,6 @@ function drawConfig(world: Network, random: RandomSource, given: object): Gatewa
   return gatewayConfigSchema.parse({
     applications: [{ address: APPLICATION, api_keys: API_KEYS }],
     services: { [SERVICE]: service },
+    cors_origins: ['*'],
   });
 }

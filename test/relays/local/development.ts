@@ -73,9 +73,13 @@ export async function checkDevelopmentNode(_fixture: Fixture, gateway: LocalGate
   const { node, nodeUrl, port, start } = gateway;
   await node.end('SIGKILL');
   const direct = await recordSession(nodeUrl, gateway);
-  const { command, url } = await start(`potoroo gateway local ${nodeUrl}`);
+  const { command, url } = await start(
+    `potoroo gateway local ${nodeUrl} --allow-methods 'eth_sendTransaction,anvil_*,evm_*'`,
+  );
   assert.equal(url, `http://127.0.0.1:${port}/v1/0021`);
   assert.match(command.output, /down: ECONNREFUSED/);
+  assert.match(command.output, /^allowed +eth_sendTransaction, anvil_\*, evm_\*$/m);
+  assert.match((await (await postJson(url, callOf('eth_sign'))).json()).message, /--allow-methods/);
   assert.deepEqual(await recordSession(url, gateway), direct);
   // The gateway has now seen the blocks that the restarted node lacks.
   assert.deepEqual(await recordSession(url, gateway), direct);

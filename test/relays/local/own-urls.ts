@@ -1,8 +1,9 @@
 /** Runs the first recipe of the gateway's guide. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../../support/command.ts';
+import { potoroo, until } from '../../support/command.ts';
 import { codeBlocks, pasteIntoShell } from '../../support/pages.ts';
 import type { Fixture } from '../../support/relays/fixture.ts';
 import { callEthereum } from '../clients.ts';
@@ -29,6 +30,17 @@ export async function checkOwnUrls(fixture: Fixture, { nodeUrl, port, start }: L
   const { command, url } = await start(line!);
   assert.equal(command.output, read('text'));
   assert.equal(JSON.parse(await pasteIntoShell(fixture.directory, curl.join('\n'))).result, '0x0');
+  assert.ok(
+    !execFileSync('ps', ['-ww', '-o', 'args', '-p', String(command.pid)], { encoding: 'utf8' }).includes(API_KEY),
+  );
+
+  const home = join(fixture.directory, 'local-gateway', 'node-1');
+  provider.fault = (_, response) => response.destroy();
+  const { code, stdout } = await potoroo('status', '--home', home);
+  assert.equal(code, 1, stdout);
+  assert.match(stdout, /\/… +down /);
+  provider.fault = undefined;
+  assert.match((await potoroo('status', '--home', home)).stdout, /\/… +healthy /);
 
   const { socket, events } = await subscribe(url, 'newHeads');
   await callEthereum(nodeUrl, 'evm_mine');
@@ -46,7 +58,7 @@ export async function checkOwnUrls(fixture: Fixture, { nodeUrl, port, start }: L
     assert.ok(up.requests.length >= READS);
   }
   assert.equal(await command.end(), 0);
-  const log = readFileSync(join(fixture.directory, 'local-gateway', 'node-1', 'logs', 'node.log'), 'utf8');
+  const log = readFileSync(join(home, 'logs', 'node.log'), 'utf8');
   assert.match(log, /backend request failed/);
   assert.ok(!`${command.output}${log}`.includes(API_KEY));
 }

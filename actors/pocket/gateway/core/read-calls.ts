@@ -16,7 +16,7 @@ const ACTION =
  */
 export function isRead({ method, path: target, rpc }: ParsedRequest, configured: NamePatterns): boolean {
   const isListed = (name: string): boolean => isBuiltInRead(name) || configured.has(name);
-  const { path, segments, queryMethods, hasQuery } = parseTarget(target);
+  const { path, segments, queryMethods, query } = parseTarget(target);
   const isSafeMethod = SAFE_HTTP_METHODS.has(method);
   if ((!isSafeMethod && method !== 'POST') || !queryMethods.every(isListed)) return false;
   if (rpc.form === 'json-rpc') {
@@ -27,5 +27,5 @@ export function isRead({ method, path: target, rpc }: ParsedRequest, configured:
   if (!isSafeMethod || rpc.form !== 'empty') return false;
   if (GET_PATHS.has(path) || (segments.length === 1 && isListed(segments[0]!))) return true;
   // HTTP defines GET as safe. That is relied on only if the request has no arguments and names no action.
-  return !hasQuery && !ACTION.test(path);
+  return query === '' && !ACTION.test(path);
 }

@@ -95,12 +95,12 @@ function indexConfig(config: GatewayConfig) {
       filters: entry.max_filters,
     };
     const common = { application, name: entry.name, rate, budget, limits, methods: new MethodPolicy(entry) };
-    for (const key of api_keys) clients.set(key, { ...common, rateKey: key });
-    if (api_keys.length === 0 && !clients.has(undefined))
+    for (const key of api_keys ?? []) clients.set(key, { ...common, rateKey: key });
+    if (api_keys === undefined && !clients.has(undefined))
       clients.set(undefined, { ...common, rateKey: `/${application}` });
   }
   const services = new Map(Object.entries(config.services).map(([id, service]) => [id, toSettings(service, config)]));
-  const hasKeys = config.applications.some(({ api_keys }) => api_keys.length > 0);
+  const hasKeys = config.applications.some(({ api_keys }) => api_keys !== undefined);
   return { config, clients, hasKeys, services, defaultService: toSettings(serviceConfigSchema.parse({}), config) };
 }
 

@@ -21,6 +21,8 @@ const IDLE_FACTOR = 2;
 const MIN_INTERVAL_MS = 250;
 /** Enough for a new TLS connection and two calls to a distant provider. */
 const FIRST_ROUND_MS = 1_500;
+/** Enough for a failed check and its repetition, and less than `potoroo status` waits. */
+const CHECK_WAIT_MS = 3_000;
 /** No chain grows this much between two checks. A URL that jumps would attract all calls, so it is checked at once. */
 const JUMP_BLOCKS = 10_000n;
 
@@ -79,6 +81,11 @@ export class OwnUrls implements OwnUrlObserver {
     this.#urls = [];
     this.#rounds.stop();
     await Promise.all(urls.map((url) => url.close()));
+  }
+
+  /** Resolves after a new round of checks, or when that is taking long. */
+  checkNow(): Promise<void> {
+    return Promise.race([this.#rounds.request(), sleep(this.#options.clock, CHECK_WAIT_MS)]);
   }
 
   nameOf(service: string, servicer: string): string | undefined {

@@ -1,4 +1,5 @@
 import { words } from '../../relay/wire/name-patterns.ts';
+import { findRestricted } from '../../relay/wire/restricted-requests.ts';
 import { findSessionId } from '../core/affinity/request-traits.ts';
 import { KnownRequests } from '../core/known-requests.ts';
 import { classifyResponse, OUTAGES } from '../core/response-check.ts';
@@ -38,7 +39,10 @@ export class Scorer {
 
   /** Scores a try that got no response. */
   async scoreFailure(delivery: Delivery, seat: Seat, { reason, cause }: RelayFailure): Promise<void> {
-    if (TIMEOUTS.has(reason) && !isQuick(delivery)) this.suspect(delivery, seat, reason);
+    // Every servicer should refuse such a request, however often a client repeats it.
+    if (reason === 'RELAY_REQUEST_FORBIDDEN' && findRestricted(delivery.call.request, () => false) !== undefined)
+      this.#options.metrics.failures.inc({ reason });
+    else if (TIMEOUTS.has(reason) && !isQuick(delivery)) this.suspect(delivery, seat, reason);
     else await this.#options.picker.reportFailure(seat, reason, { cause });
   }
 

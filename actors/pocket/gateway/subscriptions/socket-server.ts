@@ -7,9 +7,9 @@ import { isWebSocketHandshake, onUpgrade } from '../../../../runtime/io/http/upg
 import type { HttpHeader, HttpResponse } from '../../chain/relays/relay.ts';
 import { parseRequest } from '../../relay/wire/json-rpc.ts';
 import { readClientHead } from '../core/client-request.ts';
-import { isOriginAllowed } from '../core/cors.ts';
 import { KnownRequests } from '../core/known-requests.ts';
 import { rebaseLinks } from '../core/links.ts';
+import { checkKeylessAccess, checkOrigin } from '../core/web-access.ts';
 import { gatewayError } from '../errors.ts';
 import { reportError } from '../report-error.ts';
 import { BackendDialer } from './backend-dialer.ts';
@@ -118,9 +118,10 @@ export class ClientSocketServer {
   /** Returns a backend's response if the backends refuse the handshake. */
   async #admit(request: IncomingMessage, connection: AbortSignal): Promise<Admitted | HttpResponse> {
     const { settings, accounts, admission } = this.#options;
-    if (!isOriginAllowed(request, settings.config.cors_origins)) throw gatewayError('GATEWAY_ORIGIN_DENIED');
+    checkOrigin(request, settings.config.cors_origins);
     const head = readClientHead(request, settings);
     const account = accounts.find(head.key);
+    if (head.key === undefined) checkKeylessAccess(request, settings.config.cors_origins);
     account.acquire('sockets');
     connection.addEventListener('abort', () => account.release('sockets'));
     const signal = account.signalFor(connection);

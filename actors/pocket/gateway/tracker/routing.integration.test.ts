@@ -286,8 +286,8 @@ describe('errors', () => {
       [100, 100, 100],
     );
     for (const node of three.nodes) node.intercept = () => refuse(-32_005, 'rate limit');
-    assert.equal((await call('eth_sendTransaction', {})).json.error.code, -32_005);
-    assert.deepEqual([three.calls('eth_call').length, three.calls('eth_sendTransaction').length], [10, 1]);
+    assert.equal((await call('eth_sendBundle', {})).json.error.code, -32_005);
+    assert.deepEqual([three.calls('eth_call').length, three.calls('eth_sendBundle').length], [10, 1]);
   });
 
   test('a backend that lacks a method loses only that method, also within a batch', async () => {

@@ -70,10 +70,10 @@ export const backendSchema = z.strictObject({
       'Maximum number of cheap JSON-RPC reads that are joined into one backend request. 0 or 1 turns joining off. Do that if a load balancer in front of the backend mishandles batches.',
     ),
   allowed_methods: namePatternsSchema.describe(
-    'If not empty, only these methods and paths are served, for example ["eth_*", "net_version"].',
+    'If not empty, only these methods and paths are served, for example ["eth_*", "net_version"]. Those that sign with the accounts of the backend or administer it are served only if they are named: ["*", "/*", "eth_sendTransaction"].',
   ),
   denied_methods: namePatternsSchema.describe(
-    'Methods and paths that are never served, for example ["admin_*", "debug_*"].',
+    'Methods and paths that are never served, for example ["debug_*", "txpool_*"].',
   ),
   mask_results: z
     .boolean()

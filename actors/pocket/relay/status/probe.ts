@@ -14,6 +14,11 @@ const TIMEOUT_MS = 4_000;
 /** The node of a home, with the names of its actors. Null if the home has no node. */
 type HomeNode = { readonly actors: readonly string[] } | null;
 
+/** Makes `gateway local` check its URLs now, so that a report does not show one that has just failed as healthy. */
+export async function refreshUrlChecks(layout: HomeLayout): Promise<void> {
+  if (existsSync(layout.localServicers)) await fetchText(layout.gatewayAddress, '/v1/ready?check');
+}
+
 /** Reports the relay roles of a home, whether they run inside its node or as separate processes. Never rejects. */
 export async function probeRelayRoles(layout: HomeLayout, node: HomeNode): Promise<RelayStatus> {
   const [servicer, gateway, fisherman] = await Promise.all([

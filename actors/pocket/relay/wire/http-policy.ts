@@ -30,6 +30,8 @@ const MAX_CONNECTION_OPTIONS = 64;
 const BLOCKED_REQUEST_HEADERS: ReadonlySet<string> = new Set([
   ...HOP_BY_HOP,
   ...['expect', 'http2-settings', 'cookie', 'authorization'],
+  // Methods and prices are read from the body as it is, so a backend must not decompress it.
+  'content-encoding',
   // Frameworks and proxies let these override the method, the path, the host or the client's address.
   ...['x-http-method', 'x-http-method-override', 'x-method-override', 'x-rewrite-url', 'x-middleware-subrequest'],
   ...['host', 'x-host', 'x-http-host-override', 'forwarded', 'proxy'],

@@ -1,20 +1,35 @@
 import type { ParsedRequest } from './json-rpc.ts';
 import { NamePatterns } from './name-patterns.ts';
 import { parseTarget } from './request-target.ts';
+import { isRestrictedEntry } from './restricted-methods.ts';
 
 /** How much of a client's method name or path an error message repeats. */
 const MAX_SHOWN = 100;
+
+/** Quotes a client's method or path for an error message. */
+export function quoteName(name: string): string {
+  return JSON.stringify(name.slice(0, MAX_SHOWN));
+}
 
 /** An allow list and a deny list of methods and paths. A request that a server could read in two ways is denied. */
 export class MethodPolicy {
   readonly isActive: boolean;
   readonly #allowed: NamePatterns;
   readonly #denied: NamePatterns;
+  readonly #lifted: NamePatterns;
 
   constructor(lists: { readonly allowed_methods: readonly string[]; readonly denied_methods: readonly string[] }) {
     this.#allowed = new NamePatterns(lists.allowed_methods);
     this.#denied = new NamePatterns(lists.denied_methods);
+    this.#lifted = new NamePatterns(
+      lists.allowed_methods.filter((entry) => !entry.endsWith('*') || isRestrictedEntry(entry)),
+    );
     this.isActive = !this.#allowed.isEmpty || !this.#denied.isEmpty;
+  }
+
+  /** True if `allowed_methods` names a restricted method or path, also in the form `/method`. */
+  lifts(name: string): boolean {
+    return this.#lifted.has(name) || this.#lifted.has(`/${name}`);
   }
 
   /** Returns why the request is denied, or null if it may be relayed. */
@@ -33,7 +48,7 @@ export class MethodPolicy {
       [...methods, path, ...segments].find((name) => this.#denied.has(name)) ??
       methods.find((method) => !this.#allows(method)) ??
       (isPathAllowed ? undefined : path);
-    return denied === undefined ? null : `Denied: ${JSON.stringify(denied.slice(0, MAX_SHOWN))}.`;
+    return denied === undefined ? null : `Denied: ${quoteName(denied)}.`;
   }
 
   #allows(name: string): boolean {

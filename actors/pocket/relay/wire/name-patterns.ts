@@ -20,22 +20,23 @@ export const namePatternsSchema = z
 export class NamePatterns {
   readonly isEmpty: boolean;
   readonly #exact: ReadonlySet<string>;
-  readonly #prefixes: readonly string[];
+  /** Null without a wildcard. One expression is much faster than a test for each prefix. */
+  readonly #prefixes: RegExp | null;
 
   constructor(entries: readonly string[]) {
     const lower = entries.map((entry) => entry.toLowerCase());
     this.isEmpty = entries.length === 0;
     this.#exact = new Set(lower.map((entry) => entry.replace(/(?<=.)\/$/, '')));
-    this.#prefixes = lower.filter((entry) => entry.endsWith('*')).map((entry) => entry.slice(0, -1));
+    const prefixes = lower
+      .filter((entry) => entry.endsWith('*'))
+      .map((entry) => entry.slice(0, -1).replace(/\W/g, '\\$&') || '(?!/)');
+    this.#prefixes = prefixes.length === 0 ? null : new RegExp(`^(?:${prefixes.join('|')})`);
   }
 
   /** @param name a method, or a path from `parseTarget` */
   has(name: string): boolean {
     const lower = name.toLowerCase();
-    return (
-      this.#exact.has(lower) ||
-      this.#prefixes.some((prefix) => lower.startsWith(prefix) && (prefix !== '' || !lower.startsWith('/')))
-    );
+    return this.#exact.has(lower) || (this.#prefixes?.test(lower) ?? false);
   }
 }
 

@@ -8,27 +8,28 @@ export interface RequestTarget {
   readonly segments: readonly string[];
   /** Query values that select a method on some servers, as in `?method=eth_call` and `?action=eth_call`. */
   readonly queryMethods: readonly string[];
-  readonly hasQuery: boolean;
+  /** Decoded. */
+  readonly query: string;
 }
 
-const ROOT: RequestTarget = { path: '/', segments: [], queryMethods: [], hasQuery: false };
+const ROOT: RequestTarget = { path: '/', segments: [], queryMethods: [], query: '' };
 
 export function parseTarget(target: string): RequestTarget {
   if (target === '/') return ROOT;
   const [rawPath = ''] = target.split('?', 1);
-  const query = target.slice(rawPath.length + 1);
-  const segments = decode(rawPath)
+  const query = decodePercents(target.slice(rawPath.length + 1));
+  const segments = decodePercents(rawPath)
     .split(/[/\\]/)
     .map((segment) => segment.replace(/[;?#\0].*/s, '').trim())
     .filter((segment) => segment !== '');
-  const queryMethods = [...decode(query).matchAll(/(?:^|[&;])(?:method|action)=["\s+]*([^&;"\s+\0]*)/gi)].map(
+  const queryMethods = [...query.matchAll(/(?:^|[&;])(?:method|action)=["\s+]*([^&;"\s+\0]*)/gi)].map(
     ([, method]) => method!,
   );
-  return { path: `/${segments.join('/')}`, segments, queryMethods, hasQuery: query !== '' };
+  return { path: `/${segments.join('/')}`, segments, queryMethods, query };
 }
 
 /** Method names are ASCII, so each escape is decoded as one character. */
-function decode(text: string): string {
+export function decodePercents(text: string): string {
   let decoded = text;
   for (let round = 0; round < MAX_DECODING_ROUNDS && decoded.includes('%'); round++) {
     decoded = decoded.replace(/%(?:u00)?([0-9a-f]{2})/gi, (_, hex: string) =>

@@ -9,8 +9,9 @@ import { ANSWER, encodeHttpResponse, type HttpRequest } from '../../chain/relays
 import { BackendClient, type BackendRequest } from '../../relay/backend/backend-client.ts';
 import { type BackendConfig, DEFAULT_TIMEOUT_MS, MAX_TIMEOUT_MS } from '../../relay/backend/config.ts';
 import { findRequestProblem } from '../../relay/wire/http-policy.ts';
-import { parseRequest, toRpcRequest } from '../../relay/wire/json-rpc.ts';
+import { parseRequest } from '../../relay/wire/json-rpc.ts';
 import { MethodPolicy } from '../../relay/wire/method-policy.ts';
+import { findRestricted } from '../../relay/wire/restricted-requests.ts';
 import { streamPolicyFor } from '../../relay/wire/stream-policy.ts';
 import type { BackendHealth } from '../core/backend-health.ts';
 import { BackendMonitor } from './backend-monitor.ts';
@@ -49,6 +50,7 @@ export class Backend {
   readonly config: BackendConfig;
   readonly #client: BackendClient;
   readonly #methods: MethodPolicy;
+  readonly #isPrivate: boolean;
   readonly #filter: ResponseFilter;
   readonly #joiner: CallJoiner;
   readonly #monitor: BackendMonitor;
@@ -56,13 +58,17 @@ export class Backend {
   /** Requests that have outlasted the default timeout. */
   readonly #extended = new Set<BackendRequest>();
 
-  /** @throws BACKEND_CA_UNREADABLE */
-  constructor(config: BackendConfig, observers: BackendObservers) {
+  /**
+   * @param isPrivate true if only the operator's own gateway sends relays. Its settings then decide on restricted methods.
+   * @throws BACKEND_CA_UNREADABLE
+   */
+  constructor(config: BackendConfig, observers: BackendObservers, isPrivate = false) {
     const client = new BackendClient(config);
     const log = observers.log.child({ backend: maskUrl(config.url) });
     this.config = config;
     this.#client = client;
     this.#methods = new MethodPolicy(config);
+    this.#isPrivate = isPrivate;
     this.#filter = new ResponseFilter(config, client.url);
     this.#joiner = new CallJoiner({ ...observers, config, client, log });
     this.#monitor = new BackendMonitor({ ...observers, config, client, log, filter: this.#filter });
@@ -136,7 +142,7 @@ export class Backend {
 
   /** True if the method lists allow a client's WebSocket message. */
   canSend(message: Uint8Array): boolean {
-    return !this.#methods.isActive || this.#methods.findViolation(toRpcRequest(message)) === null;
+    return this.#canForward({ method: 'POST', path: '/', headers: [], body: message });
   }
 
   /** Masks the backend's address and credentials in one of its WebSocket messages. */
@@ -156,8 +162,16 @@ export class Backend {
   }
 
   #canForward(request: HttpRequest): boolean {
-    if (findRequestProblem(request) !== null) return false;
+    if (findRequestProblem(request) !== null || (!this.#isPrivate && this.#isRestricted(request))) return false;
     return !this.#methods.isActive || this.#methods.findViolation(parseRequest(request)) === null;
+  }
+
+  #isRestricted(request: HttpRequest): boolean {
+    const isLifted = (name: string): boolean => this.#methods.lifts(name);
+    if (findRestricted(request, isLifted) !== undefined) return true;
+    if (request.path === '/') return false;
+    // The backend's URL may hold the first part of a restricted path.
+    return findRestricted({ path: this.#client.url.toTarget(request.path), body: NOTHING }, isLifted) !== undefined;
   }
 
   async #send(request: BackendRequest, options: CallOptions): Promise<HttpCallResult> {

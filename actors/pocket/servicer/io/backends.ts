@@ -15,9 +15,11 @@ export class Backends {
   readonly #retiring = new Map<Backend, NodeJS.Timeout>();
   readonly #metrics: ServicerMetrics;
   readonly #log: Logger;
+  readonly #isPrivate: boolean;
 
-  /** @throws BACKEND_CA_UNREADABLE */
-  constructor(services: Services, metrics: ServicerMetrics, log: Logger) {
+  /** @param isPrivate as for `Backend` @throws BACKEND_CA_UNREADABLE */
+  constructor(services: Services, metrics: ServicerMetrics, log: Logger, isPrivate = false) {
+    this.#isPrivate = isPrivate;
     this.#metrics = metrics;
     this.#log = log;
     this.replace(services);
@@ -55,11 +57,15 @@ export class Backends {
   #backendFor(service: string, config: BackendConfig): Backend {
     const current = this.#byService.get(service);
     if (current !== undefined && config.ca_file === '' && isDeepStrictEqual(current.config, config)) return current;
-    return new Backend(config, {
-      log: this.#log.child({ service }),
-      joined: { inc: (calls) => this.#metrics.joined.inc({ service }, calls) },
-      countFailure: (cause) => this.#metrics.backendFailures.inc({ service, cause }),
-    });
+    return new Backend(
+      config,
+      {
+        log: this.#log.child({ service }),
+        joined: { inc: (calls) => this.#metrics.joined.inc({ service }, calls) },
+        countFailure: (cause) => this.#metrics.backendFailures.inc({ service, cause }),
+      },
+      this.#isPrivate,
+    );
   }
 
   #retire(backend: Backend): void {
