@@ -14,6 +14,8 @@ import { reportError } from '../terminal/terminal.ts';
 interface RunOptions {
   readonly cwd?: string;
   readonly input?: string;
+  /** Standard input and standard error are a terminal, so the command asks its questions. */
+  readonly isTerminal?: boolean;
 }
 
 /** Tells a command's output from that of the test reporter, which writes to the same streams. */
@@ -31,11 +33,15 @@ export function runCommandWith(options: RunOptions, parameters: readonly string[
   return outcome;
 }
 
-async function runAlone({ cwd = '.', input = '' }: RunOptions, parameters: readonly string[]): Promise<Outcome> {
-  const before = { cwd: process.cwd(), exitCode: process.exitCode };
+async function runAlone(
+  { cwd = '.', input = '', isTerminal = false }: RunOptions,
+  parameters: readonly string[],
+): Promise<Outcome> {
+  const before = { cwd: process.cwd(), exitCode: process.exitCode, isTTY: process.stderr.isTTY };
   process.chdir(cwd);
   process.exitCode = undefined;
-  const stdin = Readable.from([Buffer.from(input)]);
+  process.stderr.isTTY = isTerminal;
+  const stdin = Object.assign(Readable.from([Buffer.from(input)]), { isTTY: isTerminal });
   const mocks = [capture('stdout'), capture('stderr'), mock.getter(process, 'stdin', () => stdin)];
   const output = { stdout: '', stderr: '' };
   try {
@@ -45,6 +51,7 @@ async function runAlone({ cwd = '.', input = '' }: RunOptions, parameters: reado
     for (const mocked of mocks) mocked.mock.restore();
     setTokenName(undefined);
     process.exitCode = before.exitCode;
+    process.stderr.isTTY = before.isTTY;
     process.chdir(before.cwd);
   }
 }

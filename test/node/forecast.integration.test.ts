@@ -1,10 +1,6 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { chmodSync, existsSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { text as readText } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { parseTokens } from '../../actors/pocket/api/text/amounts.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
@@ -15,6 +11,7 @@ import { createHome } from '../../config/home.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { addressToBech32, Client, messages, signerFromKey } from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
+import { startRewritingProxy } from '../support/faults/rewriting-proxy.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
 import { checkUnitsAndNames } from './command-tree.ts';
 import { startHome } from './start-home.ts';
@@ -37,6 +34,7 @@ const GENESIS = holderGenesis(
   },
 );
 
+const TO_PAUSED = '--allow VALIDATOR_UNPROFITABLE';
 const layout = createHome(temporaryDirectory(), { config: { utility: { max_per_sender: 70 } }, genesis: GENESIS });
 let network: TestNetwork;
 let client: Client;
@@ -80,7 +78,7 @@ test('commands show the price of growth, and a list that raises it costs no more
   assert.ok(192n * 10_000n < cost! && cost! <= fees!);
   assert.match(await sendMany(addresses(2, 'e'), 1n), /^fees +0\.02 POKT$/m);
   assert.match(
-    await run(`account send alice ${'b'.repeat(40)} 1upokt --wait`),
+    await run(`account send alice ${addressToBech32('b'.repeat(40))} 1upokt --wait`),
     /the cost is ([\d.]+) .*state growth.*\ncost +\1 /s,
   );
 });
@@ -88,11 +86,14 @@ test('commands show the price of growth, and a list that raises it costs no more
 test('a referendum is tried before the vote, with its messages in order', async () => {
   const feature = 'governance feature alice burn_fees on 1001 --referendum Burn';
   for (const flag of ['--wait', '--dry-run', '--generate-only'])
-    assert.match(await run(`${feature} ${flag}`, 1), /REFERENDUM_NOT_EXECUTABLE.*The next one is 1010.*--force/);
+    assert.match(
+      await run(`${feature} ${flag}`, 1),
+      /REFERENDUM_NOT_EXECUTABLE.*The next one is 1010.*--allow REFERENDUM_NOT_EXECUTABLE/,
+    );
   const files: string[] = [];
   for (const change of [
-    `dao-send alice ${'c'.repeat(40)} 1upokt`,
-    `set-owners alice ${BOB.hex}`,
+    `dao-send alice ${addressToBech32('c'.repeat(40))} 1upokt`,
+    `set-owners alice ${BOB.hex} --allow OWNER_CHANGE`,
     'dao-burn alice 1upokt',
   ]) {
     const { stdout } = await runCommand('governance', ...change.split(' '), '--generate-only', '--home', layout.home);
@@ -107,19 +108,14 @@ test('a referendum is tried before the vote, with its messages in order', async 
     await run('referendum vote validator 2 yes', 1),
     /`potoroo referendum vote validator 2 yes --validator poto1/,
   );
-  await run(`stake delegate validator ${B.hex} ${POKT}upokt --wait`);
+  await run(`stake delegate validator ${B.hex} ${POKT}upokt --wait ${TO_PAUSED}`);
   assert.match(await run('referendum vote validator 2 yes --validator --wait'), /vote again without --validator/);
 });
 
 test('a node that is not ready shows a referendum without its forecast', async (t) => {
-  const proxy = createServer(async (request, response) => {
-    const [body, headers] = [await readText(request), { 'content-type': 'application/json' }];
-    const answer = await fetch(network.node(1).rpc_url + request.url, body ? { method: 'POST', headers, body } : {});
-    response.writeHead(answer.status, headers).end((await answer.text()).replace('"ready":true', '"ready":false'));
-  }).listen(0, '127.0.0.1');
-  t.after(() => proxy.close());
-  await once(proxy, 'listening');
-  const shown = await run(`referendum show 2 --node http://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+  const proxy = await startRewritingProxy(client.url, (body) => body.replace('"ready":true', '"ready":false'));
+  t.after(proxy.close);
+  const shown = await run(`referendum show 2 --node ${proxy.url}`);
   assert.match(shown, /^title +"Burn"/m);
   assert.doesNotMatch(shown, /^today/m);
 });
@@ -138,13 +134,15 @@ test('a delegator is told what would keep it from leaving, and pays for no amoun
   await client.send(signerFromKey(BOB.seed), messages.batch({ signer: BOB.hex, messages: Array(5).fill(part) }));
   assert.match(await run(`stake undelegate ${position} ${POKT}upokt --wait`), /leaves 1 of 7 unbonding entries/);
   const balance = await client.balance(BOB.hex);
-  assert.match(await run(`stake undelegate ${position} ${5n * POKT}upokt --wait`, 1), /nothing was sent.*EXCEEDED/);
+  assert.match(await run(`stake undelegate ${position} ${5n * POKT}upokt --wait`, 1), /TX_REFUSED.*EXCEEDED/);
   assert.match(await run(`stake undelegate ${position} ${4n * POKT + 1n}upokt --wait`), /all of it is taken/);
-  assert.match(await run(`stake delegate ${position} ${balance - 20_000n}upokt --wait`), /this leaves 0 POKT/);
+  const everything = `stake delegate ${position} ${balance - 20_000n}upokt --wait`;
+  assert.match(await run(everything, 1), /DELEGATOR_STRANDED: this leaves 0 POKT/);
+  await run(`${everything} --allow DELEGATOR_STRANDED`);
   await run('account send alice bob 1pokt --wait');
   const list = `${save('all.csv', 'to,amount\nalice,0.98pokt')} --journal ${layout.home}/payments`;
   for (const payment of ['send bob alice all', `send-many bob ${list}`])
-    assert.match(await run(`account ${payment} --dry-run`), /this leaves 0(\.01)? POKT, and the fees to undelegate/);
+    assert.match(await run(`account ${payment} --dry-run`, 1), /this leaves 0(\.01)? POKT, and the fees to undelegate/);
   assert.doesNotMatch(await run('account send bob alice 0.5pokt --dry-run'), /this leaves/);
 });
 
@@ -175,14 +173,13 @@ test('status and an export say what control of the network costs, which an allow
 
 const DATED = String.raw`\d+ \(about \d{4}-\d\d-\d\d \d\d:\d\d UTC\)`;
 
-test('a transaction that would fail is held back or sent with a warning, and one that follows a pending one is sent', async () => {
+test('a transaction that would fail is held back unless that is allowed, and one that follows a pending one is sent', async () => {
   const wrongKey = 'validator profile alice --validator validator --name Mine';
   const balance = await client.balance(ALICE.hex);
-  assert.match(await run(`${wrongKey} --wait`, 1), /TX_REFUSED: nothing was sent.*TX_SIGNER_INVALID/);
+  assert.match(await run(`${wrongKey} --wait`, 1), /TX_REFUSED: it would fail.*TX_SIGNER_INVALID/);
   assert.equal(await client.balance(ALICE.hex), balance);
-  assert.match(await run(wrongKey), /^warning: .* would fail.*^state +accepted/ms);
-  assert.match(await run(`${wrongKey} --wait --allow-failure`, 1), /^warning: .* would fail.*^state +committed/ms);
-  assert.match(await run(`${wrongKey} --wait --json`, 1), /^warning: .* would fail.*"result_code":3/ms);
+  assert.match(await run(`${wrongKey} --allow-failure`), /^allowed TX_REFUSED: .*^state +accepted/ms);
+  assert.match(await run(`${wrongKey} --wait --allow-failure --json`, 1), /^allowed TX_REFUSED: .*"result_code":3/ms);
   await run('stake delegate alice validator 100pokt');
   const receipt = await run('stake undelegate alice validator 1.5pokt --wait');
   assert.match(receipt, new RegExp(`^result +1\\.5 POKT can be withdrawn after height ${DATED}$`, 'm'));
@@ -190,7 +187,7 @@ test('a transaction that would fail is held back or sent with a warning, and one
 });
 
 test('receipts, tables and errors say what stays behind, and when it is released', async () => {
-  const move = `stake redelegate alice validator ${B.hex} 20pokt`;
+  const move = `stake redelegate alice validator ${B.hex} 20pokt ${TO_PAUSED}`;
   assert.match(await run(`${move} --dry-run`), new RegExp(`^expect +5% stay behind.* ${DATED}$`, 'm'));
   assert.match(await run(`${move} --wait`), new RegExp(`^result +1 POKT \\(5%\\) stay behind.* ${DATED}$`, 'm'));
   assert.match(await run('stake list alice'), new RegExp(`^poto1\\w+ +1\\.5 POKT +0 POKT +${DATED}$`, 'm'));
@@ -210,23 +207,10 @@ test('a mistaken amount gets its cause in POKT, and its fix', async () => {
   assert.match(await run(`${nearlyAll} --yes --field amount`), /^all$/m);
 });
 
-test('a script is only warned of a failure that a vote or a pending transaction can remove', async () => {
-  const warning = /^warning: the referendum would not execute today/m;
-  for (const flag of ['--dry-run', '--generate-only', '--wait'])
-    assert.match(await run(`governance dao-send alice bob 900000pokt --referendum Grant ${flag}`), warning);
-  const invalid = 'governance feature alice burn_fees on 1001 --referendum Burn --generate-only';
-  assert.match(await run(invalid, 1), /REFERENDUM_NOT_EXECUTABLE/);
-  for (const flag of ['--json', '--allow-failure']) assert.match(await run(`${invalid} ${flag}`), warning);
-  for (const exit of ['undelegate alice validator', `redelegate alice validator ${B.hex}`]) {
-    assert.match(await run(`stake ${exit} 900pokt`), /^warning: .* would fail.*^state +accepted/ms);
-    assert.match(await run(`stake ${exit} 900pokt --wait --json`, 1), /"result_code":437/);
-  }
-});
-
 test('an amount that a pending delegation covers is not taken for all of it', async () => {
   const { value: position } = await client.delegations({ delegator: ALICE.hex, validator: B.hex }).next();
   const amount = position!.value + 1n;
-  await run(`stake delegate alice ${B.hex} 10pokt`);
+  await run(`stake delegate alice ${B.hex} 10pokt ${TO_PAUSED}`);
   const output = await run(`stake undelegate alice ${B.hex} ${amount}upokt --wait --field amount`);
   assert.match(output, new RegExp(`^${amount}$`, 'm'));
 });
@@ -271,7 +255,10 @@ test('every amount takes a unit, and every address the name of a key', async () 
 });
 
 test('`all` empties an account, although its recipient is new and growth has a price', async () => {
-  assert.match(await run(`account send alice ${'d'.repeat(40)} all --wait`), /state growth/);
+  assert.match(
+    await run(`account send alice ${addressToBech32('d'.repeat(40))} all --wait --allow DELEGATOR_STRANDED`),
+    /state growth/,
+  );
   assert.equal(await client.balance(ALICE.hex), 0n);
   assert.match(await run('account send alice bob all', 1), /INSUFFICIENT_FUNDS/);
 });
