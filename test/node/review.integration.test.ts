@@ -46,7 +46,7 @@ const GENESIS = holderGenesis(
   },
 );
 
-const layout = createHome(temporaryDirectory(), { genesis: GENESIS });
+const layout = createHome(temporaryDirectory(), { config: {}, genesis: GENESIS });
 const GROUP_TERMS = { members: [ALICE.hex, BOB.hex, CAROL.hex], threshold: 2, delayBlocks: 0n, signer: ALICE.hex };
 const GROUP = messages.groupAddress(GROUP_TERMS);
 const NEW = 'a1b2'.repeat(10);
