@@ -29,7 +29,7 @@ export function parseTarget(target: string): RequestTarget {
 }
 
 /** Method names are ASCII, so each escape is decoded as one character. */
-export function decodePercents(text: string): string {
+function decodePercents(text: string): string {
   let decoded = text;
   for (let round = 0; round < MAX_DECODING_ROUNDS && decoded.includes('%'); round++) {
     decoded = decoded.replace(/%(?:u00)?([0-9a-f]{2})/gi, (_, hex: string) =>

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { DIAGNOSTIC_EVENTS, subscribeEvents } from '../../api/routes/events.ts';
 import { parseRpcBody } from './json-rpc.ts';
 import { MethodPolicy } from './method-policy.ts';
 import { words } from './name-patterns.ts';
@@ -63,7 +64,7 @@ test('no spelling of a restricted method passes', () => {
     call('eth_call') + call('eth_sign'),
     `\uFEFF${call('eth_sign')}`,
     Buffer.from(call('eth_sign'), 'utf16le'),
-    'id=1&method=eth%5Fsign',
+    'id=%00&method=eth%5Fsign',
   ];
   for (const body of bodies) assert.ok(isRefused('/', body), String(body).slice(0, 80));
   const paths = words(`
@@ -74,6 +75,10 @@ test('no spelling of a restricted method passes', () => {
     paths.filter((path) => !isRefused(path)),
     [],
   );
+});
+
+test('every diagnostic event of a node is restricted', () => {
+  for (const event of DIAGNOSTIC_EVENTS) assert.ok(isRefused(`${subscribeEvents.path}?events=${event}`), event);
 });
 
 test('other APIs keep their paths and bodies', () => {
