@@ -1,4 +1,5 @@
-import { join, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 
 /** The paths inside a node home. All paths are absolute. */
 export interface HomeLayout {
@@ -108,4 +109,10 @@ export function homeLayout(directory: string): HomeLayout {
 /** The state file of a genesis file lies beside it: `genesis.state.jsonl` for `genesis.json`. */
 export function genesisStatePath(genesisFile: string): string {
   return `${genesisFile.replace(/\.json$/, '')}.state.jsonl`;
+}
+
+/** True for a home that `potoroo localnet` created, while it is in that network's directory. */
+export function isLocalNetworkHome(directory: string): boolean {
+  const home = resolve(directory);
+  return /^node-\d+$/.test(basename(home)) && existsSync(join(dirname(home), 'localnet.json'));
 }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from 'pino';
-import type { HomeLayout } from '../../actors/home-layout.ts';
+import { type HomeLayout, isLocalNetworkHome } from '../../actors/home-layout.ts';
 import { scheduleOf } from '../../actors/pocket/chain/activation/activation.ts';
 import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { type RelayRules, relayRulesOf } from '../../actors/pocket/chain/relays/relay-rules.ts';
@@ -97,6 +97,7 @@ export async function withDatabase<T>(
     if (config.url === '' && !mayBeNew && !existsSync(record)) throw chainMissing(layout);
     if (config.url === '') clearLibpqEnvironment();
     const url = config.url || (isRunning ? recordedUrl(record) : null);
+    if (url === undefined) throw chainMissing(layout);
     return await withServer(url, { ...config, home: layout.home, log }, async (server) => {
       const database = new Database({
         url: server,
@@ -128,7 +129,7 @@ async function withServer<T>(
   work: (url: string) => Promise<T>,
 ): Promise<T> {
   if (url !== null) return work(url);
-  const embedded = await startEmbedded(options);
+  const embedded = await startEmbedded({ ...options, isDisposable: isLocalNetworkHome(options.home) });
   try {
     return await work(embedded.url);
   } finally {
@@ -136,10 +137,10 @@ async function withServer<T>(
   }
 }
 
-/** The URL of a running node's embedded server. @throws EMBEDDED_PLACE */
-function recordedUrl(record: string): string {
+/** The URL of a running node's embedded server. Undefined while the node creates it. @throws EMBEDDED_PLACE */
+function recordedUrl(record: string): string | undefined {
   const source = { name: record, code: 'EMBEDDED_PLACE' };
-  return (parseJson(readFileSync(record, 'utf8'), source) as { url: string }).url;
+  return (parseJson(readFileSync(record, 'utf8'), source) as { url?: string }).url;
 }
 
 function chainMissing({ home }: HomeLayout): CodedError {

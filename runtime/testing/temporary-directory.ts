@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeWithDatabases } from '../io/postgres/embedded/testing/remove-databases.ts';
 
 const created: string[] = [];
 process.once('exit', () => {
-  for (const directory of created) rmSync(directory, { recursive: true, force: true });
+  for (const directory of created) removeWithDatabases(directory);
 });
 
 /** A new private directory, which is deleted when the process exits. */

@@ -73,6 +73,8 @@ export const PERSISTENCE_ERRORS = {
   EMBEDDED_PROGRAMS: 'database.programs does not contain a PostgreSQL 14 or newer that runs on this system.',
   EMBEDDED_VERSION: 'The data directory was created by a different major version of PostgreSQL.',
   EMBEDDED_PLACE: 'The embedded PostgreSQL cannot use its data or socket directory.',
+  EMBEDDED_DATA_MISSING:
+    'The home has had an embedded database, but its data directory is gone. Bring it back, or move database/ aside to start without it.',
   EMBEDDED_BUSY: 'Another process runs a node on this home, or its PostgreSQL server still runs in another container.',
   EMBEDDED_INIT: 'The embedded database could not be created.',
   EMBEDDED_START: 'The embedded PostgreSQL failed to start.',

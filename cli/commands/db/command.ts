@@ -4,6 +4,7 @@ import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { displayPath, EXIT_FAILED, print, printJson, programName, progressNotes } from '../../terminal/terminal.ts';
 import { backupCommand, restoreCommand, verifyBackupCommand } from './backup-commands.ts';
+import { orphansCommand } from './orphans-command.ts';
 import { pruneCommand } from './prune-command.ts';
 import { sqlQueryCommand } from './query-command.ts';
 import { readerCommand } from './reader-command.ts';
@@ -28,6 +29,7 @@ export function dbCommand(): Command {
     .addCommand(restoreCommand())
     .addCommand(statsCommand())
     .addCommand(pruneCommand())
+    .addCommand(orphansCommand())
     .addCommand(sqlQueryCommand())
     .addCommand(readerCommand());
 }

@@ -29,6 +29,7 @@ import { ODD_NAME, ODD_PATH } from '../../../testing/odd-paths.ts';
 import { temporaryDirectory } from '../../../testing/temporary-directory.ts';
 import { isRunning } from '../../files/process-identity.ts';
 import { startEmbedded } from './embedded.ts';
+import { findOrphanedLocations } from './orphans.ts';
 
 const OWNER = fileURLToPath(new URL('./testing/owner.js', import.meta.url));
 const DIST = fileURLToPath(new URL('../../../../', import.meta.url));
@@ -352,9 +353,9 @@ it('runs as an ordinary user from any directory, everything in the home', { skip
   assert.deepEqual(readdirSync(at.stateDirectory), []);
 });
 
-it('removes what a deleted home left in the state directory', { skip: !isRoot }, async () => {
-  const at = createDirectories();
-  await runOnce(at);
+it('removes what a deleted disposable home left in the state directory', { skip: !isRoot }, async () => {
+  const at = createDirectories(SHARED);
+  await runOnce({ ...at, isDisposable: true });
   const { data } = recordOf(at);
   const other = { ...at, home: `${at.home}-2` };
   await runOnce(other);
@@ -362,6 +363,35 @@ it('removes what a deleted home left in the state directory', { skip: !isRoot },
   rmSync(at.home, { recursive: true });
   await runOnce(other);
   assert.equal(existsSync(dirname(data)), false);
+});
+
+it('keeps the data of a home that was copied and deleted, for one of its copies', { skip: !isRoot }, async () => {
+  const at = createDirectories(SHARED);
+  await runOnce(at, CREATE_KEPT);
+  const [moved, copy] = [`${at.home}-moved`, `${at.home}-copy`];
+  for (const home of [moved, copy]) cpSync(at.home, home, { recursive: true });
+  rmSync(at.home, { recursive: true });
+  await runOnce(createDirectories(SHARED));
+  const isListed = (): boolean => findOrphanedLocations(SHARED).some(({ home }) => home.startsWith(at.home));
+  assert.equal(isListed(), true);
+  assert.equal(await runOnce({ ...at, home: moved }, FIND_KEPT), 1);
+  assert.equal(isListed(), false);
+  execFileSync('cp', ['-al', moved, `${moved}-linked`]);
+  await assert.rejects(startEmbedded({ ...at, home: `${moved}-linked` }), { code: 'EMBEDDED_PLACE' });
+  // As on another file system, where no anchor can be linked.
+  rmSync(join(dirname(recordOf({ ...at, home: moved }).data), 'anchor'));
+  await assert.rejects(startEmbedded({ ...at, home: copy }), { code: 'EMBEDDED_PLACE' });
+});
+
+it('refuses a home whose data is missing, until the data is back', async () => {
+  const at = createDirectories(SHARED);
+  await runOnce(at, CREATE_KEPT);
+  const { data } = recordOf(at);
+  renameSync(data, `${data}.away`);
+  for (let start = 0; start < 2; start++)
+    await assert.rejects(startEmbedded(at), { code: 'EMBEDDED_DATA_MISSING', message: /move .*database aside/ });
+  renameSync(`${data}.away`, data);
+  assert.equal(await runOnce(at, FIND_KEPT), 1);
 });
 
 const OTHER_DISK = '/dev/shm';
@@ -401,7 +431,7 @@ it('does not give a copied home the data of the original', { skip: !isRoot }, as
   await runOnce(copy);
 });
 
-it("starts fresh if the home's database directory was deleted, and leaves nothing behind", {
+it("starts fresh if the home's database directory was deleted, and keeps the old data as an orphan", {
   skip: !isRoot,
 }, async () => {
   const at = createDirectories();
@@ -409,7 +439,7 @@ it("starts fresh if the home's database directory was deleted, and leaves nothin
   rmSync(join(at.home, 'database'), { recursive: true });
   const second = await startEmbedded(at);
   assert.equal(await run(second.url, FIND_KEPT), 0);
-  assert.equal(readdirSync(join(at.stateDirectory, 'homes')).length, 1);
+  assert.equal(findOrphanedLocations(at.stateDirectory).length, 1);
   await second.stop();
 });
 

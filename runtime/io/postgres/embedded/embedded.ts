@@ -1,26 +1,19 @@
 import type { ChildProcess } from 'node:child_process';
-import { mkdirSync, realpathSync } from 'node:fs';
+import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { CodedError, hasCode, toErrorRecord } from '../../../errors.ts';
+import { CodedError } from '../../../errors.ts';
 import { exponentialDelayMs } from '../../../util/backoff.ts';
 import { takeFileLock } from '../../files/file-lock.ts';
 import { findBinaries, findConfiguredBinaries } from './binaries.ts';
 import { DATABASE_NAME, DATABASE_USER, makeCluster } from './cluster.ts';
 import { prepareDataDirectory } from './data-directory.ts';
-import {
-  findOrphanedLocations,
-  prepareLocation,
-  recordLocation,
-  removeLocation,
-  type ServerLocation,
-} from './location.ts';
+import { prepareLocation, recordLocation, type ServerLocation, STATE_DIRECTORY } from './location.ts';
+import { removeDisposableOrphans } from './orphans.ts';
 import { launch, type ServerContext, shutDown, stopOrphanedServer } from './server.ts';
 import { prepareServerUser } from './server-user.ts';
 
-/** When running as root, this holds the data of homes that the unprivileged user cannot enter. */
-const STATE_DIRECTORY = '/var/lib/potoroo';
 /** A crashed server is restarted almost immediately. The delay doubles with each recent crash. */
 const RESTART_DELAY_MS = 50;
 /** Well below the 25 s for which a command waits: on a full disk, `db prune` frees the space for a restart. */
@@ -42,7 +35,7 @@ export interface EmbeddedDatabase {
 
 /**
  * Starts the PostgreSQL server of a home. Call it on the main thread: a server started from a worker dies with it.
- * Creates the database on the first start, stops a server that outlived its node, removes data of deleted homes.
+ * Creates the database on the first start, and stops a server that outlived its node.
  * @throws EMBEDDED_* (see errors.ts)
  */
 export async function startEmbedded(options: {
@@ -51,6 +44,8 @@ export async function startEmbedded(options: {
   /** The directory with the operator's own initdb and postgres. If empty or absent, the bundled ones are used. */
   programs?: string;
   stateDirectory?: string;
+  /** Lets any node delete this home's data once the home is gone. */
+  isDisposable?: boolean;
   /** Server settings that override the defaults. */
   settings?: Readonly<Record<string, string>>;
   /** Ends the wait for the server, with its reason. */
@@ -65,17 +60,22 @@ export async function startEmbedded(options: {
     const identity = prepareServerUser(home);
     const binaries =
       programs === '' ? findBinaries(identity, stateDirectory, log) : findConfiguredBinaries(programs, identity);
-    const location = prepareLocation(home, identity, stateDirectory, log);
-    recordLocation(
-      { ...location, started_by_root: identity !== undefined },
-      { url: urlOf(location), binaries: binaries.directory },
-    );
+    const location = {
+      ...prepareLocation(home, identity, stateDirectory, log),
+      started_by_root: identity !== undefined,
+      disposable: options.isDisposable ?? false,
+    };
+    const connection = { url: urlOf(location), binaries: binaries.directory };
+    // The URL tells later starts that there was a database, so an interrupted first start must not record it.
+    const isNew = !existsSync(location.data);
+    recordLocation(location, isNew ? undefined : connection);
     // Only now, because a home that was moved to another disk has just been linked to its data again.
-    if (identity !== undefined) await removeOrphans(stateDirectory, log);
+    if (identity !== undefined) await removeDisposableOrphans(stateDirectory, log);
     const logFile = join(home, 'logs', 'postgres.log');
     const context: ServerContext = { binaries, identity, location, settings, logFile, log };
     await stopOrphanedServer(location, log);
     await makeCluster(context);
+    if (isNew) recordLocation(location, connection);
     prepareDataDirectory(location.data, binaries, identity);
     const server = new ServerSupervisor(context, await launch({ ...context, signal: options.signal }));
     log.info({ server_pid: server.pid, socket: location.socket }, 'embedded PostgreSQL is up');
@@ -96,19 +96,6 @@ export async function startEmbedded(options: {
 
 function urlOf(location: ServerLocation): string {
   return `postgresql://${DATABASE_USER}@${encodeURIComponent(location.socket)}/${DATABASE_NAME}`;
-}
-
-async function removeOrphans(stateDirectory: string, log: Logger): Promise<void> {
-  for (const location of findOrphanedLocations(stateDirectory)) {
-    log.info({ home: location.home, data: location.data }, 'removing the database of a deleted home');
-    try {
-      await stopOrphanedServer(location, log);
-      removeLocation(location);
-    } catch (error) {
-      if (!hasCode(error, 'EMBEDDED_BUSY')) throw error;
-      log.warn({ error: toErrorRecord(error) }, 'keeping the database of a deleted home: a server still uses it');
-    }
-  }
 }
 
 /**

@@ -15,7 +15,8 @@ import { join } from 'node:path';
 import { beforeEach, describe, it } from 'node:test';
 import { pino } from 'pino';
 import { temporaryDirectory } from '../../../testing/temporary-directory.ts';
-import { findOrphanedLocations, prepareLocation, recordLocation, removeLocation } from './location.ts';
+import { prepareLocation, recordLocation } from './location.ts';
+import { findOrphanedLocations, removeLocation } from './orphans.ts';
 import { stopOrphanedServer } from './server.ts';
 
 const directory = realpathSync(temporaryDirectory());

@@ -19,7 +19,7 @@ import { FIXED_MODES_FIX } from '../../files/secret-access.ts';
 import { canHoldSockets, temporarySocketDirectory } from '../../files/socket-directory.ts';
 import { countAnchorLinks, createAnchor, isAnchored, ORPHANED_LINK_COUNT } from './anchor.ts';
 import type { Identity } from './program.ts';
-import { readSmallFile, removeDirectories, withHandle } from './untrusted-files.ts';
+import { readSmallFile, withHandle } from './untrusted-files.ts';
 
 /** Where the server of one home lives. Recorded in `<home>/database/place.json`. */
 export interface ServerLocation {
@@ -30,14 +30,21 @@ export interface ServerLocation {
   readonly socket: string;
   /** Whether root ran the process that last started the server. Absent before release 1.0. */
   readonly started_by_root?: boolean;
+  /** Whether the data may be deleted without a command once its home is gone. */
+  readonly disposable?: boolean;
+  /** Recorded once the database has been created. */
+  readonly url?: string;
 }
+
+/** When running as root, this holds the data of homes that the unprivileged user cannot enter. */
+export const STATE_DIRECTORY = '/var/lib/potoroo';
 
 /** Flags for `withHandle` that accept a directory but not a symbolic link to one. */
 export const REAL_DIRECTORY = constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
 /**
  * Chooses the data and socket directories, or reads the earlier choice, and creates them.
- * @throws EMBEDDED_PLACE
+ * @throws EMBEDDED_PLACE, EMBEDDED_DATA_MISSING
  */
 export function prepareLocation(
   home: string,
@@ -51,16 +58,23 @@ export function prepareLocation(
   const recorded = readLocation(recordOf(real));
   const location =
     recorded === undefined ? newLocation(real, identity, stateDirectory, log) : recordedLocation(recorded, real);
-  if (recorded !== undefined && !existsSync(location.data)) {
-    log.warn({ data: location.data }, 'the data directory is missing: starting with an empty database');
-  }
+  if (recorded?.url !== undefined && !existsSync(location.data)) throw missingData(location);
   for (const directory of [dirname(location.data), location.socket]) ensurePrivateDirectory(directory, identity);
   if (!isInside(location)) createAnchor(real, dirname(location.data));
   return location;
 }
 
+function missingData({ home, data }: ServerLocation): CodedError {
+  return new CodedError(
+    'EMBEDDED_DATA_MISSING',
+    `The database of ${home} is missing from ${data}. Mount its disk, or copy that directory from the home's earlier machine. ` +
+      `If it is lost, move ${join(home, 'database')} aside, and then run \`potoroo db restore\` or start the node to sync from its peers.`,
+    { home, data },
+  );
+}
+
 /** Writes the record into the home and, where the data is elsewhere, beside the data. */
-export function recordLocation(location: ServerLocation, connection: { url: string; binaries: string }): void {
+export function recordLocation(location: ServerLocation, connection?: { url: string; binaries: string }): void {
   const record = `${JSON.stringify({ ...location, ...connection }, null, 2)}\n`;
   writeFileAtomically(recordOf(location.home), record);
   if (!isInside(location)) writeFileAtomically(join(dirname(location.data), 'place.json'), record);
@@ -141,7 +155,7 @@ function inside(home: string): ServerLocation {
   );
 }
 
-function outside(home: string, directory: string): ServerLocation {
+export function outside(home: string, directory: string): ServerLocation {
   return locationIn(directory, home, basename(directory));
 }
 
@@ -156,7 +170,7 @@ function homesIn(stateDirectory: string): string {
   return join(stateDirectory, 'homes');
 }
 
-function directoriesIn(stateDirectory: string): string[] {
+export function directoriesIn(stateDirectory: string): string[] {
   const homes = homesIn(stateDirectory);
   return existsSync(homes) ? listDirectory(homes).map((name) => join(homes, name)) : [];
 }
@@ -181,12 +195,16 @@ function recordedLocation(location: ServerLocation, home: string): ServerLocatio
 /** True if the data belongs to a home that exists and is not this one. */
 function isElsewhere(location: ServerLocation, home: string): boolean {
   const directory = dirname(location.data);
-  if (isAnchored(home, directory)) return false;
-  return countAnchorLinks(directory) > ORPHANED_LINK_COUNT || (location.home !== home && isClaimed(location));
+  // The record beside the data names its last user, which may be another copy of the same home.
+  const owner = readLocation(join(directory, 'place.json'))?.home ?? location.home;
+  const hasOtherOwner = owner !== home && isClaimed({ ...location, home: owner });
+  // A copy that is made of hard links shares the anchor.
+  if (isAnchored(home, directory)) return hasOtherOwner && isAnchored(owner, directory);
+  return hasOtherOwner || countAnchorLinks(directory) > ORPHANED_LINK_COUNT;
 }
 
 /** True if a home still exists at the recorded path and its record points to this data. */
-function isClaimed(location: ServerLocation): boolean {
+export function isClaimed(location: ServerLocation): boolean {
   return readLocation(recordOf(location.home))?.data === location.data;
 }
 
@@ -267,23 +285,4 @@ export function readLocation(path: string): ServerLocation | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Finds data in the state directory whose home was deleted or now uses another database. */
-export function findOrphanedLocations(stateDirectory: string): ServerLocation[] {
-  const locations: ServerLocation[] = [];
-  for (const directory of directoriesIn(stateDirectory)) {
-    const location = readLocation(join(directory, 'place.json'));
-    // A home that was restored from a backup is not anchored until it is started.
-    if (location === undefined || countAnchorLinks(directory) !== ORPHANED_LINK_COUNT || isClaimed(location)) continue;
-    // Do not use the paths in the record for removal, because the server's user can modify it.
-    locations.push(outside(location.home, directory));
-  }
-  return locations;
-}
-
-/** Deletes an orphaned location, whose server must be stopped. Several nodes can do this concurrently. */
-export function removeLocation(location: ServerLocation): void {
-  // The directory that marks it as an orphan is removed last, so an interrupted removal is retried.
-  removeDirectories(location.socket, location.data, dirname(location.data));
 }
