@@ -23,14 +23,14 @@ export async function openSocket(server: DatabaseTarget, endpoint: Endpoint, sig
   await once(socket, 'connect', { signal });
   if (isUnix) return socket;
   if (server.keepaliveMs !== null) socket.setKeepAlive(true, server.keepaliveMs);
-  const { tls } = server;
+  const { tls } = endpoint;
   if (tls === null) return socket;
   if (tls.isDirect || (await isTlsOffered(socket))) return startTls(socket, tls, endpoint.host, signal);
   if (!tls.isRequired) return socket;
-  throw new Refusal(
-    'DATABASE_REFUSED',
-    'does not offer TLS. Enable ssl on the server, or change sslmode in database.url.',
-  );
+  const advice = tls.isDefault
+    ? ', which a server on another host needs. Enable ssl on the server. If the network is trusted, add sslmode=disable to the URL.'
+    : '. Enable ssl on the server, or change sslmode in database.url.';
+  throw new Refusal('DATABASE_REFUSED', `does not offer TLS${advice}`);
 }
 
 export function notPostgresRefusal(): Refusal {

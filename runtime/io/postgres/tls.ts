@@ -1,3 +1,4 @@
+import { BlockList, isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { type ConnectionOptions, createSecureContext, type SecureVersion } from 'node:tls';
 import { listDirectory } from '../../util/list-directory.ts';
@@ -7,6 +8,8 @@ import { invalidUrl, type Parameters, readParameterFile } from './parameters.ts'
 export interface TlsPolicy {
   /** False if a server without TLS may be used unencrypted. */
   readonly isRequired: boolean;
+  /** True if the server's location decided the mode, and not a parameter. */
+  readonly isDefault: boolean;
   /** Start the handshake without asking the server first (PostgreSQL 17 and later). */
   readonly isDirect: boolean;
   readonly sendsServerName: boolean;
@@ -24,11 +27,16 @@ const TLS_ONLY = [
   'ssl_min_protocol_version',
   'ssl_max_protocol_version',
 ];
+const LOOPBACK = new BlockList();
+LOOPBACK.addSubnet('127.0.0.0', 8);
+LOOPBACK.addAddress('::1', 'ipv6');
 const PEM_CRL = /-----BEGIN X509 CRL-----[^-]+-----END X509 CRL-----/g;
 
-/** The TLS policy of libpq's `ssl*` parameters; null for no TLS. @throws DATABASE_URL_INVALID */
-export function parseTlsPolicy(parameters: Parameters): TlsPolicy | null {
-  const mode = parseMode(parameters);
+/** The TLS policy of libpq's `ssl*` parameters for one host; null for no TLS. @throws DATABASE_URL_INVALID */
+export function parseTlsPolicy(parameters: Parameters, address: string): TlsPolicy | null {
+  if (address.startsWith('/')) return null;
+  const chosen = parameters.get('sslmode') ?? impliedMode(parameters);
+  const mode = parseMode(chosen ?? defaultMode(parameters, address), parameters);
   const isRequired = MODES.indexOf(mode) >= MODES.indexOf('require');
   const isDirect = parameters.get('sslnegotiation') === 'direct';
   if (isDirect && !isRequired) throw invalidUrl('sslnegotiation=direct needs sslmode=require or stronger');
@@ -49,11 +57,16 @@ export function parseTlsPolicy(parameters: Parameters): TlsPolicy | null {
   } catch (error) {
     throw invalidUrl(`check sslcert, sslkey, sslpassword and sslcrl (${(error as Error).message})`);
   }
-  return { isRequired, isDirect, sendsServerName: parameters.get('sslsni') !== '0', options };
+  return {
+    isRequired,
+    isDefault: chosen === undefined,
+    isDirect,
+    sendsServerName: parameters.get('sslsni') !== '0',
+    options,
+  };
 }
 
-function parseMode(parameters: Parameters): string {
-  const given = parameters.get('sslmode') ?? defaultMode(parameters);
+function parseMode(given: string, parameters: Parameters): string {
   const mode = MODE_ALIASES[given] ?? given;
   if (!MODES.includes(mode)) throw invalidUrl(`sslmode=${given} is not one of ${MODES.join(', ')}`);
   // Anybody can get a certificate from a public authority: only the host name tells servers apart.
@@ -63,9 +76,15 @@ function parseMode(parameters: Parameters): string {
   return mode;
 }
 
-function defaultMode(parameters: Parameters): string {
+function impliedMode(parameters: Parameters): string | undefined {
   if (parameters.get('sslrootcert') === 'system') return 'verify-full';
-  if (parameters.get('requiressl') === '1') return 'require';
+  return parameters.get('requiressl') === '1' ? 'require' : undefined;
+}
+
+/** Any weaker mode would give the password and the chain to whoever can redirect the connection. */
+function defaultMode(parameters: Parameters, address: string): string {
+  const isLocal = address.toLowerCase() === 'localhost' || LOOPBACK.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
+  if (!isLocal) return 'verify-full';
   return TLS_ONLY.some((name) => parameters.has(name)) ? 'prefer' : 'disable';
 }
 

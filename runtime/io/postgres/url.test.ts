@@ -10,7 +10,7 @@ const directory = temporaryDirectory();
 
 function assertParsed(url: string, expected: object, environment: NodeJS.ProcessEnv = {}): void {
   const server = parseDatabaseUrl(url, environment);
-  const columns = (['host', 'address', 'port', 'password'] as const).map((key) => [
+  const columns = (['host', 'address', 'port', 'password', 'tls'] as const).map((key) => [
     key,
     server.endpoints.map((endpoint) => endpoint[key]),
   ]);
@@ -34,13 +34,12 @@ test('a URL means what it means to libpq', () => {
     ['postgresql://[::1]:5433/chain', { host: ['::1'], port: [5433], needsPrimary: false }],
     ['postgresql://[::1]/chain%20one', { host: ['::1'], port: [5432], database: 'chain one' }],
     ['postgresql://one,two:5433/chain', { host: ['one', 'two'], port: [5432, 5433], needsPrimary: true }],
-    ['postgresql://me@%2Frun%2Fpostgresql/chain?sslmode=require', { host: ['/run/postgresql'], tls: null }],
+    ['postgresql://me@%2Frun%2Fpostgresql/chain?sslmode=require', { host: ['/run/postgresql'], tls: [null] }],
     ['postgresql://me@/chain?host=/run/postgresql&port=5433', { host: ['/run/postgresql'], port: [5433], user: 'me' }],
     ['postgresql:///chain?host=%2Frun&user=me&password=a%26b', { host: ['/run'], user: 'me', password: ['a&b'] }],
     ['postgresql:///?dbname=chain', { host: ['localhost'], database: 'chain' }],
     ['postgresql://db/chain?hostaddr=127.0.0.1', { host: ['db'], address: ['127.0.0.1'] }],
-    ['postgresql://db/chain', { tls: null }],
-    ['postgresql://db/chain?sslmode=disable', { tls: null }],
+    ['postgresql://db/chain?sslmode=disable', { tls: [null] }],
     ['postgresql://db/chain?target_session_attrs=read-write', { needsPrimary: true }],
     ['postgresql://db/chain?require_auth=md5,none', { authMethods: ['none', 'md5'] }],
     ['postgresql://db/chain?require_auth=!none,!password,!gss,!sspi,!oauth', { authMethods: ['md5', 'scram-sha-256'] }],
@@ -61,10 +60,10 @@ test('environment variables supply what the URL leaves out', () => {
   assertParsed('postgresql://', { host: ['one', 'two'], port: [6432, 6432], database: 'me' }, environment);
   assertParsed(
     'postgresql://you@db:1/x?ssl=false',
-    { port: [1], user: 'you', password: ['word'], tls: null },
+    { port: [1], user: 'you', password: ['word'], tls: [null] },
     environment,
   );
-  assert.equal(parseDatabaseUrl('postgresql://db/chain', environment).tls?.isRequired, true);
+  assert.equal(parseDatabaseUrl('postgresql://db/chain', environment).endpoints[0]!.tls?.isRequired, true);
 });
 
 test('a password file is searched for each host', () => {
@@ -75,7 +74,7 @@ test('a password file is searched for each host', () => {
 
 test('sslmode decides what is verified', () => {
   const summary = (query: string): boolean[] => {
-    const { isRequired, options } = parseDatabaseUrl(`postgresql://127.0.0.1/chain?${query}`, {}).tls!;
+    const { isRequired, options } = parseDatabaseUrl(`postgresql://127.0.0.1/chain?${query}`, {}).endpoints[0]!.tls!;
     return [isRequired, options.rejectUnauthorized === true, options.checkServerIdentity === undefined];
   };
   assert.deepEqual(summary('sslmode=prefer'), [false, false, false]);
@@ -84,6 +83,28 @@ test('sslmode decides what is verified', () => {
   assert.deepEqual(summary('sslmode=verify-ca'), [true, true, false]);
   assert.deepEqual(summary('sslmode=verify-full'), [true, true, true]);
   assert.deepEqual(summary('sslrootcert=system'), [true, true, true]);
+});
+
+test('a server on another host must prove its name, unless the URL chooses a mode', () => {
+  const isVerified = (url: string): boolean[] =>
+    parseDatabaseUrl(`postgresql://${url}`, {}).endpoints.map(
+      ({ tls }) =>
+        tls?.isRequired === true && tls.options.rejectUnauthorized === true && !tls.options.checkServerIdentity,
+    );
+  const remote = [
+    'db',
+    '10.0.0.2',
+    '[fd00::1]',
+    '127.0.0.1.example.org',
+    'localhost/?hostaddr=10.0.0.2',
+    'db/?sslmode=',
+  ];
+  for (const url of [...remote, 'db/?ssl_min_protocol_version=TLSv1.3']) assert.deepEqual(isVerified(url), [true], url);
+  const local = ['', 'localhost', '127.0.0.1', '127.3.2.1', '[::1]', '%2Frun', 'db/?hostaddr=127.0.0.1'];
+  for (const url of [...local, 'db/?sslmode=disable', 'db/?sslmode=require'])
+    assert.deepEqual(isVerified(url), [false], url);
+  assert.deepEqual(isVerified('127.0.0.1,db'), [false, true]);
+  assert.equal(urlForRole('postgresql://me@db/chain', 'you'), 'postgresql://you@db:5432/chain?sslmode=verify-full');
 });
 
 test('an invalid URL is refused with the reason, and without the password', () => {
@@ -123,7 +144,7 @@ test('a parameter that cannot be honoured is refused by name', () => {
     'sslnegotiation=direct',
     'connect_timeout=soon',
   ];
-  for (const query of queries) assertRefused(`postgresql://db/chain?${query}`, new RegExp(query.split('=')[0]!));
+  for (const query of queries) assertRefused(`postgresql://localhost/chain?${query}`, new RegExp(query.split('=')[0]!));
   assertRefused('postgresql://db/chain', /variable PGCHANNELBINDING=require/, { PGCHANNELBINDING: 'require' });
 });
 

@@ -13,6 +13,8 @@ export interface Endpoint {
   readonly address: string;
   readonly port: number;
   readonly password: string;
+  /** Not used on Unix sockets, as in libpq. */
+  readonly tls: TlsPolicy | null;
 }
 
 /** A parsed database URL. */
@@ -23,8 +25,6 @@ export interface DatabaseTarget {
   readonly needsPrimary: boolean;
   readonly user: string;
   readonly database: string;
-  /** Not used on Unix sockets, as in libpq. */
-  readonly tls: TlsPolicy | null;
   /** The authentication methods that the server may use; null for any. */
   readonly authMethods: readonly string[] | null;
   /** Per host; undefined for the default. */
@@ -70,6 +70,8 @@ export function urlForRole(url: string, role: string, passfile?: string): string
   const { endpoints, database } = parseReadUrl(url);
   const hosts = endpoints.map(({ host, port }) => `${isIPv6(host) ? `[${host}]` : encodeURIComponent(host)}:${port}`);
   const kept = [...splitUrl(url)].filter(([name]) => SERVER_PARAMETERS.includes(name));
+  // Other clients default to a weaker mode.
+  if (endpoints.some(({ tls }) => tls?.isDefault && tls.isRequired)) kept.push(['sslmode', 'verify-full']);
   const query = [...kept, ...(passfile === undefined ? [] : [['passfile', passfile] as const])]
     .map(([name, value]) => `${name}=${encodeURIComponent(value).replaceAll('%2F', '/')}`)
     .join('&');
@@ -80,7 +82,6 @@ function toTarget(parameters: Parameters): DatabaseTarget {
   const user = parameters.get('user') ?? systemUser();
   const database = parameters.get('dbname') ?? user;
   const endpoints = parseEndpoints(parameters, database, user);
-  const hasTcp = endpoints.some(({ address }) => !address.startsWith('/'));
   const applicationName = parameters.get('application_name') ?? parameters.get('fallback_application_name');
   const options = parameters.get('options');
   return {
@@ -89,7 +90,6 @@ function toTarget(parameters: Parameters): DatabaseTarget {
     needsPrimary: endpoints.length > 1 || (parameters.get('target_session_attrs') ?? 'any') !== 'any',
     user,
     database,
-    tls: hasTcp ? parseTlsPolicy(parameters) : null,
     authMethods: parseAuthMethods(parameters.get('require_auth')),
     connectTimeoutMs: parseDurationMs(parameters, 'connect_timeout'),
     keepaliveMs:
@@ -142,7 +142,8 @@ function parseEndpoints(parameters: Parameters, database: string, user: string):
     const name = host.startsWith('/') ? 'localhost' : host;
     const password =
       parameters.get('password') ?? (passfile && findPassword(passfile, [name, String(port), database, user]));
-    return { host, address: addresses[index] || host, port, password: password ?? '' };
+    const address = addresses[index] || host;
+    return { host, address, port, password: password ?? '', tls: parseTlsPolicy(parameters, address) };
   });
 }
 

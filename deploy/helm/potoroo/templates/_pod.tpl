@@ -194,7 +194,9 @@ spec:
     {{- include "potoroo.secretVolume" (dict "name" "password" "secret" .secret "entry" "password") | nindent 4 }}
     {{- end }}
     {{- with $values.databaseSecret }}
-    {{- include "potoroo.secretVolume" (dict "name" "database" "secret" . "entry" "url") | nindent 4 }}
+    # All entries, so that the URL can name certificates.
+    - name: database
+      secret: { secretName: {{ quote . }}, defaultMode: 288 }
     {{- end }}
     {{- with $values.extraVolumes }}
     {{- toYaml . | nindent 4 }}
