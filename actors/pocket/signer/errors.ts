@@ -16,6 +16,10 @@ export const SIGNER_ERRORS = {
     'The safety record was copied, restored from a backup, or moved from another machine or file system. Export and import it, or accept it.',
   SIGNER_RECORD_STALE:
     "The chain or the node's journal contains a signature by this key that is not in the safety record. The record is an old copy, or another signer uses the key.",
+  SIGNER_RECORD_EXPORTED:
+    'The safety record was exported, so this home follows the chain without signing. `potoroo signer import` or `potoroo signer accept` lets it sign again.',
+  SIGNER_RECORD_INCOMPLETE:
+    "The home was set up or restored with an existing key but no safety record, so it follows the chain without signing. Import the old home's record, or run `potoroo signer accept`.",
   SIGNER_RECORD_MISSING: 'There is no safety record at this path, so nothing was signed from it.',
   SIGNER_RECORDS_CONTRADICT:
     'Two records of one key contain different messages for the same step. Two signers used the key at the same time.',

@@ -22,7 +22,9 @@ import { type Validator, validatorSet, validatorSetHash } from '../chain/consens
 import { TEST_NETWORK, testHeader, testQc, testValidators } from '../chain/testing/fixtures.ts';
 import { createKey } from '../keys/keystore.ts';
 import type { SignerStart } from './config.ts';
+import type { Hold } from './core/guard.ts';
 import signer from './index.ts';
+import { RecordFile } from './io/record-file.ts';
 import { type SignerProtocol, type SignRequest, signerProtocol } from './protocol.ts';
 
 const home = temporaryDirectory();
@@ -234,4 +236,40 @@ test('certificates of a new validator set are accepted once the header that crea
   const former = encodeQc(testQc(validators, prepare));
   await assert.rejects(ask('sign', { ...vote, justify: former }), { code: /^QC_/ });
   await ask('sign', { ...vote, justify });
+});
+
+function heldRecord(address: Uint8Array, hold: Hold): string {
+  const path = join(temporaryDirectory(), 'record');
+  const { file } = RecordFile.open(path, { address, networkId: TEST_NETWORK });
+  file.hold(hold);
+  file.close();
+  return path;
+}
+
+test('an exported record signs no message', async (t) => {
+  const { voteAt } = await hosted(t, { record_file: heldRecord(validators[0]!.address, { reason: 'exported' }) });
+  await assert.rejects(voteAt(5n), { code: 'SIGNER_RECORD_EXPORTED' });
+});
+
+test('a key that came without its record signs only if it joined the validators after that', async (t) => {
+  const all = testValidators(7);
+  const newcomer = all.find(({ seed }) => seed[0]! > validators.length)!;
+  const next = all.filter((one) => one === newcomer || one.seed[0]! <= validators.length);
+  const hashOf = (list: readonly Validator[]) => validatorSetHash(validatorSet(list));
+  const header = { ...testHeader(), height: 4n, valSetHash: hashOf(validators), nextValSetHash: hashOf(next) };
+  const decided = { height: 4n, round: 0, step: STEP_COMMIT, blockHash: blockHashOf(header) };
+  const change = {
+    header: encodeHeader(header),
+    commitQc: encodeQc(testQc(validators, decided)),
+    validators: next.map(({ address, publicKey, power }) => ({ address, publicKey, power })),
+  };
+  const key = await createKey(temporaryDirectory(), { unencrypted: true, name: 'validator', seed: newcomer.seed });
+  const voteWithHoldSince = async (sinceMs: bigint): Promise<unknown> => {
+    const record_file = heldRecord(newcomer.address, { reason: 'unrecorded', sinceMs });
+    const { ask } = await hosted(t, { key_file: key.path, record_file });
+    await ask('trust', change);
+    return ask('sign', { ...vote, step: STEP_PREPARE, justify: change.commitQc });
+  };
+  await assert.rejects(voteWithHoldSince(header.timestamp_ms + 1n), { code: 'SIGNER_RECORD_INCOMPLETE' });
+  await voteWithHoldSince(header.timestamp_ms - 1n);
 });

@@ -63,7 +63,7 @@ export const signerProtocol = defineProtocol('signer', {
     /**
      * Signs a consensus message. If this throws, nothing was signed.
      * @throws SIGN_CONFLICT, SIGN_BEHIND, SIGN_LOCKED, SIGN_BELOW_FLOOR if the request breaks a safety rule
-     * @throws SIGNER_RECORD_STALE until an operator has resolved the stale record
+     * @throws SIGNER_RECORD_STALE, SIGNER_RECORD_EXPORTED, SIGNER_RECORD_INCOMPLETE until an operator steps in
      */
     sign: request<SignRequest, { signature: Uint8Array }>('high', 5_000),
     /**

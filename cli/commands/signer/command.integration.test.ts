@@ -14,6 +14,8 @@ import { prepareNetwork } from '../../../local-network/setup/network.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
 import { runCommand } from '../../testing/in-process.ts';
+import { signerHome } from './home.ts';
+import { holdUnrecordedKey } from './unrecorded-key.ts';
 
 const directory = temporaryDirectory();
 const { nodes, network_id } = await prepareNetwork(localnetLayout(join(directory, 'network')), { validators: 1 });
@@ -92,6 +94,52 @@ describe('potoroo signer', () => {
     const ahead = homeAt('ahead', 30n);
     assert.equal((await signer('import', out, '--home', ahead.home, '--yes')).code, 0);
     assert.equal((await statusOf(ahead)).height, 30, 'nothing is lowered');
+  });
+
+  it('stops the home of an exported record, until an import or an acceptance', async () => {
+    const home = homeAt('exported', 20n);
+    const exportTo = (name: string) => signer('export', '--home', home.home, '--out', join(directory, name));
+    assert.equal((await exportTo('no/such/directory')).code, 1);
+    assert.equal((await statusOf(home)).verdict, 'ready');
+    const undoings = [
+      () => signer('import', join(directory, 'undo-0'), '--home', home.home, '--yes'),
+      () => accept(home),
+      () => accept(home, '--height', '30'),
+      () => accept(home, '--unsigned-from', '40'),
+    ];
+    for (const [index, undo] of undoings.entries()) {
+      assert.equal((await exportTo(`undo-${index}`)).code, 0);
+      assert.equal((await statusOf(home)).verdict, 'exported');
+      assert.equal((await undo()).code, 0);
+      assert.equal((await statusOf(home)).verdict, 'ready');
+    }
+  });
+
+  it('moves a validator back only with an export that has the votes which its old home saw', async () => {
+    const guard = { ...COMPLETE, stale: { height: 65n, round: 0 }, hold: { reason: 'exported' } } as const;
+    const old = homeAt('returned-to', 60n, { guard });
+    for (const [height, verdict] of [
+      [64n, 'exported'],
+      [65n, 'ready'],
+    ] as const) {
+      const out = join(directory, `successor-${height}.json`);
+      await signer('export', '--home', homeAt(`successor-${height}`, height).home, '--out', out);
+      await signer('import', out, '--home', old.home, '--yes');
+      assert.equal((await statusOf(old)).verdict, verdict);
+    }
+  });
+
+  it('needs a height or an export for a key that came without its record', async () => {
+    const home = homeAt('unrecorded', 0n);
+    await holdUnrecordedKey(signerHome({ home: home.home }));
+    assert.equal((await statusOf(home)).verdict, 'incomplete');
+    const out = join(directory, 'unrecorded.json');
+    assert.match((await signer('export', '--home', home.home, '--out', out)).stderr, /error SIGNER_RISK/);
+    assert.match((await accept(home)).stderr, /error SIGNER_RISK.*--height/);
+    assert.equal((await accept(home, '--height', '50')).code, 0);
+    await holdUnrecordedKey(signerHome({ home: home.home }));
+    const { verdict, floor } = await statusOf(home);
+    assert.deepEqual({ verdict, floor }, { verdict: 'ready', floor: 51 });
   });
 
   it('accepts a copied safety record only with --sole-signer, and above the height of the network', async () => {

@@ -43,7 +43,7 @@ export function signerCommand(): Command {
     .description("Inspect or move a validator's safety record, or run a remote signer")
     .examples(
       'potoroo signer status --home ./node',
-      'potoroo signer export --home ./node --out ./record.json    on the old machine, after stopping the node permanently',
+      'potoroo signer export --home ./node --out ./record.json    on the old machine, after stopping the node',
       'potoroo signer import ./record.json --home ./node          on the new machine, before the first start',
     )
     .addCommand(statusCommand())
@@ -71,7 +71,7 @@ function statusCommand(): Command {
 
 function exportCommand(): Command {
   return withNode(new Command('export'))
-    .description('Export the safety record, without the key. The node must be stopped')
+    .description('Export the safety record, without the key, and stop this home from signing. The node must be stopped')
     .requiredOption('--out <file>', 'file to write (must not exist)')
     .jsonOption()
     .examples('potoroo signer export --home ./node --out ./record.json')
@@ -80,7 +80,7 @@ function exportCommand(): Command {
       const { height, round, step } = state;
       if (flags.json) printJson({ out: flags.out, height, round, step });
       else print(`${flags.out}: exported everything signed up to height ${height}, round ${round}`);
-      note('Do not start this home with this key again: the export would not contain what it signs.');
+      note('This home no longer signs. To undo that, run `signer import` or `signer accept --sole-signer` in it.');
     });
 }
 
@@ -112,7 +112,9 @@ Without --sole-signer, the import is refused if the local record is a copy or la
 
 function acceptCommand(): Command {
   return withNode(new Command('accept'))
-    .description('Accept a copied or stale safety record, or replace a lost one. Signing resumes at a later height')
+    .description(
+      'Accept a copied, stale or exported safety record, or replace a lost one. Signing resumes at a later height',
+    )
     .option('--sole-signer', SOLE_SIGNER, false)
     .option('--height <height>', 'current height of the network, for a copied, stale, new or lost record', heightIn)
     .addOption(

@@ -7,7 +7,7 @@ import { formatProcess, remoteHostName } from '../../process/lock.ts';
 import { formatFields } from '../../terminal/columns.ts';
 
 /** `ready`, or the reason why the signer would not use the record as it is. */
-type Verdict = 'ready' | 'new' | 'copied' | 'stale' | 'foreign';
+type Verdict = 'ready' | 'new' | 'copied' | 'stale' | 'foreign' | 'exported' | 'incomplete';
 
 /** The JSON output of `potoroo signer status`. */
 export interface RecordStatus {
@@ -46,6 +46,7 @@ export function recordStatus(
   if (found === null) return null;
   const { stored, copied } = found;
   const { height, round, step, lockedQc } = stored.state;
+  const { floor, fresh, stale } = stored.guard;
   const locked = lockedQc === null ? null : decodeQc(lockedQc);
   return {
     verdict: verdict(found, owner),
@@ -58,7 +59,9 @@ export function recordStatus(
     round,
     step,
     lock: locked === null ? null : { round: locked.round, block: toHex(locked.blockHash) },
-    ...stored.guard,
+    floor,
+    fresh,
+    stale,
     bound: stored.binding !== null,
     copied,
   };
@@ -68,6 +71,7 @@ function verdict({ stored, copied }: FoundRecord, { address, networkId }: Record
   const { owner, guard } = stored;
   if (!equalBytes(owner.address, address) || owner.networkId !== networkId) return 'foreign';
   if (copied !== null) return 'copied';
+  if (guard.hold !== null) return guard.hold.reason === 'exported' ? 'exported' : 'incomplete';
   if (guard.stale !== null) return 'stale';
   return guard.fresh && stored.state.height === 0n ? 'new' : 'ready';
 }
@@ -77,6 +81,7 @@ const STEPS = ['none', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'];
 /** Formats the status as text. */
 export function formatRecordStatus(status: RecordStatus): string[] {
   const { height, round, step, lock, floor, used_by, used_on } = status;
+  const heights = floor === 0n ? 'at any height that the safety rules allow' : `from height ${floor + 1n} on`;
   const fields = {
     validator: status.address,
     network: status.network,
@@ -84,7 +89,7 @@ export function formatRecordStatus(status: RecordStatus): string[] {
     'used by': used_by === null ? 'nobody' : formatProcess(used_by, used_on),
     'last signed': height === 0n ? 'nothing' : `height ${height}, round ${round}, ${STEPS[step]}`,
     'locked on': lock === null ? 'nothing' : `block ${lock.block} of round ${lock.round}`,
-    signs: floor === 0n ? 'at any height that the safety rules allow' : `from height ${floor + 1n} on`,
+    signs: ['ready', 'new'].includes(status.verdict) ? heights : 'nothing',
     verdict: VERDICTS[status.verdict](status),
   };
   return formatFields(fields, 11);
@@ -97,5 +102,9 @@ const VERDICTS: Record<Verdict, (status: RecordStatus) => string> = {
     `refused: ${copied === 'machine' ? 'bound to another machine' : 'a copy, or restored from a backup'} (SIGNER_RECORD_COPIED)`,
   stale: ({ stale }) =>
     `refused: the key was seen to sign at height ${stale?.height}, round ${stale?.round} (SIGNER_RECORD_STALE)`,
+  exported: () =>
+    'refused: the record was exported to another home. `signer import` or `signer accept` undoes that (SIGNER_RECORD_EXPORTED)',
+  incomplete: () =>
+    'waiting: the key came without its record. It signs after `signer import` or `signer accept`, or if it is newly staked (SIGNER_RECORD_INCOMPLETE)',
   foreign: () => 'refused: it belongs to another key or network than this home (SIGNER_RECORD_FOREIGN)',
 };

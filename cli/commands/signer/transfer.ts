@@ -1,6 +1,6 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, fsyncSync, openSync, writeFileSync } from 'node:fs';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { acceptAtHeight, acceptUnsignedFrom } from '../../../actors/pocket/signer/core/guard.ts';
+import { acceptAtHeight, acceptUnsignedFrom, releaseOnImport } from '../../../actors/pocket/signer/core/guard.ts';
 import { type ExportedRecord, formatExport, parseExport } from '../../../actors/pocket/signer/core/interchange.ts';
 import { mergeRecords } from '../../../actors/pocket/signer/core/merge.ts';
 import type { RecordContent, RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
@@ -10,11 +10,11 @@ import { readText } from '../../../runtime/io/files/file.ts';
 
 /** Room for two hex-encoded certificates of the largest validator set, plus a margin. Larger files are not read. */
 const MAX_EXPORT_BYTES = 1_048_576;
+const UNRECORDED = 'this home got its key without a record, so it does not show how far the key has signed';
 
 /**
- * Exports the safety record to a new file of mode 0600. The record is locked during the export, so that nothing is
- * signed meanwhile.
- * @throws SIGNER_RECORD_*, FILE_UNUSABLE
+ * Exports the safety record to a new file of mode 0600, and stops its home from signing.
+ * @throws SIGNER_RECORD_*, SIGNER_RISK, FILE_UNUSABLE
  */
 export function exportRecord(path: string, owner: RecordOwner, out: string): ExportedRecord {
   if (!existsSync(path)) throw missing(path);
@@ -22,7 +22,17 @@ export function exportRecord(path: string, owner: RecordOwner, out: string): Exp
   const { file } = RecordFile.open(path, owner);
   try {
     const exported = { owner, state: file.state, guard: file.guard };
-    writeFileSync(out, formatExport(exported), { flag: 'wx', mode: 0o600 });
+    if (file.guard.hold?.reason === 'unrecorded')
+      throw risk(`${UNRECORDED}. Run \`potoroo signer accept\` first`, { path });
+    // In this order, a bad path changes nothing, and no export exists while the home can still sign.
+    const handle = openSync(out, 'wx', 0o600);
+    try {
+      file.hold({ reason: 'exported' });
+      writeFileSync(handle, formatExport(exported));
+      fsyncSync(handle);
+    } finally {
+      closeSync(handle);
+    }
     return exported;
   } finally {
     file.close();
@@ -44,7 +54,7 @@ export function readExport(name: string, owner: RecordOwner): ExportedRecord {
 
 /**
  * Merges an export into the safety record, or creates the record from it. The signed position never decreases. The
- * record is bound to this machine and file.
+ * record is bound to this machine and file, and its hold ends.
  * @param soleSigner the operator confirms that there is no other signer, so a copied or stale record is accepted
  * @throws SIGNER_RISK, SIGNER_RECORD_*, SIGNER_RECORDS_CONTRADICT
  */
@@ -56,7 +66,10 @@ export function importRecord(
 ): RecordContent {
   if (!soleSigner) checkRiskless(path, exported);
   return rewrite(path, owner, (content) => {
-    const { state, guard } = mergeRecords(content, exported);
+    const { state, guard } = mergeRecords(
+      { ...content, guard: releaseOnImport(content.guard, exported.state) },
+      exported,
+    );
     return { state, guard: soleSigner ? acceptAtHeight(guard, 0n) : guard };
   });
 }
@@ -85,11 +98,9 @@ export function acceptRecord(path: string, owner: RecordOwner, options: AcceptOp
       guard: acceptUnsignedFrom(guard, state, unsignedFrom),
     }));
   }
-  if (found?.copied && reached === undefined) {
-    throw risk(
-      'the record is a copy, so it does not show how far the key has signed. Pass --height with the current height of the network (`potoroo query height`)',
-      { path },
-    );
+  if (reached === undefined && (found?.copied || found?.stored.guard.hold?.reason === 'unrecorded')) {
+    const problem = found.copied ? 'the record is a copy, so it does not show how far the key has signed' : UNRECORDED;
+    throw risk(`${problem}. Pass --height with the current height of the network (\`potoroo query height\`)`, { path });
   }
   return rewrite(path, owner, ({ state, guard }) => ({ state, guard: acceptAtHeight(guard, reached ?? 0n) }));
 }
@@ -100,11 +111,11 @@ export function acceptRecord(path: string, owner: RecordOwner, options: AcceptOp
  */
 function checkHeights({ stored, copied }: FoundRecord, { reached, unsignedFrom }: AcceptOptions): void {
   const { height } = stored.state;
-  const { fresh, stale, floor } = stored.guard;
-  const isDoubtful = copied !== null || stale !== null || fresh;
+  const { fresh, stale, floor, hold } = stored.guard;
+  const isDoubtful = copied !== null || stale !== null || hold !== null || fresh;
   if (!isDoubtful && (reached !== undefined || (unsignedFrom !== undefined && floor === 0n))) {
     throw risk(
-      'there is nothing to accept: the record is not copied, stale or new, and a height would only delay signing. Start the node',
+      'there is nothing to accept: the record is not copied, stale, exported or new, and a height would only delay signing. Start the node',
       { height },
     );
   }
@@ -133,7 +144,7 @@ function rewrite(path: string, owner: RecordOwner, change: (content: RecordConte
 
 function checkRiskless(path: string, exported: ExportedRecord): void {
   const found = RecordFile.inspect(path);
-  const stale = found?.stored.guard.stale ?? exported.guard.stale;
+  const stale = (found && releaseOnImport(found.stored.guard, exported.state).stale) ?? exported.guard.stale;
   const reason = found?.copied
     ? 'the local record is a copy'
     : stale

@@ -89,7 +89,7 @@ function strike({ kind, victim, isRemote = false, clockErrorMs = 0 }: Incident):
     case 'signer': {
       const height = BigInt(node.height + 2 * MAX_BLOCKS);
       const cause = node.index % 2 === 0 ? { floor: height } : { stale: { height, round: 0 } };
-      node.guard = { fresh: false, stale: null, floor: 0n, ...cause };
+      node.guard = { fresh: false, stale: null, hold: null, floor: 0n, ...cause };
       return () => {
         if (!isRemote) node.crash();
         node.guard = null;

@@ -14,6 +14,7 @@ import {
   markStale,
   mergeGuards,
   type ObservedMessage,
+  releaseOnJoining,
 } from './guard.ts';
 import { type SafetyState, UNSIGNED_STATE } from './rules.ts';
 
@@ -98,6 +99,7 @@ test('the stricter of two guards refuses what either refuses', () => {
   const guards = fc.record({
     floor: fc.bigInt({ min: 0n, max: 5n }),
     fresh: fc.boolean(),
+    hold: fc.constantFrom(null, null, { reason: 'exported' } as const),
     stale: fc.option(
       fc.record({ height: fc.bigInt({ min: 1n, max: 5n }), round: fc.nat(2) }, { noNullPrototype: true }),
     ),
@@ -116,4 +118,17 @@ test('the stricter of two guards refuses what either refuses', () => {
       assert.deepEqual(mergeGuards(a, b), mergeGuards(b, a));
     }),
   );
+});
+
+test('a held record signs nothing, and only an unrecorded key is released by a later stake', () => {
+  const exported = { ...FRESH, hold: { reason: 'exported' } } as const;
+  const unrecorded = { ...FRESH, hold: { reason: 'unrecorded', sinceMs: 1_000n } } as const;
+  const joinAt = (timestamp_ms: bigint) => ({ height: 40n, timestamp_ms });
+  const stillExported = releaseOnJoining(exported, joinAt(1_001n));
+  assert.throws(() => checkGuard(stillExported, UNSIGNED_STATE, 41n), { code: 'SIGNER_RECORD_EXPORTED' });
+  const stakedEarlier = releaseOnJoining(unrecorded, joinAt(1_000n));
+  assert.throws(() => checkGuard(stakedEarlier, UNSIGNED_STATE, 41n), { code: 'SIGNER_RECORD_INCOMPLETE' });
+  const stakedLater = releaseOnJoining(unrecorded, joinAt(1_001n));
+  assert.throws(() => checkGuard(stakedLater, UNSIGNED_STATE, 40n), { code: 'SIGN_BELOW_FLOOR' });
+  checkGuard(stakedLater, UNSIGNED_STATE, 41n);
 });

@@ -9,6 +9,13 @@ export interface ObservedSignature {
   readonly round: number;
 }
 
+/** Why a home may not sign, although no unknown signature has been seen. */
+export type Hold =
+  /** The record was exported, so another home may be signing. */
+  | { readonly reason: 'exported' }
+  /** The home got its key without a record at this time, so the key may have signed in another home. */
+  | { readonly reason: 'unrecorded'; readonly sinceMs: bigint };
+
 /**
  * Tracks whether the record is complete. The rules in `rules.ts` are sound only if the record contains everything that
  * the key has signed. The guard covers the cases where it may not.
@@ -20,12 +27,14 @@ export interface Guard {
   readonly fresh: boolean;
   /** The latest view with a signature by this key that the record lacks. While it is set, nothing is signed. */
   readonly stale: ObservedSignature | null;
+  /** While it is set, nothing is signed. It belongs to one home, so an export does not carry it. */
+  readonly hold: Hold | null;
 }
 
 /** The guard of a complete record. */
-export const COMPLETE: Guard = { floor: 0n, fresh: false, stale: null };
+export const COMPLETE: Guard = { floor: 0n, fresh: false, stale: null, hold: null };
 /** The guard of a new record, which is complete only if the key is new too. */
-export const FRESH: Guard = { floor: 0n, fresh: true, stale: null };
+export const FRESH: Guard = { floor: 0n, fresh: true, stale: null, hold: null };
 
 /** A message that is claimed to be signed by this key. */
 export interface ObservedMessage extends ObservedSignature {
@@ -37,9 +46,21 @@ export interface ObservedMessage extends ObservedSignature {
 
 /**
  * Rule S5. Refuses to sign where the record may be incomplete.
- * @throws CodedError SIGNER_RECORD_STALE, SIGN_BELOW_FLOOR
+ * @throws CodedError SIGNER_RECORD_EXPORTED, SIGNER_RECORD_INCOMPLETE, SIGNER_RECORD_STALE, SIGN_BELOW_FLOOR
  */
-export function checkGuard({ stale, floor }: Guard, state: SafetyState, height: bigint): void {
+export function checkGuard({ stale, floor, hold }: Guard, state: SafetyState, height: bigint): void {
+  if (hold?.reason === 'exported') {
+    throw new CodedError(
+      'SIGNER_RECORD_EXPORTED',
+      "This home signs nothing, because its safety record was exported and another home may be signing. To move the validator back, stop both, and run `potoroo signer import` here with an export of the other home's record. If the export was never used, run `potoroo signer accept --sole-signer`.",
+    );
+  }
+  if (hold !== null) {
+    throw new CodedError(
+      'SIGNER_RECORD_INCOMPLETE',
+      "This home got its key without the safety record, and the key may have signed elsewhere. Stop this node, and run `potoroo signer import` with an export of the old home's record. If that is lost, make sure that the old node can never run again, and run `potoroo signer accept --sole-signer --height HEIGHT` with the network's current height.",
+    );
+  }
   if (stale !== null) {
     throw new CodedError(
       'SIGNER_RECORD_STALE',
@@ -53,6 +74,16 @@ export function checkGuard({ stale, floor }: Guard, state: SafetyState, height: 
     `Not signed: the safety record does not show what this key signed up to height ${floor}, so it signs from height ${floor + 1n} on (requested: height ${height}). Wait for the chain to reach that height. If the chain cannot advance without this key, see \`potoroo signer accept --help\`.`,
     { height, floor },
   );
+}
+
+/**
+ * Ends the hold of an unrecorded key that a later block adds to the validator set, such as that of a restored full node
+ * which is then staked. No earlier home can have signed above that block.
+ */
+export function releaseOnJoining(guard: Guard, block: { height: bigint; timestamp_ms: bigint }): Guard {
+  const { hold, floor } = guard;
+  if (hold?.reason !== 'unrecorded' || block.timestamp_ms <= hold.sinceMs) return guard;
+  return { ...guard, hold: null, fresh: false, floor: max(floor, block.height) };
 }
 
 /**
@@ -91,10 +122,11 @@ export function initializeFloor(guard: Guard, state: SafetyState, height: bigint
  * progress. If the height is unknown, a new record still waits for its first certificate.
  * @param reached the network's height according to the operator, or 0 to use the observed one
  */
-export function acceptAtHeight({ stale, floor, fresh }: Guard, reached: bigint): Guard {
+export function acceptAtHeight({ stale, floor, fresh, hold }: Guard, reached: bigint): Guard {
   const known = max(stale?.height ?? 0n, reached);
-  if (known === 0n) return { stale: null, fresh, floor };
-  return { stale: null, fresh: false, floor: max(floor, known + 1n) };
+  // Another home may have signed since an export, so the record learns the height like a new one.
+  if (known === 0n) return { stale: null, hold: null, fresh: fresh || hold !== null, floor };
+  return { stale: null, hold: null, fresh: false, floor: max(floor, known + 1n) };
 }
 
 /**
@@ -104,7 +136,7 @@ export function acceptAtHeight({ stale, floor, fresh }: Guard, reached: bigint):
  */
 export function acceptUnsignedFrom({ stale }: Guard, state: SafetyState, from: bigint): Guard {
   const height = max(stale?.height ?? 0n, state.height);
-  if (height < from) return { stale: null, fresh: false, floor: from - 1n };
+  if (height < from) return { stale: null, hold: null, fresh: false, floor: from - 1n };
   throw new CodedError(
     'SIGNER_RISK',
     `the key has signed at height ${height}, so --unsigned-from must be at least ${height + 1n}`,
@@ -112,8 +144,18 @@ export function acceptUnsignedFrom({ stale }: Guard, state: SafetyState, from: b
   );
 }
 
+/**
+ * The guard of a home that imports a record. The home of an exported record has seen its successor's votes, which are
+ * no sign of a third signer if the import reaches them.
+ */
+export function releaseOnImport(guard: Guard, imported: SafetyState): Guard {
+  const { hold, stale } = guard;
+  const isExplained = hold?.reason === 'exported' && stale !== null && compareViews(stale, imported) <= 0;
+  return { ...guard, hold: null, stale: isExplained ? null : stale };
+}
+
 /** The stricter of two guards of one key. */
 export function mergeGuards(a: Guard, b: Guard): Guard {
-  const stricter = { ...a, floor: max(a.floor, b.floor), fresh: a.fresh && b.fresh };
+  const stricter = { ...a, floor: max(a.floor, b.floor), fresh: a.fresh && b.fresh, hold: a.hold ?? b.hold };
   return b.stale === null ? stricter : markStale(stricter, b.stale);
 }

@@ -104,7 +104,7 @@ export function parseExport(text: string, name: string): ExportedRecord {
   return {
     owner: { address: fromHex(address), networkId: network },
     state: { height, round, step, signed, prepareQc, lockedQc },
-    guard: { floor, fresh, stale },
+    guard: { floor, fresh, stale, hold: null },
   };
 }
 

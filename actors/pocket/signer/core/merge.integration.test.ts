@@ -105,7 +105,7 @@ test('a merge of two records signs nothing new that either refuses, and lowers n
 test('an export round-trips; anything else is rejected with an error code', () => {
   fc.assert(
     fc.property(anyHistory, fc.bigInt({ min: 0n, max: 2n ** 60n }), fc.boolean(), (state, floor, is) => {
-      const guard = { floor, fresh: is, stale: is ? { height: floor + 1n, round: 3 } : null };
+      const guard = { floor, fresh: is, stale: is ? { height: floor + 1n, round: 3 } : null, hold: null };
       assert.deepEqual(parseExport(formatExport({ owner, state, guard }), 'file'), { owner, state, guard });
     }),
   );

@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { Binding } from './binding.ts';
-import { COMPLETE, type Guard } from './guard.ts';
+import { COMPLETE, type Guard, type Hold } from './guard.ts';
 import type { SafetyState, SignedMessage } from './rules.ts';
 
 /**
@@ -11,6 +11,7 @@ import type { SafetyState, SignedMessage } from './rules.ts';
  * Payload: address 20, network id (u16 length), height u64, round u32, step u8, count u8 and as many times
  * {type u8, step u8, digest 32, signature 64}, prepareQC and lockedQC (u32 length, all ones for none); since version 2
  * also machine 32 (zeros for none), inode u64, floor u64, fresh u8, stale u8 and, if 1, its height u64 and round u32.
+ * A record with a hold ends with its reason u8 (1 exported, 2 unrecorded) and time u64.
  */
 const MAGIC = new TextEncoder().encode('POTSIGNR');
 const VERSION = 2;
@@ -27,6 +28,9 @@ const NO_MACHINE = new Uint8Array(MACHINE_BYTES);
 /** Machine, inode, floor, fresh, stale. */
 const TAIL_BYTES = MACHINE_BYTES + 8 + 8 + 1 + 1;
 const STALE_VIEW_BYTES = 12;
+const HOLD_BYTES = 9;
+const HOLD_EXPORTED = 1;
+const HOLD_UNRECORDED = 2;
 const NONE = 0xffffffff;
 
 /** The size of one slot: enough for two QCs of the largest validator set (1,000 signatures of about 115 bytes). */
@@ -56,7 +60,7 @@ export function encodeRecord(record: StoredRecord & { readonly binding: Binding 
   const { owner, state, binding, guard } = record;
   const network = new TextEncoder().encode(owner.networkId);
   const variable = network.length + (state.prepareQc?.length ?? 0) + (state.lockedQc?.length ?? 0);
-  const tail = TAIL_BYTES + (guard.stale === null ? 0 : STALE_VIEW_BYTES);
+  const tail = TAIL_BYTES + (guard.stale === null ? 0 : STALE_VIEW_BYTES) + (guard.hold === null ? 0 : HOLD_BYTES);
   const payload = ADDRESS_BYTES + 2 + 8 + 4 + 1 + 1 + state.signed.length * SIGNED_BYTES + 8 + variable + tail;
   const size = PREFIX_BYTES + payload + CHECKSUM_BYTES;
   if (size > SLOT_BYTES) {
@@ -78,6 +82,8 @@ export function encodeRecord(record: StoredRecord & { readonly binding: Binding 
     .u8(guard.fresh ? 1 : 0)
     .u8(guard.stale === null ? 0 : 1);
   if (guard.stale !== null) out.u64(guard.stale.height).u32(guard.stale.round);
+  if (guard.hold?.reason === 'exported') out.u8(HOLD_EXPORTED).u64(0n);
+  if (guard.hold?.reason === 'unrecorded') out.u8(HOLD_UNRECORDED).u64(guard.hold.sinceMs);
   out.bytes(sha256(out.written()));
   return out.written();
 }
@@ -101,7 +107,7 @@ export function decodeRecord(slot: Uint8Array): StoredRecord | null {
   const state = { height, round, step, signed, prepareQc: input.optional(), lockedQc: input.optional() };
   const known = { sequence, owner: { address, networkId }, state };
   if (version === UNBOUND_VERSION) return { ...known, binding: null, guard: COMPLETE };
-  return { ...known, binding: readBinding(input), guard: readGuard(input) };
+  return { ...known, binding: readBinding(input), guard: readGuard(input, end) };
 }
 
 function readBinding(input: Reader): Binding {
@@ -109,11 +115,15 @@ function readBinding(input: Reader): Binding {
   return { machine: equalBytes(machine, NO_MACHINE) ? null : machine, inode: input.u64() };
 }
 
-function readGuard(input: Reader): Guard {
+function readGuard(input: Reader, end: number): Guard {
   const floor = input.u64();
   const fresh = input.u8() === 1;
   const stale = input.u8() === 1 ? { height: input.u64(), round: input.u32() } : null;
-  return { floor, fresh, stale };
+  return { floor, fresh, stale, hold: input.offset < end ? readHold(input) : null };
+}
+
+function readHold(input: Reader): Hold {
+  return input.u8() === HOLD_UNRECORDED ? { reason: 'unrecorded', sinceMs: input.u64() } : { reason: 'exported' };
 }
 
 /** Reads the unverified sequence number and checksum offset from a slot's header. Null if the header is invalid. */
@@ -184,6 +194,9 @@ class Reader {
   constructor(input: Uint8Array) {
     this.#input = input;
     this.#view = new DataView(input.buffer, input.byteOffset, input.byteLength);
+  }
+  get offset(): number {
+    return this.#at;
   }
   u8(): number {
     this.#at += 1;

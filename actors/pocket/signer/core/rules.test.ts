@@ -309,15 +309,12 @@ test('a record round-trips, and no other bytes decode as a record', () => {
 
 test('the record also stores the location binding and the guard', () => {
   const machine = new Uint8Array(32).fill(3);
-  const guard = { floor: 9n, fresh: true, stale: { height: 2n ** 60n, round: 4 } };
-  const bytes = encodeRecord({
-    sequence: 1n,
-    owner,
-    binding: { machine, inode: 2n ** 63n },
-    state: UNSIGNED_STATE,
-    guard,
-  });
-  const read = decodeRecord(bytes);
-  assert.deepEqual(read?.binding, { machine, inode: 2n ** 63n });
-  assert.deepEqual(read?.guard, guard);
+  const binding = { machine, inode: 2n ** 63n };
+  for (const hold of [null, { reason: 'exported' }, { reason: 'unrecorded', sinceMs: 2n ** 41n }] as const) {
+    const guard = { floor: 9n, fresh: true, stale: { height: 2n ** 60n, round: 4 }, hold };
+    const bytes = encodeRecord({ sequence: 1n, owner, binding, state: UNSIGNED_STATE, guard });
+    // A slot may end with the rest of a longer record.
+    const read = decodeRecord(Uint8Array.of(...bytes, 1, 1));
+    assert.deepEqual([read?.binding, read?.guard], [binding, guard]);
+  }
 });

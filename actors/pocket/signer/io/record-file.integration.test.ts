@@ -251,8 +251,8 @@ test('a record from the previous version is bound to its current location, in bo
 
 test('a new record is marked as possibly incomplete; the guard survives a restart', () => {
   const { path, file } = create('guarded');
-  assert.deepEqual(file.guard, { floor: 0n, fresh: true, stale: null });
-  const guard = { floor: 7n, fresh: false, stale: { height: 9n, round: 1 } };
+  assert.deepEqual(file.guard, { floor: 0n, fresh: true, stale: null, hold: null });
+  const guard = { floor: 7n, fresh: false, stale: { height: 9n, round: 1 }, hold: null };
   file.write({ guard });
   file.write({ state: state(1n) });
   file.close();
