@@ -302,15 +302,25 @@ describe('the operator planner', () => {
     assert.deepEqual(simulation.transactions(), ['unstake 2', 'stake 5']);
   });
 
+  test('keeps the archive, even while it is down', () => {
+    const simulation = started(7);
+    simulation.cluster.chain!.maxMissedBlocks = 10_000;
+    simulation.cluster.down.add(1);
+    simulation.run(10);
+    simulation.cluster.edit({ validators: 6 });
+    simulation.until(() => simulation.transactions().length > 0);
+    assert.deepEqual(simulation.transactions(), ['unstake 7']);
+  });
+
   test('removes the validator that is down, and waits if the rest would have no quorum', () => {
     const simulation = started(7);
     const { cluster } = simulation;
     cluster.chain!.maxMissedBlocks = 10_000;
-    for (const id of [1, 2]) cluster.down.add(id);
+    for (const id of [2, 6]) cluster.down.add(id);
     simulation.run(10);
     simulation.afterTick = () => assert.equal(cluster.haltedTicks, 0);
     change(simulation, { validators: 5 });
-    assert.deepEqual(simulation.transactions(), ['unstake 2', 'unstake 1']);
+    assert.deepEqual(simulation.transactions(), ['unstake 6', 'unstake 2']);
 
     cluster.down.add(3);
     simulation.run(10);

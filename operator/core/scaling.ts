@@ -7,11 +7,14 @@ import { leastNeeded, setWithout, type Validator } from './validators.ts';
 
 /** Stays in the treasury after a stake, for fees. It is 1,000 of the default fee. */
 const FEE_RESERVE_UPOKT = 10_000_000n;
+/** Only this validator keeps every block by default, and scaling down would delete its volume. */
+const ARCHIVE_ID = 1;
 
 /** The steps that remove validators: those that are leaving, and one if there are too many. */
 export function planScaleDown(observation: Observation, chain: ChainState, validators: readonly Validator[]): Step[] {
   const kept = validators.filter(({ isLeaving }) => !isLeaving);
-  const surplus = kept.length > observation.desired.validators ? [leastNeeded(kept)!] : [];
+  const surplus =
+    kept.length > observation.desired.validators ? [leastNeeded(kept.filter(({ id }) => id !== ARCHIVE_ID))!] : [];
   return [...validators.filter(({ isLeaving }) => isLeaving), ...surplus].map((validator) => {
     const { id, name, stake, isActive, isInSet } = validator;
     const { journal } = observation;

@@ -170,7 +170,7 @@ spec:
                 env:
                   type: object
                   maxProperties: 100
-                  description: Environment of the nodes, such as POTOROO_LOG__LEVEL. For archives, set POTOROO_DATABASE__RETENTION to `archive`. Changing it starts a rollout.
+                  description: Environment of the nodes, such as POTOROO_LOG__LEVEL. Validator 1 is an archive. To make all of them archives, set POTOROO_DATABASE__RETENTION to `archive`. Changing it starts a rollout.
                   additionalProperties:
                     type: string
                     maxLength: 4096

@@ -65,6 +65,7 @@ function prepareHomeCommand(): Command {
     .notes(`
 Keys are copied with mode 0600. A home that has another genesis file, validator key or servicer key is refused.
 A new node with an embedded database gets a database.retention that fits its volume, unless one is configured.
+The genesis validator whose service URL sorts first keeps every block instead.
 A node's volume names its pod, from $POD_NAMESPACE and $POD_NAME. On a clone or copy of another full node's volume,
 a full node gets new keys. A clone of a validator's volume is refused.
 Only files that have changed are written. A full volume that has no reserve left keeps its earlier configuration.

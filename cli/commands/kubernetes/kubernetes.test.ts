@@ -25,7 +25,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { type KubernetesApi, readPodAccess } from './api.ts';
 import { createDevnet, type DevnetOptions } from './create-devnet.ts';
-import { retentionForVolume } from './default-retention.ts';
+import { endDefaultRetention, retentionForVolume } from './default-retention.ts';
 import { prepareHome } from './prepare-home.ts';
 
 /** The cases that the scenario `kubernetes`, which runs against a real API server, does not reach. */
@@ -236,11 +236,33 @@ test('a new node prunes to fit its volume, and a home that has been an archive s
   }
   assert.deepEqual([await prepare('own', { retention: 50 }), await prepare('own')], [50, 'archive']);
 
+  await prepare('restored');
+  const restored = homeLayout(join(directory, 'restored'));
+  assert.equal(endDefaultRetention(restored), true);
+  assert.equal(loadConfig(restored.home).database.retention, 'archive', 'maintenance ends without the init container');
+  assert.equal(await prepare('restored'), 'archive');
+  await prepare('own', { retention: 50 });
+  assert.equal(endDefaultRetention(homeLayout(join(directory, 'own'))), false);
+
   // A home of release 0.5.0, and a volume to which only a database was copied.
   mkdirSync(join(directory, 'released'));
   writeFileSync(join(directory, 'released/config.json'), '{}');
   mkdirSync(join(directory, 'copied/database'), { recursive: true });
   for (const name of ['released', 'copied', 'released', 'copied']) assert.equal(await prepare(name), 'archive');
+});
+
+test('a new network keeps one archive, on its first validator', async () => {
+  const keys = [10, 2, 1, 3].map((number) => ({ ...newDevnetKey(), serviceUrl: `net-validator-${number}.ns.svc:1` }));
+  const sources = {
+    config: mount('{}'),
+    genesis: mount(devnetGenesis({ chainId: 'a', validators: keys, funded: [] })),
+  };
+  const isArchive: boolean[] = [];
+  for (const key of [...keys, newDevnetKey()]) {
+    const { retention } = await prepareHome(newHome(), { ...sources, validatorKey: await mountKey(key) });
+    isArchive.push(retention === 'archive');
+  }
+  assert.deepEqual(isArchive, [false, false, true, false, false]);
 });
 
 test('a full node keeps the key that it was given first, and needs no other node to restart', async () => {

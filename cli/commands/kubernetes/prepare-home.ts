@@ -2,6 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { fromBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { encodeKeyFile, parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
 import { applyEnvironment, type Environment } from '../../../config/environment.ts';
@@ -100,7 +101,7 @@ export async function prepareHome(
       mkdirSync(layout.signer, { recursive: true, mode: 0o700 });
       // A full node also needs a key, which is never staked.
       if (!validator && !existsSync(layout.validatorKey)) writeKey(await newKeyFile(), layout.keys, 'validator');
-      retention = chooseDefaultRetention(layout, parsed.value as NodeConfigInput);
+      retention = chooseDefaultRetention(layout, parsed.value as NodeConfigInput, isFirstValidator(genesis, validator));
     }
     if (validator) writeKey(validator.text, layout.keys, 'validator');
     if (servicer) writeKey(servicer.text, layout.servicerKeys, 'servicer');
@@ -130,6 +131,15 @@ export async function prepareHome(
     ...(isClone && hasValidatorKey && { new_identity: true }),
     ...(!isWritten && { warning: STALE_WARNING }),
   };
+}
+
+/**
+ * The genesis validator whose service URL sorts first. Every network has exactly one, however many releases run its
+ * nodes. On a DevNet and under the operator, it is validator 1.
+ */
+function isFirstValidator({ genesis }: LoadedGenesis, key: MountedKey | undefined): boolean {
+  const first = genesis.validators.reduce((a, b) => (b.serviceUrl < a.serviceUrl ? b : a));
+  return toHex(first.address) === key?.address;
 }
 
 /** The pod's name comes from variables, which the images of earlier releases ignore. */

@@ -53,7 +53,8 @@ network:
   peers: []
 
 # Keys of config.json for all pods (docs/reference/config.md). The `config` of a role overrides them.
-# A node on a new volume prunes old blocks, unless database.retention is set. An existing archive is never pruned.
+# A node on a new volume prunes old blocks, unless database.retention is set. The first validator of a new network, an
+# existing archive and a restored backup are never pruned.
 # The supervisor's memory limits follow resources.limits.memory.
 # The keys are stored in a ConfigMap, so pass secrets through `env`. Except on a DevNet, the web page and the
 # diagnostics are off unless you set `rpc.page`. To open the page under a name with dots, add its origin to
@@ -88,7 +89,8 @@ validator:
   updateStrategy: ""
   # A Secret whose entry `url` is the URL of an external PostgreSQL. Default: an embedded server on the volume.
   # Each pod gets a schema, such as `alice_0` for `alice-0`, so pods of the same name in different namespaces need
-  # different databases. A node still needs its volume.
+  # different databases. A node still needs its volume. The server needs TLS, unless the URL sets `sslmode`. For a private
+  # issuer, add the entry `ca.crt`, and put `sslrootcert=/etc/potoroo/database/ca.crt` in the URL.
   databaseSecret: ""
   # The size of each volume. An upgrade cannot change it: to grow a volume, edit its claim.
   storage: 10Gi
