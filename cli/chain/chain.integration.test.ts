@@ -37,6 +37,7 @@ test('the chain of a stopped node', async (t) => {
   const directory = temporaryDirectory();
   const [own, other] = [join(directory, 'own'), join(directory, 'other')];
   const carried = join(directory, 'carried');
+  const [intact, backup] = [join(directory, 'intact'), join(directory, 'backup')];
 
   const refused = async (pattern: RegExp, ...parameters: string[]) => {
     const { code, stderr } = await runCommand(...parameters);
@@ -69,6 +70,8 @@ test('the chain of a stopped node', async (t) => {
       assert.match((await potoroo('db', 'check', '--home', own)).stdout, /^sound: heights 0 to 6, 6 transactions$/m);
       const { height } = await potorooJson('snapshot', 'create', '--home', own, '--out', carried);
       assert.equal(height, BLOCKS - 1);
+      await runJson('snapshot', 'create', '--home', own, '--out', intact);
+      await runJson('db', 'backup', '--home', own, '--out', backup);
       const inUse = await potoroo('rollback', '--home', own, '--blocks', '1');
       assert.equal(inUse.code, 1);
       assert.match(inUse.stderr, /^error HOME_IN_USE/m);
@@ -102,6 +105,25 @@ test('the chain of a stopped node', async (t) => {
     await refused(/^error SNAPSHOT_INCOMPLETE: .*chunk-00000/m, 'snapshot', 'verify', carried, '--genesis', genesis);
     mkdirSync(join(directory, 'empty'));
     await refused(/^error SNAPSHOT_MISSING/m, 'snapshot', 'verify', join(directory, 'empty'), '--genesis', genesis);
+  });
+
+  await t.test('loses no block without a confirmation', async () => {
+    const unconfirmed = async (pattern: RegExp, ...parameters: string[]): Promise<void> => {
+      const { code, stderr } = await runCommand(...parameters, '--home', spare, '--json');
+      assert.equal(code, 2);
+      assert.match(stderr, pattern);
+    };
+    const spare = join(directory, 'spare');
+    const spareKey = await encodeKeyFile(new Uint8Array(32).fill(77), { unencrypted: true });
+    const config = { database: { url: server.url, schema: 'spare' } };
+    createHome(spare, { config, genesis: GENESIS, validatorKey: spareKey });
+    await runJson('db', 'restore', backup, '--home', spare);
+    assert.equal((await runJson('signer', 'status', '--home', spare)).verdict, 'incomplete', 'it may be staked by now');
+    await unconfirmed(/Delete blocks 3 to 6 of .*spare\?.*--yes/, 'rollback', '--blocks', '4');
+    assert.equal((await runJson('rollback', '--home', spare, '--blocks', '4', '--yes')).height, 2);
+    await unconfirmed(/Delete blocks 1 to 2 of .*spare\?.*--yes/, 'snapshot', 'restore', intact);
+    assert.match((await runCommand('db', 'check', '--home', spare)).stdout, /^sound: heights 0 to 2/m);
+    assert.equal((await runJson('snapshot', 'restore', intact, '--home', spare, '--yes')).height, 5);
   });
 
   await t.test('is reported with a suggested fix when it is corrupt', async () => {

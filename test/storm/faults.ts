@@ -29,7 +29,7 @@ async function injectFault(storm: StormNetwork, fault: PlannedFault): Promise<vo
   const node = storm.network.process(fault.node);
   if (fault.kind === 'rollback') {
     await node.stop();
-    await potorooOrThrow('rollback', '--home', node.status.home, '--blocks', String(fault.blocks));
+    await potorooOrThrow('rollback', '--home', node.status.home, '--blocks', String(fault.blocks), '--yes');
   } else await node.kill();
   await node.start();
 }

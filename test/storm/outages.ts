@@ -64,7 +64,7 @@ export async function loseQuorum(storm: StormNetwork, { directory, defer }: Scen
   await network.control('stop', 4);
   await network.reaches(await network.advance(3), [1, 2, 3]);
   // It returns with fewer blocks than it has signed.
-  await potorooOrThrow('rollback', '--home', network.node(4).home, '--blocks', '2');
+  await potorooOrThrow('rollback', '--home', network.node(4).home, '--blocks', '2', '--yes');
   const signer = await MovedSigner.from(network.home(4), join(directory, 'signer'));
   defer(() => signer.process.end('SIGTERM'));
   await network.control('kill', 3);

@@ -70,7 +70,7 @@ export function restoreCommand(): Command {
     .jsonOption()
     .notes(`
 The restore is atomic: a damaged backup or an interruption leaves the database empty. The node then syncs the later blocks from
-its peers. The signer's safety record is not touched. A validator's home must have one, so that it cannot sign a height twice.
+its peers. A validator's home must have its safety record, so that it cannot sign a height twice.
 `)
     .examples('potoroo db restore /mnt/backups/monday --home ./node')
     .action(async (path: string, flags: CommonFlags) => {
@@ -80,11 +80,22 @@ its peers. The signer's safety record is not touched. A validator's home must ha
 }
 
 async function restore(path: string, source: BackupSource, { json, ...target }: CommonFlags): Promise<void> {
-  const [{ withDatabase }, { restoreBackup }, { checkSigner }, { signerHome }] = await Promise.all([
+  const [
+    { withDatabase },
+    { restoreBackup },
+    { checkSigner },
+    { signerHome },
+    { holdUnrecordedKey },
+    { endDefaultRetention },
+    { hasGenesis },
+  ] = await Promise.all([
     import('../../chain/home-chain.ts'),
     import('../../../actors/pocket/persistence/io/backup/restore-backup.ts'),
     import('./restore-signer.ts'),
     import('../signer/home.ts'),
+    import('../signer/unrecorded-key.ts'),
+    import('../kubernetes/default-retention.ts'),
+    import('../../../actors/pocket/persistence/io/open-chain.ts'),
   ]);
   const { header } = source;
   const home = signerHome(target);
@@ -96,8 +107,15 @@ async function restore(path: string, source: BackupSource, { json, ...target }: 
   const onBytes = reportProgress('restored', source.bytes);
   const { skipped, ...summary } = await withDatabase(
     { ...target, mayBeNew: true },
-    ({ database, settings: { schema, durable_storage: hasDurableStorage }, log }, genesis) =>
-      restoreBackup(database, { source, schema, hasDurableStorage, genesis, log, onBytes }),
+    async ({ database, settings: { schema, durable_storage: hasDurableStorage }, log }, genesis) => {
+      // Before the restore, so that no crash leaves its blocks unprotected. A database with a chain is refused below.
+      if (!(await database.run(Number.POSITIVE_INFINITY, hasGenesis))) {
+        await holdUnrecordedKey(home);
+        if (endDefaultRetention(home.layout))
+          note('This node now keeps every block. To prune, set database.retention.');
+      }
+      return restoreBackup(database, { source, schema, hasDurableStorage, genesis, log, onBytes });
+    },
   );
   show(path, summary, json);
   if (skipped.length > 0) note(`Not restored, because they are not the node's: tables ${skipped.join(', ')}.`);

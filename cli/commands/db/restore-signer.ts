@@ -25,9 +25,8 @@ export async function checkSigner(home: SignerHome, backup: BackupHeader): Promi
     return `The validator signs again when the node has synced to height ${last}. A peer must have the blocks after ${height}.`;
   }
   const address = toHex(owner.address);
-  if (!backup.validators.includes(address)) {
-    return `If key ${address} became a validator after this backup, run ${accept} with the network's current height first.`;
-  }
+  // Such a key cannot sign yet, or `holdUnrecordedKey` will stop it.
+  if (status?.verdict === 'exported' || !backup.validators.includes(address)) return null;
   throw new CodedError(
     'RESTORE_SIGNER_UNSAFE',
     `Key ${address} is a validator, and may have signed after height ${height} of the backup. This home has no safety record that ` +

@@ -5,6 +5,7 @@ import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { confirmDeletion } from '../../chain/confirm-deletion.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
@@ -18,7 +19,7 @@ export function rollbackCommand(): Command {
   return withNode(new Command('rollback'))
     .description('Roll back the latest blocks of a stopped node; it syncs them again from its peers')
     .requiredOption('--blocks <n>', 'number of blocks to remove', blocksIn)
-    .option('--yes', 'proceed even if no other validator can have the blocks', false)
+    .option('--yes', 'skip the confirmation: another node has the blocks', false)
     .jsonOption()
     .notes(`
 The rollback is atomic, and the remaining state is checked against its state hash. Transactions from the removed blocks return
@@ -30,12 +31,19 @@ therefore still have the blocks.
       'potoroo rollback --home ./node --blocks 10',
     )
     .action(async ({ blocks, yes, json, ...target }: Flags) => {
-      const [{ withChain }, { hasQuorumAlone, rollBack }] = await Promise.all([
+      const [{ withChain }, { hasQuorumAlone, rollBack }, { readExtent }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/repair/rollback.ts'),
+        import('../../../actors/pocket/persistence/io/read-chain.ts'),
       ]);
       await withChain(target, async ({ layout, database, genesis }) => {
         if (!yes && (await hasQuorumAlone(database, genesis, await signingKey(layout)))) throw soleValidator(layout);
+        const { stateFrom, latest } = await database.run(Number.POSITIVE_INFINITY, readExtent);
+        // A rollback that goes too far is refused below.
+        if (!yes && latest - blocks >= stateFrom) {
+          const consequence = 'If no other node has them, they are lost and the chain halts.';
+          await confirmDeletion(layout, { from: latest - blocks + 1n, to: latest }, consequence);
+        }
         const { header, hash, removedBlocks, journaled, dropped } = await rollBack(database, { blocks, genesis });
         if (dropped > 0)
           note(`${dropped} transactions from the removed blocks were dropped because the journal is full`);

@@ -4,6 +4,7 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { type Trust, trustGenesis, verifyCertifiedHeader } from '../../../actors/pocket/chain/proofs/state-proof.ts';
 import type { SnapshotManifest } from '../../../actors/pocket/chain/sync/snapshot.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { confirmDeletion } from '../../chain/confirm-deletion.ts';
 import { type CommonFlags, parseHeightArgument, withNode } from '../../client/resolve-node.ts';
 import { resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
 import { Command } from '../../command.ts';
@@ -15,7 +16,7 @@ interface CreateFlags extends CommonFlags {
   height?: string;
 }
 type VerifyFlags = TrustFlags & { json: boolean };
-type RestoreFlags = CommonFlags & Pick<TrustFlags, 'trustedHeader' | 'trustedHash'>;
+type RestoreFlags = CommonFlags & Pick<TrustFlags, 'trustedHeader' | 'trustedHash'> & { yes: boolean };
 
 const TRUSTED_HEADER = [
   '--trusted-header <file>',
@@ -107,25 +108,38 @@ function restoreCommand(): Command {
     .argument('<folder>', 'output of `potoroo snapshot create`, or a directory under snapshots/ in a home')
     .option(...TRUSTED_HEADER)
     .option(...TRUSTED_HASH)
+    .option('--yes', "delete the node's blocks without a confirmation", false)
     .jsonOption()
     .notes(`
 By default the validators in the home's genesis file are trusted, which is sufficient if the set has not changed. The node will not
-have the blocks before the snapshot. The restore is atomic: an invalid snapshot changes nothing.
+have the blocks before the snapshot, so the command asks if it has any. The restore is atomic: an invalid snapshot changes nothing.
 `)
     .examples(
       'potoroo snapshot restore ./state --home ./new-node',
       'potoroo snapshot restore ./state --trusted-hash 3fb2a0c95d18e7764a0d1c2b3a495867768594a3b2c1d0e9f8a7b6c5d4e3f201',
     )
-    .action(async (directory: string, { json, trustedHeader, trustedHash, ...target }: RestoreFlags) => {
-      const [{ withChain }, { restoreFrom, SnapshotDirectory }] = await Promise.all([
-        import('../../chain/home-chain.ts'),
-        import('../../../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),
-      ]);
+    .action(async (directory: string, { json, yes, trustedHeader, trustedHash, ...target }: RestoreFlags) => {
+      const [{ withChain }, { restoreFrom, SnapshotDirectory }, { readExtent }, { signerHome }, { holdUnrecordedKey }] =
+        await Promise.all([
+          import('../../chain/home-chain.ts'),
+          import('../../../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),
+          import('../../../actors/pocket/persistence/io/read-chain.ts'),
+          import('../signer/home.ts'),
+          import('../signer/unrecorded-key.ts'),
+        ]);
       const snapshot = await SnapshotDirectory.open(directory);
       await withChain({ ...target, mayBeNew: true }, async ({ database, genesis, relays, layout }) => {
         const isGiven = (trustedHeader ?? trustedHash) !== undefined;
         const trust = isGiven ? await resolveTrust({ trustedHeader, trustedHash }) : trustGenesis(genesis);
         requireTrusted(snapshot.manifest, trust, isGiven ? {} : { genesis: layout.genesis });
+        const { stateFrom, latest } = await database.run(Number.POSITIVE_INFINITY, readExtent);
+        // A snapshot that skips no block replaces nothing.
+        if (latest + 1n < snapshot.manifest.header.height) {
+          const consequence = 'Their transactions and history are lost, unless another node or a backup has them.';
+          if (!yes && latest > stateFrom)
+            await confirmDeletion(layout, { from: stateFrom + 1n, to: latest }, consequence);
+          await holdUnrecordedKey(signerHome(target));
+        }
         await restoreFrom(database, snapshot, { genesis, relays });
         show(fieldsOf(snapshot.manifest), json);
         note(`Start the node in ${layout.home} to sync the remaining blocks.`);

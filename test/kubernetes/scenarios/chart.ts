@@ -189,7 +189,7 @@ async function checkMaintenance(cluster: Cluster, name: string, repair?: () => P
   await annotateMaintenance(cluster, DEVNET, name, true);
   const statusOf = async (path: string) => (await fetch(kubelet.url(DEVNET, name, METRICS_PORT) + path)).status;
   assert.deepEqual(await Promise.all(['/health', '/health?ready', '/metrics'].map(statusOf)), [200, 503, 503]);
-  assert.match(await exec('rollback', '--blocks', '2'), /after 2 blocks were removed/);
+  assert.match(await exec('rollback', '--blocks', '2', '--yes'), /after 2 blocks were removed/);
   assert.match(await exec('db', 'prune', '--keep', '20', '--json'), /"dry_run": ?false/);
   await repair?.();
 

@@ -204,7 +204,10 @@ async function checkMaintenance(cluster: Cluster): Promise<void> {
   const pod = `${NAME}-validator-1-0`;
   await annotateMaintenance(cluster, NAMESPACE, pod, true);
   await awaitReason(cluster, 'WaitingForReadiness', /is in maintenance.*still paused/);
-  assert.match(await cluster.kubelet.exec(NAMESPACE, pod, 'rollback', '--blocks', '2'), /2 blocks were removed/);
+  assert.match(
+    await cluster.kubelet.exec(NAMESPACE, pod, 'rollback', '--blocks', '2', '--yes'),
+    /2 blocks were removed/,
+  );
   await annotateMaintenance(cluster, NAMESPACE, pod, false);
   await awaitReady(cluster, [1, 2, 3, 4]);
 }
