@@ -236,6 +236,7 @@ test('a list meets the hazards of a single payment, and those of its columns, wi
     assert.match(output, /^error PAYMENTS_MEMO_IGNORED: line 4: the column "destination tag"/m);
     assert.match(output, /ADDRESS_UNKNOWN: line 3, line 6: .*ADDRESS_UNSPENDABLE: line 5: /s);
   }
+  assert.match(await run(`${send} --yes --max-fee 1upokt`, 1), /^error TX_REFUSED: .*rejected.*MAX_FEE_EXCEEDED/m);
   assert.equal(await client.balance(ALICE.hex), balance);
   await run(`${send} --dry-run --allow PAYMENTS_MEMO_IGNORED,ADDRESS_UNKNOWN,ADDRESS_UNSPENDABLE`);
 });

@@ -1,14 +1,16 @@
+import type { DryRunResult } from '../../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
 import { divideUp, max } from '../../../../actors/pocket/chain/encoding/bigint.ts';
 import { PROTOCOL_VERSION } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
 import { stateSpaceOf } from '../../../../actors/pocket/chain/state/state-size.ts';
+import type { Message } from '../../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toDryRun } from '../../../../sdk/client/queries/results.ts';
 import { findFailures } from '../../../../sdk/client/review/failures.ts';
 import { requestDryRun } from '../../../../sdk/client/transactions/dry-run.ts';
 import { estimateGrowth } from '../../../../sdk/client/transactions/growth-estimate.ts';
 import { feeOf, randomNonce } from '../../../../sdk/client/transactions/prepare.ts';
-import { tryDryRun, wouldFail } from '../../../client/forecast.ts';
+import { tryDryRun } from '../../../client/forecast.ts';
 import { requireSuccess } from '../../../client/receipt.ts';
 import { isAllowed } from '../../../client/review/options.ts';
 import type { PlacedHazard } from '../../../client/review/refuse-hazards.ts';
@@ -35,7 +37,7 @@ interface Quote extends Planned {
 
 /**
  * Forecasts what each transaction costs at most, and makes that its maximum fee unless --max-fee is given.
- * @throws TX_REFUSED with --dry-run
+ * @throws TX_REFUSED if --max-fee is too low, and with --dry-run for any rejection
  */
 export async function quoteAll(run: Run, transactions: readonly Payment[][], flags: SubmitFlags): Promise<Quote[]> {
   const { client, networkId } = run;
@@ -86,15 +88,8 @@ async function measureGrowth(
     const tryRun = failures.size > 0 || isAllowed('TX_REFUSED', flags) ? tryDryRun : settledDryRun;
     const result = await (flags.dryRun ? requestDryRun : tryRun)(run.client, unsigned);
     if (result === null) break;
-    const place = `the transaction that begins with line ${payments[0]!.line}`;
-    if (flags.dryRun && !result.accepted) requireSuccess(result, place);
-    if (wouldFail(result)) {
-      const hazards = findFailures([unsigned.message], { forecast: toDryRun(result) });
-      failures.set(
-        index,
-        hazards.map((hazard) => ({ ...hazard, place })),
-      );
-    }
+    if (result.result_code !== 0)
+      failures.set(index, reviewFailure(unsigned.message, result, payments[0]!.line, flags));
     if (isMeasurable) measured++;
     if (isMeasurable && result.result_code === 0)
       sizes[index] = Number(divideUp(BigInt(result.cost.state_growth), bytePrice));
@@ -102,6 +97,15 @@ async function measureGrowth(
   if (flags.dryRun && tried.length < transactions.length)
     note(`only the first ${tried.length} transactions were tried`);
   return { sizes, measured, failures };
+}
+
+/** @param line of the transaction's first row @throws TX_REFUSED, as `quoteAll` */
+function reviewFailure(message: Message, result: DryRunResult, line: number, flags: SubmitFlags): PlacedHazard[] {
+  const place = `the transaction that begins with line ${line}`;
+  // Once it is signed, a rejected transaction holds its rows until it expires.
+  const exceedsMaxFee = flags.maxFee !== undefined && result.error.startsWith('MAX_FEE_EXCEEDED:');
+  if (!result.accepted && (flags.dryRun || exceedsMaxFee)) requireSuccess(result, place);
+  return findFailures([message], { forecast: toDryRun(result) }).map((hazard) => ({ ...hazard, place }));
 }
 
 /**
