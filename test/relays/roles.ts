@@ -1,7 +1,9 @@
 /** Stakes and runs servicers, gateways and fishermen outside a node. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { homeLayout } from '../../actors/home-layout.ts';
+import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import type { KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { ONE_THREAD_BIN } from '../support/command.ts';
 import { ON_DEMAND } from '../support/networks/chain-driver.ts';
@@ -47,6 +49,6 @@ export function payerOf({ network }: RelayChain): string {
 
 /** Funds and stakes a key with the commands of the manual. @param terms the services, the URL and any options */
 export async function stake(chain: RelayChain, role: 'servicer' | 'fisherman', key: KeyInfo, ...terms: string[]) {
-  await chain.submit('account', 'send', payerOf(chain), key.address, FUNDS);
+  await chain.submit('account', 'send', payerOf(chain), toBech32(key.address, DEFAULT_ADDRESS_PREFIX), FUNDS);
   await chain.submit(role, 'stake', key.path, STAKE, ...terms);
 }

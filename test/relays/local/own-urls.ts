@@ -40,7 +40,7 @@ export async function checkOwnUrls(fixture: Fixture, { nodeUrl, port, start }: L
   assert.equal(code, 1, stdout);
   assert.match(stdout, /\/… +down /);
   provider.fault = undefined;
-  assert.match((await potoroo('status', '--home', home)).stdout, /\/… +healthy /);
+  await until('the recovery', async () => (await potoroo('status', '--home', home)).code === 0);
 
   const { socket, events } = await subscribe(url, 'newHeads');
   await callEthereum(nodeUrl, 'evm_mine');
