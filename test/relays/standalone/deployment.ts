@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { homeLayout } from '../../../actors/home-layout.ts';
+import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
 import { until } from '../../support/command.ts';
@@ -67,7 +68,17 @@ export async function createDeployment(
     const key = await createKey(homeLayout(home).servicerKeys, { unencrypted: true });
     const { address: output } = await createKey(join(home, 'output'), { unencrypted: true });
     const url = `http://127.0.0.1:${port}`;
-    await stake(chain, 'servicer', key, serviceIds, url, '--output', output);
+    await stake(
+      chain,
+      'servicer',
+      key,
+      serviceIds,
+      url,
+      '--output',
+      output,
+      '--allow',
+      'ADDRESS_UNKNOWN,OUTPUT_NOT_OWN',
+    );
     return { home, url, address: key.address, output };
   };
   const gatewayHome = join(directory, 'gateway');
@@ -75,7 +86,7 @@ export async function createDeployment(
   const stakeApplication = async (): Promise<void> => {
     const { address: delegate } = await createKey(homeLayout(gatewayHome).gatewayKeys, { unencrypted: true });
     await chain.submit('application', 'stake', payer, APPLICATION_STAKE, serviceIds);
-    await chain.submit('application', 'delegate', payer, delegate);
+    await chain.submit('application', 'delegate', payer, toBech32(delegate, DEFAULT_ADDRESS_PREFIX));
   };
   const [homes] = await Promise.all([Promise.all(servicerPorts.map(createServicer)), stakeApplication()]);
   const servicers = homes.map(({ home }, index) =>
