@@ -218,7 +218,7 @@ test('an amount that a pending delegation covers is not taken for all of it', as
 test('a list is not refused for a cost that it may never have', async () => {
   const tryList = (...rows: string[]) =>
     run(
-      `account send-many alice ${save('list.csv', ['to,uPOKT,memo', ...rows].join('\n'))} --dry-run --journal ${layout.home}/payments`,
+      `account send-many alice ${save('list.csv', ['to,uPOKT,memo', ...rows].join('\n'))} --dry-run --allow DELEGATOR_STRANDED --journal ${layout.home}/payments`,
     );
   const to = addressToBech32('7'.repeat(40));
   const fees = parseTokens(/^fees +(.+)/m.exec(await tryList(`${to},1,a`, `${to},1,b`))![1]!);

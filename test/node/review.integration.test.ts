@@ -33,7 +33,7 @@ const [CAROL, DAVE, ERIN] = testKeys(6, 7, 8);
 const profile = (name: string) => ({ name, commission: 0 });
 /** A runs, and B is paused. OWNER is someone else, whose key the user lacks. */
 const GENESIS = holderGenesis(
-  { acl_owner: REFERENDUM.hex, referendum_blocks: '40' },
+  { acl_owner: REFERENDUM.hex, referendum_blocks: '120' },
   {
     tx_window_blocks: 1_000,
     features: ['ibc'],
