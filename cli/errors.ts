@@ -66,6 +66,8 @@ export const CLI_ERRORS = {
   SERVICE_URL_UNKNOWN: 'The configuration of the node contains no address that other machines can reach.',
   PAYMENTS_INVALID: 'The file of `account send-many` has a bad row or an ambiguous amount. Nothing was signed.',
   PAYMENTS_REPEATED: 'The file may repeat payments that were already made. Choose a run with --run.',
+  PAYMENTS_ALREADY_PAID:
+    'An earlier command has paid this list, so nothing was paid. To pay it again, name a new run with --run.',
   PAYMENTS_MEMO_IGNORED: 'The list has a column that looks like a memo, but would be ignored. Name it "memo".',
   PAYMENTS_CHANGED: 'The file lacks a payment that its run has already sent. Put the row back.',
   PAYMENTS_INCOMPLETE: 'Some rows are not paid yet. Remove the cause, and run the same command again.',

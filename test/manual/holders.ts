@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { addressToBech32 } from '../../sdk/client.ts';
 import { openSql } from '../support/checks/chain-audit.ts';
 import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { codeBlocks, pasteIntoShell, shellBlocks } from '../support/pages.ts';
@@ -32,7 +33,7 @@ export async function delegate(network: LocalNetwork): Promise<void> {
   await reader.follow('Delegate');
   // The validator earns once it proposes a block with a fee.
   await reader.paste(`while [ "$(potoroo stake list bob --field 0.value)" -le 1000000000 ]; do
-  potoroo account send bob "$VALIDATOR" 1upokt
+  potoroo account send bob bob 1upokt
 done`);
   assert.match(await reader.follow('See your rewards'), / 1,000\.\d+ /);
   await reader.follow('Move to another validator');
@@ -47,7 +48,7 @@ export async function holdReferendum(network: LocalNetwork): Promise<void> {
   const reader = new Reader(network, 'voter', STAKE_AND_VOTE);
   const address = await reader.takeKey(2, 'bob');
   await reader.paste(`potoroo stake delegate bob "$VALIDATOR" 30000pokt
-potoroo account send bob "$VALIDATOR" 1pokt`);
+potoroo account send bob "$VALIDATOR" 1pokt --allow ADDRESS_OF_VALIDATOR`);
   await reader.follow('Submit a referendum');
   await Promise.all([
     reader.paste('potoroo referendum vote validator 1 yes --validator --home localnet/node-1 --wait'),
@@ -79,8 +80,8 @@ export async function govern(network: LocalNetwork): Promise<void> {
   const script = [...shellBlocks(join('docs', 'network', 'govern.md')), 'potoroo query params\n']
     .join('')
     .replaceAll(' owner ', ' localnet/owner.json ')
-    .replace('RECIPIENT', 'ab'.repeat(20))
-    .replace('NEW_OWNER --wait', 'referendum --dry-run')
+    .replace('RECIPIENT', addressToBech32('ab'.repeat(20)))
+    .replace('NEW_OWNER --wait', 'referendum --dry-run --allow OWNER_CHANGE')
     .replaceAll('\n', ' --dir localnet 2>&1\n')
     .replace(/ 1d (.*)/, ' 1s $1 || true');
   const output = await pasteIntoShell(dirname(network.directory), script);

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Client, isSigned, parseTransactionFile } from '../../sdk/client.ts';
+import { addressToBech32, Client, isSigned, parseTransactionFile } from '../../sdk/client.ts';
 import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { Reader } from './reader.ts';
 
@@ -26,7 +26,7 @@ export async function signOffline(network: LocalNetwork): Promise<void> {
   const offline = new Reader(network, 'offline', PAGE);
   const to = 'a3'.repeat(20);
   const from = (await offline.paste('potoroo keys create --unencrypted --field address')).trim();
-  const online = new Reader(network, 'online', PAGE, { FROM: from, TO: to });
+  const online = new Reader(network, 'online', PAGE, { FROM: addressToBech32(from), TO: addressToBech32(to) });
   await online.paste('potoroo account send alice "$FROM" 26pokt --wait');
   const [generate, sign, broadcast] = online.code('Sign offline').split('\n');
   await online.paste(generate!);

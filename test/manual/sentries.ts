@@ -31,12 +31,12 @@ POTOROO_P2P__PRIVATE_PEERS=$VALIDATOR potoroo start --home sentry > sentry.log 2
 until potoroo status --home sentry > /dev/null 2>&1; do sleep 2; done
 POTOROO_P2P__SENTRIES=$SENTRY potoroo start --home hidden > hidden.log 2>&1 &
 POTOROO_P2P__SENTRIES=$SENTRY potoroo validator stake "$ACCOUNT" 20000pokt --home hidden --wait
-potoroo account send "$ACCOUNT" "$VALIDATOR" 1upokt --dir localnet --wait
+potoroo account send "$ACCOUNT" bob 1upokt --dir localnet --wait
 until potoroo status --home hidden > /dev/null; do sleep 0.5; done
 potoroo status --home hidden
 potoroo peer list --node 1
 potoroo validator unstake "$ACCOUNT" --home hidden --wait
-potoroo account send "$ACCOUNT" "$VALIDATOR" 1upokt --dir localnet --wait`;
+potoroo account send "$ACCOUNT" bob 1upokt --dir localnet --wait`;
   const output = await pasteIntoShell(directory, script);
   assert.match(output, /^state +voting.*\npeers +1$/m);
   assert.match(output, /is a sentry of/);

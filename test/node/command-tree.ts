@@ -6,6 +6,7 @@ import type { HomeLayout } from '../../actors/home-layout.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { type KeyInfo, listKeys } from '../../actors/pocket/keys/keystore.ts';
 import { A } from '../../actors/pocket/utility/testing/holders.ts';
+import { ALLOWED_CODES } from '../../cli/client/review/options.ts';
 import { program } from '../../cli/program.ts';
 import { runCommandWith } from '../../cli/testing/in-process.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
@@ -96,7 +97,16 @@ function linesOf(command: Command, files: Readonly<Record<string, string>>): str
   });
   if (!/@|pokt/.test([...operands, ...options].join())) return [];
   const extras = EXTRAS.filter(([pattern]) => pattern.test(title)).map(([, words]) => words);
-  const line = [title, ...operands, ...extras, ...options, ...['--generate-only', '--json'].filter(has)].join(' ');
+  // A refusal would hide the message that the line builds.
+  const allowed = has('--allow-failure') ? ['--allow-failure --allow', ALLOWED_CODES.join()] : [];
+  const line = [
+    title,
+    ...operands,
+    ...extras,
+    ...options,
+    ...['--generate-only', '--json'].filter(has),
+    ...allowed,
+  ].join(' ');
   return has('--group') ? [line, `${line} --group @bob`] : [line];
 }
 

@@ -67,6 +67,8 @@ test('the log, status and the staking commands tell an operator that an outsider
   assert.equal(await overtaken.exit, 1);
   assert.match(overtaken.output.replace(overtaken.stdout, ''), /someone else has staked your key/);
 
-  assert.match((await potoroo('servicer', 'edit', servicer.path, ...terms)).stderr, /added stake will belong to/);
+  // The outsider's key is in the key directory, and would make the output address one of the user's own.
+  const edit = await potoroo('servicer', 'edit', servicer.path, ...terms, '--keys-dir', temporaryDirectory());
+  assert.match(edit.stderr, /^error OUTPUT_NOT_OWN: /);
   await potorooOrThrow('servicer', 'unstake', servicer.path, ...flags);
 });

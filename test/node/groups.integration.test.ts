@@ -196,7 +196,7 @@ potoroo validator profile validator --name 'A   "B"' --commission 7.5%
 potoroo referendum submit alice 'A poll' --group "$FUND"
 potoroo account send-many alice fund.csv --group "$FUND" --yes
 potoroo stake delegate "$ALICE" "$NODE" 5pokt --group "$FUND" --generate-only > delegate.json
-potoroo referendum vote "$ALICE" 1 no --group "$FUND" --generate-only > vote.json
+potoroo referendum vote "$ALICE" 1 no --group "$FUND" --generate-only --allow-failure > vote.json
 potoroo tx batch delegate.json vote.json --generate-only > batch.json
 potoroo tx sign batch.json --yes 2>&1 > batch-signed.json
 potoroo tx broadcast batch-signed.json --wait

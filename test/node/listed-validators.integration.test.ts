@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import { homeLayout } from '../../actors/home-layout.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { Client, type LocalSigner, messages, signerFromKey, toHex } from '../../sdk/client.ts';
+import { addressToBech32, Client, type LocalSigner, messages, signerFromKey, toHex } from '../../sdk/client.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
 import { pasteIntoShell } from '../support/pages.ts';
 import { startHome } from './start-home.ts';
@@ -44,7 +44,9 @@ test('a key on another machine is staked with the proof that it makes offline, a
   const prove = 'potoroo validator prove-key --key signer/keys/validator.json';
   await assert.rejects(paste(`${stake} --operator ${toHex(publicKey)}`), /the stake has no key proof/);
   await assert.rejects(paste(`${stake} $(${prove} "$OWNER")`), /is for another key, network, output/);
-  await paste(`${stake} $(${prove} "$ALICE" --home signer --network-id listed-1 --valid-until 9000)`);
+  await paste(
+    `${stake} $(${prove} ${addressToBech32(alice.address)} --home signer --network-id listed-1 --valid-until 9000)`,
+  );
   assert.equal((await client.actor('validator', address))?.outputAddr, alice.address);
   const { value: last } = await client.history(alice.address).next();
   assert.equal(last?.message.keyProofHeight, 9_000);
@@ -71,7 +73,7 @@ test('a group stakes a key of the key directory, and takes over all owners once 
     `potoroo validator stake alice ${STAKE}upokt 127.0.0.1:1 --operator ${toHex(publicKey)} --group ${group} --wait`,
   );
   assert.equal((await client.actor('validator', address))?.outputAddr, group);
-  await paste(`${handOver} --wait`);
+  await paste(`${handOver} --wait --allow OWNER_CHANGE`);
   const owners = [...(await client.params())].filter(([name]) => name.endsWith('_owner'));
   assert.deepEqual(new Set(owners.map(([, owner]) => owner)), new Set([group]));
 });

@@ -20,7 +20,7 @@ const WRONG_UNIT = /this network's token is ACME/;
 const CASES: readonly Case[] = [
   ['account send alice bob 1.5acme --max-fee 0.05ACME --wait', 0, /1\.5 ACME to acme1/],
   ['account send alice bob 7uacme --denom uacme --dry-run', 0, /0\.000007 ACME/],
-  ['account send alice bob all --denom upokt --dry-run', 0, /all is .* ACME/],
+  ['account send alice bob all --denom upokt --dry-run', 1, /all is .* ACME.*DELEGATOR_STRANDED: this leaves 0 ACME/s],
   ['account send alice bob 1,000.5acme --dry-run', 0, /1,000\.5 ACME to acme1/],
   ['account send alice bob 1.000acme --dry-run', 2, /Write 1000acme or 1acme/],
   ['account send alice bob 1pokt', 2, WRONG_UNIT],
@@ -60,7 +60,7 @@ const CASES: readonly Case[] = [
     `group propose alice ${COUNCIL.hex} --add`,
     'governance set-owners bob',
     'governance change-parameter bob message_send_fee_owner',
-  ].map((line): Case => [`${line} 0x${'ab'.repeat(20)} --generate-only`, 0, /warning: .*Ethereum/]),
+  ].map((line): Case => [`${line} 0x${'ab'.repeat(20)} --generate-only`, 1, /ADDRESS_UNSPENDABLE: .*Ethereum/]),
   ['referendum show 1', 0, / ACME/],
   ['query account bob', 0, /uacme .* ACME/],
   ['query balances bob', 0, /uacme +uacme/],

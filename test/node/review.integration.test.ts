@@ -274,6 +274,13 @@ test('what is known to be right meets no hazard', async () => {
     assert.deepEqual(JSON.parse(await succeed(`${line} --dry-run --json`)).hazards, [], line);
 });
 
+test('a signed file can be broadcast again, although its message would now fail', async () => {
+  await succeed('stake delegate carol validator 2pokt --wait');
+  const signed = save(await succeed(`tx sign ${await generate('stake undelegate carol validator all')} --yes`));
+  const send = (form: string) => succeed(`tx broadcast ${signed} --field hash${form}`);
+  assert.equal(new Set([await send(''), await send(' --wait'), await send(''), await send(' --wait')]).size, 1);
+});
+
 test('a program gets the same hazards', async () => {
   const message = messages.send({ from: ALICE.hex, to: NEW, amount: 1n });
   assert.deepEqual(await reviewMessage(client, message), []);

@@ -44,7 +44,10 @@ before(async () => {
     await createKey(layout.keys, { name, seed, unencrypted: true });
   network = await startHome(layout);
   client = new Client(network.node(1).rpc_url);
-  assert.match(await run('stake delegate alice test 100acme --wait'), /"test" is the validator (?:acme1|[0-9a-f]{40})/);
+  assert.match(
+    await run('stake delegate alice test 100acme --wait --allow VALIDATOR_BY_NAME'),
+    /"test" is the validator (?:acme1|[0-9a-f]{40})/,
+  );
 });
 after(() => network?.stop());
 

@@ -3,6 +3,7 @@ import type { DryRun } from '../../sdk/client/queries/types.ts';
 import { findHazards } from '../../sdk/client/review/find-hazards.ts';
 import { describeLargeValidators } from '../../sdk/client/review/powers.ts';
 import { readReviewState } from '../../sdk/client/review/read-state.ts';
+import type { Hazard } from '../../sdk/client/review/types.ts';
 import { client } from './client.ts';
 import { type Draft, draftMessage } from './draft.ts';
 import { explain } from './explain.ts';
@@ -29,17 +30,24 @@ export async function planTransaction(signer: string, intent: Intent, answers: A
   const { memo = '', to = '' } = answers;
   const params = await client.params();
   const draft = await draftMessage({ signer, params }, intent, answers);
+  const typedAddresses = [to.trim()];
+  // A wrong address is named before any other mistake.
+  refuseBurn(findHazards([draft.message], { typedAddresses }));
   const transaction = await client.prepare(draft.message, { memo, signsText: true });
   const dryRun = await client.dryRun(transaction);
   if (dryRun.resultCode !== 0) throw new Error(`This would fail. ${explain(dryRun.error)}`);
-  const state = await readReviewState(client, [draft.message], { typedAddresses: [to.trim()], forecast: dryRun });
+  const state = await readReviewState(client, [draft.message], { typedAddresses, forecast: dryRun });
   const hazards = findHazards([draft.message], state);
-  // Nobody opens a wallet in order to burn tokens.
-  const burn = hazards.find(({ code }) => code === 'ADDRESS_UNSPENDABLE');
-  if (burn !== undefined) throw new Error(`You cannot pay here: ${burn.problem}.`);
+  refuseBurn(hazards);
   const warnings = hazards.map(({ problem, remedy }) => `${explain(problem)} ${remedy}.`);
   const [caution] = describeLargeValidators([draft.message], state).map(explain);
   const lines = transactionText(transaction, await client.notation()).split('\n');
   const prompt = lines.filter((line) => !LATER_LINES.test(line)).join('\n');
   return { ...draft, memo, maxFee: transaction.maxFee!, dryRun, warnings, caution, prompt };
+}
+
+/** Nobody opens a wallet in order to burn tokens, so this hazard cannot be accepted. */
+function refuseBurn(hazards: readonly Hazard[]): void {
+  const burn = hazards.find(({ code }) => code === 'ADDRESS_UNSPENDABLE');
+  if (burn !== undefined) throw new Error(`You cannot pay here: ${burn.problem}.`);
 }

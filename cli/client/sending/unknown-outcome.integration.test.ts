@@ -9,14 +9,15 @@ import { toTransactionFile } from '../../../sdk/client/transactions/transaction-
 import { listenLocally } from '../../../test/support/http.ts';
 import { runCommand } from '../../testing/in-process.ts';
 
-const READS: Readonly<Record<string, object>> = {
-  '/v1/health': healthJson(),
-  '/v1/query/all_chain_params': [{ parameter_name: 'message_send_fee', parameter_value: '10' }],
+const READS: Readonly<Record<string, readonly [status: number, body: object]>> = {
+  '/v1/health': [200, healthJson()],
+  '/v1/query/all_chain_params': [200, [{ parameter_name: 'message_send_fee', parameter_value: '10' }]],
+  '/v1/query/validator': [404, { code: 'ACTOR_NOT_FOUND', message: '' }],
 };
 
 test("after a proxy's error, a command says that the outcome is unknown and how to learn it", async (t) => {
   const proxy = createServer(({ url = '' }, response) =>
-    response.writeHead(url in READS ? 200 : 499).end(JSON.stringify(READS[url])),
+    response.writeHead(READS[url]?.[0] ?? 499).end(JSON.stringify(READS[url]?.[1])),
   );
   t.after(() => proxy.close().closeAllConnections());
   const signed = await signUntil(100n);
