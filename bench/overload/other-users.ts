@@ -23,7 +23,17 @@ export async function actAsOtherUsers({ sites, validators, processes }: Network,
   };
   const holder = readdirSync(layout.accounts)[0]!.replace('.json', '');
   const { address } = readStatus(layout).nodes.at(-1)!;
-  const transfer = await commit('account', 'send', holder, address, FEE_FUNDS, '--keys-dir', layout.accounts);
+  const transfer = await commit(
+    'account',
+    'send',
+    holder,
+    address,
+    FEE_FUNDS,
+    '--keys-dir',
+    layout.accounts,
+    '--allow',
+    'ADDRESS_OF_VALIDATOR',
+  );
   const pause = await commit('validator', 'pause', 'validator');
   await reachHeight(url, (await reachHeight(url, 1, processes, limitMs)) + PAUSE_BLOCKS, processes, limitMs);
   return { transfer, pause, unpause: await commit('validator', 'unpause', 'validator') };

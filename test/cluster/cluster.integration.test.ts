@@ -70,7 +70,7 @@ describe('transactions', { timeout: LIMIT_MS, concurrency: true }, () => {
       return list.find((one) => one.address === address)?.status;
     };
     const header = async (height: number) => (await network.client(1).call(getBlock, { height })).block.block_header;
-    await commit('account', 'send', sender, address, '1pokt');
+    await commit('account', 'send', sender, address, '1pokt', '--allow', 'ADDRESS_OF_VALIDATOR');
     const { stderr, code } = await run('validator', 'unpause', key, '--wait');
     assert.equal(code, 1);
     assert.match(stderr, /TX_REFUSED.*code 67: ACTOR_NOT_PAUSED/);

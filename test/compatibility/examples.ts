@@ -1,7 +1,9 @@
 /** The release's examples, on one validator. Its own tests run them only inside scenarios that take minutes. */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
+import { addressToBech32 } from '../../sdk/client.ts';
 import type * as HttpGuide from '../api-contract/http-guide.ts';
 import { openSql } from '../support/checks/chain-audit.ts';
 import { LocalNetwork } from '../support/networks/local-network.ts';
@@ -37,7 +39,7 @@ const EXAMPLES: Readonly<Record<string, (workspace: string, network: LocalNetwor
     const books = new RunningProcess(command, { cwd });
     try {
       await books.waitForOutput(/The books equal the chain/);
-      await network.json('account', 'send', 'alice', ADDRESS, '7upokt', '--memo', '1042');
+      await network.json('account', 'send', 'alice', addressToBech32(ADDRESS), '7upokt', '--memo', '1042');
       await books.waitForOutput(/customer 1042 deposited 7 uPOKT/);
     } finally {
       await books.end();

@@ -2,6 +2,8 @@ import { outputOf } from '../support/command.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
 
 const COMMAND_LIMIT_MS = 180_000;
+/** The tests fund new keys and validators' keys, in hex. */
+const ANY_RECIPIENT = ['--allow', 'ADDRESS_UNKNOWN,ADDRESS_OF_VALIDATOR'];
 
 export function run(bin: string, ...parameters: string[]): Promise<string> {
   return outputOf([process.execPath, bin, ...parameters], { timeout: COMMAND_LIMIT_MS });
@@ -9,7 +11,15 @@ export function run(bin: string, ...parameters: string[]): Promise<string> {
 
 /** Resolves once every running node is past the transfer's block, because a node that lags refuses to spend it. */
 export async function pay(network: TestNetwork, to: string, amount: number) {
-  const result = await network.json('account', 'send', network.accounts[0]!, to, `${amount}upokt`, '--wait');
+  const result = await network.json(
+    'account',
+    'send',
+    network.accounts[0]!,
+    to,
+    `${amount}upokt`,
+    '--wait',
+    ...ANY_RECIPIENT,
+  );
   await network.reaches(await network.advanceTo(result.height + 1), network.running);
   return result;
 }

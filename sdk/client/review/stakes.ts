@@ -12,6 +12,13 @@ import type { Hazard, ReviewState } from './types.ts';
 /** In basis points. */
 const WHOLE_COMMISSION = 10_000;
 
+/** A batch counts by the messages inside it. */
+const STEPS_TO_LEAVE: readonly Message['type'][] = [
+  'utility.MessageStakeUndelegate',
+  'utility.MessageStakeWithdraw',
+  'utility.MessageBatch',
+];
+
 export function findStakeHazards(messages: readonly Message[], state: ReviewState): Hazard[] {
   return [
     ...messages.flatMap((message) => [...findForeignOutput(message, state), ...findBadValidator(message, state)]),
@@ -79,7 +86,7 @@ function findStranding(messages: readonly Message[], state: ReviewState): Hazard
   const [first] = messages;
   const balance = balanceAfterOf(state);
   if (chain === undefined || balance === undefined || first === undefined) return [];
-  if (messages.every(({ type }) => /Undelegate$|Withdraw$|Batch$/.test(type))) return [];
+  if (messages.every(({ type }) => STEPS_TO_LEAVE.includes(type))) return [];
   const fees = feesToLeave(toHex(signerOf(first) ?? new Uint8Array()), chain.delegations, chain.params, messages);
   if (balance >= fees) return [];
   const unit = `u${chain.token}`;

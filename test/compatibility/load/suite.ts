@@ -1,8 +1,10 @@
 /** Runs programs that earlier releases served under load. They assert outcomes and counts, but no time. */
+
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { testKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { addressToBech32 } from '../../../sdk/client.ts';
 import { runProgram } from '../../support/command.ts';
 import { LocalNetwork } from '../../support/networks/local-network.ts';
 import type { FailedTest } from '../verdict.ts';
@@ -29,7 +31,7 @@ export async function runUnderLoad(workspace: string, payments: number): Promise
   const network = new LocalNetwork(join(workspace, `load-${payments}`), '--validators', '1', '--no-relays');
   const payOut = async (test: string, keyIndex: number, ...flags: string[]): Promise<void> => {
     const { hex, seed } = testKey(keyIndex);
-    await network.json('account', 'send', 'alice', hex, FUNDS, '--wait');
+    await network.json('account', 'send', 'alice', addressToBech32(hex), FUNDS, '--wait');
     await run(test, 'payout', network.node(1).rpc_url, toHex(seed), String(payments), ...flags);
   };
   try {

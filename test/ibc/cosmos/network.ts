@@ -62,7 +62,7 @@ export class Network {
   async concentrateStake(): Promise<void> {
     const [{ path, address }, { stakedAmount, serviceUrl }] = [await this.validatorKey(1), await this.validator(1)];
     const stake = `${10n * stakedAmount}${this.tokenPath}`;
-    await this.submit('account', 'send', this.layout.ownerKey, address, stake);
+    await this.submit('account', 'send', this.layout.ownerKey, address, stake, '--allow', 'ADDRESS_OF_VALIDATOR');
     await this.submit('validator', 'edit', path, stake, serviceUrl);
   }
 

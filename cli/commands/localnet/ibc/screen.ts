@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { homeLayout } from '../../../../actors/home-layout.ts';
 import { getIbcSummary } from '../../../../actors/pocket/api/routes/ibc.ts';
+import { toBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { nativePath, pathPrefix, voucherDenom } from '../../../../actors/pocket/chain/ibc/packet.ts';
 import { TRANSFER_PORT } from '../../../../actors/pocket/chain/ibc/paths.ts';
 import type { CompleteLink } from '../../../../actors/pocket/ibc-relayer/config.ts';
@@ -38,13 +39,16 @@ export async function formatIntroduction(
 
 /** Empty if the user has removed or renamed a key. */
 async function formatExample(layout: IbcLocalnetLayout, link: CompleteLink): Promise<string[]> {
-  const addressOn = async (side: Side): Promise<string | undefined> =>
-    (await listKeys(layout[side].accounts)).keys.find(({ name }) => name === USERS[side])?.address;
+  const genesisOf = (side: Side) => pinGenesis(homeLayout(layout[side].home(1)).genesis).genesis;
+  const addressOn = async (side: Side): Promise<string | undefined> => {
+    const key = (await listKeys(layout[side].accounts)).keys.find(({ name }) => name === USERS[side]);
+    return key && toBech32(key.address, genesisOf(side).addressPrefix);
+  };
   const [alice, bob] = await Promise.all(SIDES.map(addressOn));
   if (alice === undefined || bob === undefined) return [];
   const program = programName();
   const [onA, onB] = SIDES.map((side) => `--dir ${shellPath(layout[side].directory)}`);
-  const { token } = pinGenesis(homeLayout(layout.a.home(1)).genesis).genesis;
+  const { token } = genesisOf('a');
   const voucher = voucherDenom(pathPrefix({ portId: TRANSFER_PORT, channelId: link.b.channel }) + nativePath(token));
   return [
     `Send 1000 u${token} from ${USERS.a} on a to ${USERS.b} on b, in another terminal in this directory:`,
