@@ -10,7 +10,10 @@ import { withChains } from './link.ts';
 import { type ConfigFlags, type PeriodFlags, parseClientId, withConfig, withPeriods } from './options.ts';
 
 export function createClientCommand(): Command {
-  const like = new Option('--like <client>', 'copy the parameters of the client that this one is to replace');
+  const like = new Option(
+    '--like <client>',
+    'copy the parameters of the client that this one is to replace (default on a Cosmos chain: that of its link)',
+  );
   return withPeriods(
     withConfig(new Command('create-client')),
     "the client's unbonding period (default: the chain's own)",
@@ -20,7 +23,7 @@ export function createClientCommand(): Command {
     .argument('<chain>', 'name of the chain that the client follows')
     .addOption(like.argParser(parseClientId).conflicts(['unbondingPeriod', 'maxClockDrift']))
     .notes(`
-A Cosmos chain accepts only a substitute with the parameters of the old client, so pass --like. The new client is added to
+A Cosmos chain accepts only a substitute with the parameters of the old client, which --like copies. The new client is added to
 \`substitutes\` in ibc.json, and a running relayer keeps it alive.
 `)
     .examples(
@@ -29,10 +32,11 @@ A Cosmos chain accepts only a substitute with the parameters of the old client, 
     )
     .action(async (hostName: string, sourceName: string, flags: ConfigFlags & PeriodFlags & { like?: string }) => {
       if (hostName === sourceName) throw usageError('a client follows another chain than its host');
-      const client = await withChains(flags.config, async (chains) => {
+      const client = await withChains(flags.config, async (chains, config) => {
         const [host, source] = [chains.get(hostName), chains.get(sourceName)];
-        if (flags.like !== undefined)
-          return createSubstitute(new LightClient(host, source, flags.like), flags.trustingPeriod);
+        const hasOwnPeriods = (flags.unbondingPeriod ?? flags.maxClockDrift) !== undefined;
+        const old = flags.like ?? (hasOwnPeriods ? undefined : findClientToCopy(config, hostName, sourceName));
+        if (old !== undefined) return createSubstitute(new LightClient(host, source, old), flags.trustingPeriod);
         const periods = await periodsFor(source, flags.trustingPeriod, {
           unbondingNs: flags.unbondingPeriod,
           clockDriftNs: flags.maxClockDrift,
@@ -51,6 +55,15 @@ A Cosmos chain accepts only a substitute with the parameters of the old client, 
         note(`warning: add ${JSON.stringify(substitute)} to substitutes yourself: ${toErrorRecord(error).message}`);
       }
     });
+}
+
+/** A Cosmos chain compares a substitute with the old client only after its vote. @throws USAGE */
+function findClientToCopy({ chains, links }: IbcConfig, host: string, source: string): string | undefined {
+  if (chains[host]?.type !== 'cosmos') return undefined;
+  const ends = links.flatMap(({ a, b }) => (b.chain === source ? [a] : a.chain === source ? [b] : []));
+  const clients = [...new Set(ends.flatMap(({ chain, client }) => (chain === host && client) || []))];
+  if (clients.length > 1) throw usageError(`pass --like with the client to replace: ${clients.join(' or ')}`);
+  return clients[0];
 }
 
 export function updateClientCommand(): Command {

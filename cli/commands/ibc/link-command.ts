@@ -17,7 +17,7 @@ export function linkCommand(): Command {
     .description('Open clients, a connection and a transfer channel between two chains, and save their IDs in ibc.json')
     .argument('<a>', 'name of the chain that begins the handshakes')
     .argument('<b>', 'name of the other chain')
-    .option('--new', 'open another link, even if these chains have one', false)
+    .option('--new', 'open another link, even if these chains have a channel; its vouchers are different tokens', false)
     .option('--no-check', 'skip the checks of `potoroo ibc check`')
     .notes(`
 It first checks both chains and accounts. If it is interrupted, run it again: it continues where it stopped. Each new

@@ -1,6 +1,7 @@
 import { checkSetup, refuseProblems } from '../../../actors/pocket/ibc-relayer/check/check.ts';
 import { describeFinding, isProblem } from '../../../actors/pocket/ibc-relayer/check/finding.ts';
 import { hasAllIds, type Link } from '../../../actors/pocket/ibc-relayer/config.ts';
+import { findExistingLink } from '../../../actors/pocket/ibc-relayer/existing-link.ts';
 import { Chains } from '../../../actors/pocket/ibc-relayer/io/chains.ts';
 import { completeLink, type LinkOptions } from '../../../actors/pocket/ibc-relayer/linker.ts';
 import { type IbcConfig, loadIbcConfig, updateIbcConfig } from '../../../config/ibc.ts';
@@ -33,7 +34,8 @@ export function linkChains(
   }: Omit<LinkOptions, 'save'> & { isNew?: boolean; isChecked?: boolean },
 ): Promise<Link> {
   if (a === b) throw usageError('a link needs two different chains');
-  return withChains(file, async (chains, { links }) => {
+  return withChains(file, async (chains, config) => {
+    const { links } = config;
     const joinsBoth = (link: Link): boolean => [link.a, link.b].every(({ chain }) => chain === a || chain === b);
     let index = isNew ? -1 : links.findLastIndex(joinsBoth);
     const start = links[index] ?? { a: { chain: a }, b: { chain: b } };
@@ -43,6 +45,7 @@ export function linkChains(
       for (const one of findings) if (one.status === 'warning') note(`warning: ${describeFinding(one)}`);
       refuseProblems(findings.filter(isProblem));
     }
+    if (index < 0 && !isNew) await refuseSecondChannel(chains, config.chains[a]?.type === 'potoroo' ? [a, b] : [b, a]);
     let progress = start;
     const save = (link: Link): void => {
       progress = link;
@@ -59,6 +62,15 @@ export function linkChains(
       throw new CodedError(error.code, `${error.message} ${advice}`, { link: progress });
     });
   });
+}
+
+/** @throws IBC_LINK_INVALID if the chains have an open channel, which ibc.json does not name */
+async function refuseSecondChannel(chains: Chains, [listed, other]: readonly [string, string]): Promise<void> {
+  const link = await findExistingLink(chains.get(listed), chains.get(other));
+  if (link === null) return;
+  const problem = `${listed} already has ${link.a.channel} to ${other}, and the vouchers of a second channel would be different tokens`;
+  const fix = `To relay it, add this to links in ibc.json: ${JSON.stringify(link)}. To open another, pass --new`;
+  throw new CodedError('IBC_LINK_INVALID', `${problem}. ${fix}. Nothing was sent.`, { link });
 }
 
 function describeProgress({ a, b }: Link): string {

@@ -75,10 +75,13 @@ export class Link {
       const links = [{ a: { chain: names[0], client }, b: { chain: names[1] } }];
       updateIbcConfig(file, (content) => ({ ...content, links }));
     }
-    return new Link(directory, await cli<CompleteLink>('ibc', 'link', ...names, ...linkOptions, '--config', file), [
-      a,
-      b,
-    ]);
+    // The chains may have the channel of another test.
+    const fresh = trustingPeriod === undefined ? ['--new'] : [];
+    return new Link(
+      directory,
+      await cli<CompleteLink>('ibc', 'link', ...names, ...fresh, ...linkOptions, '--config', file),
+      [a, b],
+    );
   }
 
   /** The direction away from this user's chain. */

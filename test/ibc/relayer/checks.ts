@@ -70,8 +70,8 @@ export async function testChecks(world: World): Promise<void> {
   const link = await step('checks: a chain without a staking module is linked with --unbonding-period', async () => {
     proxy.alter = answering('cosmos.staking', NO_MODULE);
     configure({});
-    await assert.rejects(ibc('link', 'pocket', 'hub'), /IBC_UNBONDING_UNKNOWN.*--unbonding-period/s);
-    return (await ibc('link', 'pocket', 'hub', '--unbonding-period', '20d')) as CompleteLink;
+    await assert.rejects(ibc('link', 'pocket', 'hub', '--new'), /IBC_UNBONDING_UNKNOWN.*--unbonding-period/s);
+    return (await ibc('link', 'pocket', 'hub', '--new', '--unbonding-period', '20d')) as CompleteLink;
   });
 
   await step('checks: relay refuses a node without an index, and waits for one that is down', async () => {

@@ -47,7 +47,9 @@ export async function testRecoveryManual({ network, pairs }: World, there: Leg):
       withShortTrust((periodSeconds) => outliveSubstitute(there, periodSeconds)),
     );
     await step("recovery-manual: ibc-go refuses a substitute with today's unbonding period", async () => {
-      const plain = await cli<{ client: string }>('ibc', 'create-client', 'hub', 'pocket', '--config', link.config);
+      // A period of its own keeps the command from copying the linked client.
+      const options = ['--max-clock-drift', '1m', '--config', link.config];
+      const plain = await cli<{ client: string }>('ibc', 'create-client', 'hub', 'pocket', ...options);
       await assert.rejects(executeProposal(peer, there, plain.client), /does not match substitute client state/);
     });
     await step("recovery-manual: the manual's proposal passes, and the waiting transfer arrives", async () => {
