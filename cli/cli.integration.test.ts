@@ -107,7 +107,10 @@ describe('potoroo', () => {
       bech32,
     ];
     assert.match((await runCommand(...words)).stderr, /ADDRESS_INVALID: .* its prefix is test, not poto/);
-    assert.equal((await runCommand(...words, '--address-prefix', 'test')).code, 0);
+    assert.equal(
+      (await runCommand(...words, '--address-prefix', 'test', '--allow', 'LAUNCH_RISK,ADDRESS_UNKNOWN')).code,
+      0,
+    );
     const { address_prefix, accounts, groups, params } = JSON.parse(readFileSync(file, 'utf8'));
     assert.deepEqual([address_prefix, accounts[0].address, groups[0].members], ['test', hex, [hex, other]]);
     assert.match(params.validator_allow_list, new RegExp(hex));

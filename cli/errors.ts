@@ -59,6 +59,8 @@ export const CLI_ERRORS = {
   KUBERNETES_UNREACHABLE: 'The Kubernetes API server could not be reached, or its certificate is not trusted.',
   KUBERNETES_REFUSED: "The Kubernetes API server refused a request. After a 403, check the service account's Role.",
   DEVNET_INCOMPLETE: 'The genesis of a DevNet exists, but the Secret of one of its keys was deleted.',
+  LAUNCH_RISK:
+    'A choice for a new network could lose funds, hand it over, or keep it from being governed. The message says which.',
   NETWORK_FILE_INVALID:
     "A network file, a founder's entry or the balances have a mistake. The message names the file and the line.",
   NETWORK_NOT_REMEMBERED: 'The home remembers no network. Save one with `potoroo network use URL`.',

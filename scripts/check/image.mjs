@@ -104,7 +104,7 @@ async function startImage({ entrypoint: [program], command, healthcheck, cwd, en
     run('keys', 'create', '--name', 'validator', '--keys-dir', join(home, 'keys'), '--unencrypted', '--json'),
   );
   const members = ['--account', `${key.address}=1000000pokt`, '--validator', `${key.public_key}@127.0.0.1:${port}`];
-  run('genesis', join(home, 'genesis.json'), '--chain-id', 'image', ...members);
+  run('genesis', join(home, 'genesis.json'), '--chain-id', 'image', '--owner', 'referendum', ...members);
   const config = {
     log: { level: 'warn' },
     p2p: { listen: [`/ip4/127.0.0.1/tcp/${port}`] },

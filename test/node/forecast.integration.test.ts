@@ -167,7 +167,7 @@ test('status and an export say what control of the network costs, which an allow
   assert.equal(existsSync(file), false);
   assert.match(
     (await potoroo(...command, '--owner', 'keep')).stderr,
-    /have 33% of all stake, and a referendum needs 40%/,
+    /LAUNCH_RISK: .*have 33% of all stake, and a referendum needs 40%/,
   );
 });
 

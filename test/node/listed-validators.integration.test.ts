@@ -24,12 +24,12 @@ before(async () => {
   await paste(`
 new_key() { potoroo keys create --name "$1" --keys-dir "$2/keys" --unencrypted --field "$3"; }
 (umask 077; echo 'the password of the second home' > secret)
-SECOND=$(potoroo keys create --name validator --keys-dir second/keys --password-file secret --field address)
+SECOND=$(potoroo keys create --name validator --keys-dir second/keys --password-file secret --field bech32)
 ALICE=$(new_key alice home address)
 OWNER=$(new_key owner home address)
 potoroo genesis genesis.json --chain-id listed-1 --validator "$(new_key validator home public_key)@127.0.0.1:1" \\
   --stake ${10n * STAKE}upokt --owner "$OWNER" --account "$OWNER=${STAKE}upokt" --account "$ALICE=${10n * STAKE}upokt" \\
-  --validator-allow-list "$SECOND,$(new_key validator signer address),$(new_key spare home address)"
+  --validator-allow-list "$SECOND,$(new_key validator signer bech32),$(new_key spare home address)"
 potoroo init --genesis genesis.json --unencrypted
 potoroo init --genesis genesis.json --home second --password-file secret`);
   network = await startHome(layout);

@@ -18,6 +18,7 @@ import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
 import { SHORT_SESSIONS, stakedEntry, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, RELAYER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { reviewExport } from '../../cli/commands/genesis/review/export-review.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
 import { checkAndRollBack, RealLedger } from '../support/real-ledger.ts';
 
@@ -143,12 +144,14 @@ test('the new chain receives no packet twice, settles each open packet once, and
   await checkAndRollBack(databases.urlOf('packets'), 'packets', genesisJson(genesis), 1n);
 });
 
-test('an export needs a higher revision, and warns if later blocks have moved packets', async () => {
+test('an export needs a higher revision, and is a hazard if later blocks have moved packets', async () => {
   for (const networkId of ['other', 'other-1']) {
     await assert.rejects(exportAs('refused', { networkId }), { code: 'GENESIS_INVALID', message: /such as a-2/ });
   }
-  const { dropped } = await exportAs('early', { height: old.height - 1n });
-  assert.match(dropped.at(-1)!, new RegExp(`IBC packets or handshakes of later blocks, up to ${old.height}`));
+  const choices = { owner: undefined, selectsValidators: false, written: [], ownAddresses: [] };
+  const { hazards } = reviewExport(await exportAs('early', { height: old.height - 1n }), choices);
+  assert.match(hazards.map(({ problem }) => problem).join(), new RegExp(`in later blocks, up to ${old.height}`));
+  assert.deepEqual(reviewExport(await exportAs('last'), choices).hazards, []);
 });
 
 test('a node starts only from the state file that its genesis file names, and only if that is consistent', async () => {

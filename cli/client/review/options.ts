@@ -6,13 +6,14 @@ import type { Command } from '../../command.ts';
 /** The hazards of lists lie in a file or a journal, and not in a message. */
 const LIST_CODES = ['PAYMENTS_REPEATED', 'PAYMENTS_MEMO_IGNORED'] as const;
 
-export type AllowedCode = HazardCode | (typeof LIST_CODES)[number];
+export type AllowedCode = HazardCode | (typeof LIST_CODES)[number] | 'LAUNCH_RISK';
 
 export const ALLOWED_CODES: readonly AllowedCode[] = [
   ...(Object.keys(HAZARD_ERRORS) as (keyof typeof HAZARD_ERRORS)[]),
   'REFERENDUM_NOT_EXECUTABLE',
   'TX_REFUSED',
   ...LIST_CODES,
+  'LAUNCH_RISK',
 ];
 
 export interface ReviewFlags {

@@ -3,6 +3,9 @@ import { genesisStatePath } from '../../../actors/home-layout.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
 import { encodeNetwork, type GenesisFiles, supplyOf } from '../../../config/new-network.ts';
 import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+import { withKeysDirectory } from '../../client/find-key.ts';
+import { type ReviewFlags, withReview } from '../../client/review/options.ts';
+import { refuseHazards } from '../../client/review/refuse-hazards.ts';
 import { Command } from '../../command.ts';
 import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
@@ -11,17 +14,19 @@ import { describeControl } from './control.ts';
 import { formatDerived } from './derived.ts';
 import { readNetwork } from './network-file/read-network.ts';
 import { ownOptions } from './parent-options.ts';
+import { readOwnAddresses } from './review/addresses.ts';
+import { findNetworkHazards } from './review/network-hazards.ts';
+import { networkWarnings } from './review/warnings.ts';
 import { fewestToHalt, formatSummary } from './summary.ts';
-import { networkWarnings } from './warnings.ts';
 
-interface Flags {
+interface Flags extends ReviewFlags {
+  keysDir?: string;
   out: string;
   dryRun: boolean;
-  json: boolean;
 }
 
 export function buildCommand(): Command {
-  return new Command('build')
+  return withReview(withKeysDirectory(new Command('build')))
     .description('Create the genesis file from a network file, and show what it will mean')
     .argument('<network>', 'YAML file with the founders, the owner, the funds and the parameters')
     .option('--out <file>', 'the genesis file; a different one is never overwritten', 'genesis.json')
@@ -36,9 +41,19 @@ network file to copy, and docs/reference/genesis.md lists its keys.`)
     .action((file: string, _flags: unknown, self: Command) => build(file, ownOptions<Flags>(self)));
 }
 
-function build(file: string, { out, dryRun, json }: Flags): void {
+/** The summary comes first, because it explains a hazard. */
+async function build(file: string, flags: Flags): Promise<void> {
+  const { out, dryRun, json } = flags;
   const network = readNetwork(file);
   const { genesis, balances } = network;
+  if (!json) {
+    const costs = describeControl(genesis, (pokt) => BigInt(pokt).toLocaleString('en-US')).map((line) => `${line}.`);
+    print([...formatSummary(network), ...costs, '', ...formatDerived(network, process.stdout.isTTY), '']);
+  }
+  const warnings = networkWarnings(network, Date.now());
+  note(warnings);
+  const hazards = findNetworkHazards(network, await readOwnAddresses(network.addresses, flags));
+  await refuseHazards(hazards, flags, genesis.addressPrefix);
   const files = encodeNetwork(network);
   const owner = genesis.params.get(ACL_OWNER);
   const made = {
@@ -47,22 +62,9 @@ function build(file: string, { out, dryRun, json }: Flags): void {
     ...(owner !== DEFAULT_OWNER && { owner }),
     genesis_sha256: hashGenesisText(files.text),
   };
-  const control = describeControl(genesis, (pokt) => BigInt(pokt).toLocaleString('en-US'));
-  const warnings = [...control.filter((line) => line.startsWith('warning: ')), ...networkWarnings(network, Date.now())];
-  const costs = control.filter((line) => !warnings.includes(line)).map((line) => `${line}.`);
-  if (json)
-    printJson({
-      ...made,
-      supply: String(supplyOf(network)),
-      accounts: balances.size,
-      fewest_to_halt: fewestToHalt(network),
-      warnings,
-    });
-  else {
-    const derived = formatDerived(network, process.stdout.isTTY);
-    print([...formatSummary(network), ...costs, '', ...derived, '', ...formatFields(made, 14)]);
-  }
-  note(warnings);
+  if (!json) return print(formatFields(made, 14));
+  const supply = String(supplyOf(network));
+  printJson({ ...made, supply, accounts: balances.size, fewest_to_halt: fewestToHalt(network), warnings });
 }
 
 /** The genesis file is written last, so its state file is complete if it exists. @throws USAGE */

@@ -1,34 +1,44 @@
+import { existsSync } from 'node:fs';
 import { Option } from 'commander';
 import { formatTokens, parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { readRecipient, withNetworkProblem } from '../../../actors/pocket/api/text/recipient.ts';
 import { SAFE_EPOCH_BLOCKS } from '../../../actors/pocket/chain/consensus/epochs.ts';
 import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { VALIDATOR_ALLOW_LIST } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
-import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import {
+  convertIfBech32,
+  DEFAULT_ADDRESS_PREFIX,
+  normalizeAddress,
+} from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import type { FullGenesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { FEATURES, hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { addressOfKey } from '../../../sdk/client/signer.ts';
 import { addressPrefixOption, defaultHome } from '../../client/resolve-node.ts';
+import { type ReviewFlags, withReview } from '../../client/review/options.ts';
+import { refuseHazards } from '../../client/review/refuse-hazards.ts';
 import { slashWarning } from '../../client/slash-warning.ts';
 import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
-import { Warnings } from '../../terminal/warnings.ts';
 import { ownerParams, protocolVersionOption } from '../init/network-params.ts';
 import { buildCommand } from './build-command.ts';
-import { custodyWarnings, knownAddresses } from './custody.ts';
+import { allowListRisk } from './control.ts';
+import { feeWarnings } from './custody.ts';
 import { exportCommand } from './export-command.ts';
 import { founderCommand } from './founder-command.ts';
 import { withAddresses, withoutNames } from './key-names.ts';
 import { DEFAULT_OWNER_DELAY, parseGenesisOwner } from './owner.ts';
 import { relaunchCommand } from './relaunch/command.ts';
-import { writeGenesisFile } from './write-file.ts';
+import { findWrittenHazards, inOption, readOwnAddresses, type WrittenAddress } from './review/addresses.ts';
+import { feeRisk, findGenesisHazards } from './review/genesis-hazards.ts';
+import { toHazards } from './review/hazard.ts';
+import { paramWarnings } from './review/params.ts';
+import { fileExistsError, writeGenesisFile } from './write-file.ts';
 
-interface Flags {
+interface Flags extends ReviewFlags {
   chainId: string;
   addressPrefix?: string;
   validator: string[];
@@ -41,13 +51,14 @@ interface Flags {
   ownerDelay?: string;
   protocolVersion: string;
   feature?: string[];
-  json: boolean;
 }
 
 const REQUIRED = ['chain-id', 'validator', 'account'];
+const SIGNERS_OWN_STAKES =
+  'warning: each signing key owns its stake, which is lost or stolen with a file on the server. For a real network, use `potoroo genesis founder` (docs/network/launch.md).';
 
 export function genesisCommand(): Command {
-  return new Command('genesis')
+  return withReview(new Command('genesis'))
     .description('Create the genesis file of a new network, with its first validators and funded accounts')
     .argument('<file>', 'output file; must not exist')
     .option('--chain-id <id>', 'unique ID of the network (required)')
@@ -80,7 +91,7 @@ export function genesisCommand(): Command {
     )
     .option(
       '--owner <address>',
-      'who governs the network and owns every parameter: a new group as THRESHOLD/ADDRESS,ADDRESS,… (recommended), "referendum" for votes by stake, or one address (default: nobody governs)',
+      'who governs the network and owns every parameter: a new group as THRESHOLD/ADDRESS,ADDRESS,… (recommended), "referendum" for votes by stake, or one address. A network without one is a hazard',
     )
     .option(
       '--owner-delay <blocks>',
@@ -113,7 +124,7 @@ Example:
       // The keys of a local network are unencrypted, so a name never means one of them.
       const target = { home: defaultHome() };
       const account = await Promise.all(flags.account.map((text) => withoutNames(text, target)));
-      write(file, await withAddresses({ ...flags, account }, ['owner', 'validatorAllowList'], target));
+      await write(file, await withAddresses({ ...flags, account }, ['owner', 'validatorAllowList'], target));
     })
     .addCommand(founderCommand())
     .addCommand(buildCommand())
@@ -129,7 +140,8 @@ function requireOptions(command: Command): void {
   }
 }
 
-function write(file: string, flags: Flags): void {
+async function write(file: string, flags: Flags): Promise<void> {
+  if (existsSync(file)) throw fileExistsError(file);
   const { chainId, validator, account, stake, protocolVersion, feature, json } = flags;
   const version = Number(protocolVersion);
   const prefix = flags.addressPrefix ?? DEFAULT_ADDRESS_PREFIX;
@@ -162,27 +174,38 @@ function write(file: string, flags: Flags): void {
   };
   // Parsing validates the entries, and serializing writes out every default.
   const genesis = parseGenesisFile(JSON.stringify(entries), file);
+  await review(genesis, flags);
   writeGenesisFile(file, genesis, json, owner.groups.length === 0 ? {} : { owner: owner.address });
-  note(accountWarnings(account, genesis));
-  const warning = slashWarning(genesis.validators[0]!.stakedAmount, genesis.params);
-  if (warning !== null) note(warning);
-  const balances = new Map(genesis.accounts.map(({ address, amount }) => [toHex(address), amount]));
-  const outputFix = 'For a real network, use `potoroo genesis founder` (docs/network/launch.md)';
-  note(custodyWarnings(genesis, balances, { nameOf: String, outputFix, fundsFix: 'Fund each with --account' }));
 }
 
-function accountWarnings(accounts: readonly string[], genesis: Genesis): string[] {
-  // Here a signing key owns its stake, and needs funds.
-  const known = { ...knownAddresses(genesis), isValidator: () => false };
-  const warnings = new Warnings();
-  for (const account of accounts) {
-    const { address, problem } = withNetworkProblem(
-      readRecipient(account.split('=')[0]!, genesis.addressPrefix),
-      known,
-    );
-    if (problem !== null) warnings.add(address, problem.text);
-  }
-  return warnings.lines();
+/** @throws as refuseHazards */
+async function review(genesis: FullGenesis, flags: Flags): Promise<void> {
+  const balances = new Map(genesis.accounts.map(({ address, amount }) => [toHex(address), amount]));
+  note([
+    SIGNERS_OWN_STAKES,
+    ...feeWarnings(genesis, balances, String, 'Fund each with --account'),
+    ...paramWarnings(genesis),
+    ...[slashWarning(genesis.validators[0]!.stakedAmount, genesis.params) ?? []].flat(),
+  ]);
+  const written = addressesIn(flags, genesis.addressPrefix);
+  const hazards = [
+    ...findWrittenHazards(written, { genesis, ownAddresses: await readOwnAddresses(written, {}) }),
+    ...findGenesisHazards(genesis),
+    ...toHazards([allowListRisk(genesis), feeRisk(genesis, balances.values())]),
+  ];
+  await refuseHazards(hazards, flags, genesis.addressPrefix);
+}
+
+/** An account is no payment to a validator, because here a signing key owns its stake, and needs funds. */
+function addressesIn({ account, owner = '', validatorAllowList = '' }: Flags, prefix: string): WrittenAddress[] {
+  const options = {
+    '--account': account.map((text) => text.split('=')[0]!),
+    '--owner': owner === 'referendum' ? [] : owner.split('/').at(-1)!.split(','),
+    '--validator-allow-list': validatorAllowList.split(','),
+  };
+  return Object.entries(options).flatMap(([option, texts]) =>
+    texts.filter(Boolean).map((text) => inOption(option, text, normalizeAddress(text, prefix))),
+  );
 }
 
 function parseValidator(text: string): { publicKey: string; serviceUrl: string } {

@@ -1,27 +1,32 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { genesisStatePath } from '../../../actors/home-layout.ts';
 import { setTokenName, withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
+import { allowListInForce } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
 import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { canOmittedValidatorReturn, hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
+import { hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
 import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import type { ExportedChain } from '../../../actors/pocket/persistence/io/genesis/export-chain.ts';
 import { type CommonFlags, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
+import { type ReviewFlags, withReview } from '../../client/review/options.ts';
+import { refuseHazards } from '../../client/review/refuse-hazards.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
+import { warnOfGenesisParams } from '../config/genesis-warnings.ts';
 import { protocolVersionOption } from '../init/network-params.ts';
 import { refuseInheritedReferenda } from './control.ts';
 import { withAddresses } from './key-names.ts';
 import { parseOwnerAddress } from './owner.ts';
+import { inOption, readOwnAddresses } from './review/addresses.ts';
+import { reviewExport } from './review/export-review.ts';
 import { fileExistsError, writeGenesisFile } from './write-file.ts';
 
 /** A million accounts take about a minute. */
 const LIMIT_MS = 3_600_000;
 
-const OMITTED_CAN_RETURN =
-  'warning: an omitted validator can return: it can unpause within a few blocks, and halt the new chain too. To keep it out, export with a --validator-allow-list that does not name it.';
+const LIST_IS_NEW = 'Only the validators of validator_allow_list can validate, until governance changes that list.';
 
-interface Flags extends CommonFlags {
+interface Flags extends CommonFlags, ReviewFlags {
   height?: string;
   chainId?: string;
   owner?: string;
@@ -33,7 +38,7 @@ interface Flags extends CommonFlags {
 }
 
 export function exportCommand(): Command {
-  return withHeight(withNode(new Command('export')))
+  return withReview(withHeight(withNode(new Command('export'))))
     .description("Create the genesis file of a new chain from a node's state; safe while the node runs")
     .argument('<file>', 'output file; must not exist')
     .option(
@@ -42,15 +47,15 @@ export function exportCommand(): Command {
     )
     .option(
       '--owner <address>',
-      'address that replaces all owners, "referendum" for votes by stake, or "keep" (default: keep; required with --validator-allow-list if referenda own anything)',
+      'address that replaces all owners, "referendum" for votes by stake, or "keep" (default: keep; required if referenda own anything and validators are kept out)',
     )
     .option(
       '--validators <addresses>',
-      'comma-separated validators that stay active; all others are paused (default: no change)',
+      'comma-separated validators that stay active; all others are paused, and an allow list keeps them out (default: no change)',
     )
     .option(
       '--validator-allow-list <addresses>',
-      'only these comma-separated addresses and those of --validators can validate; all others are paused and cannot unpause (default: keep the list in force)',
+      'only these comma-separated addresses and those of --validators can validate; all others are paused and cannot unpause. "keep" lets omitted validators return (default: the list in force, without them)',
     )
     .addOption(protocolVersionOption())
     .option('--split', 'put the state into a second file even if it is small', false)
@@ -73,23 +78,11 @@ the same height. See docs/network/restart.md.
     });
 }
 
-async function exportFile(
-  file: string,
-  {
-    height: wanted,
-    chainId,
-    owner: given,
-    validators: named,
-    validatorAllowList,
-    protocolVersion,
-    split,
-    json,
-    ...target
-  }: Flags,
-): Promise<void> {
+async function exportFile(file: string, flags: Flags): Promise<void> {
+  const { height: wanted, chainId, owner: given, validators: named, validatorAllowList, protocolVersion } = flags;
   if (chainId === undefined) throw usageError('--chain-id is required: the ID of the new chain');
-  if (target.addressPrefix !== undefined) throw usageError('an export keeps the address prefix. Omit --address-prefix');
-  if (target.epochBlocks !== undefined) throw usageError('an export keeps the parameters. Omit --epoch-blocks');
+  if (flags.addressPrefix !== undefined) throw usageError('an export keeps the address prefix. Omit --address-prefix');
+  if (flags.epochBlocks !== undefined) throw usageError('an export keeps the parameters. Omit --epoch-blocks');
   const at = BigInt(parseHeightArgument(wanted));
   const statePath = genesisStatePath(file);
   for (const path of [file, statePath]) if (existsSync(path)) throw fileExistsError(path);
@@ -97,7 +90,7 @@ async function exportFile(
     import('../../chain/home-chain.ts'),
     import('../../../actors/pocket/persistence/io/genesis/export-chain.ts'),
   ]);
-  await withChain({ ...target, mayRun: true }, async ({ database, genesis }) => {
+  await withChain({ ...flags, mayRun: true }, async ({ database, genesis }) => {
     setTokenName(genesis.token);
     if (chainId === genesis.networkId) {
       throw usageError(
@@ -108,20 +101,23 @@ async function exportFile(
       given === undefined || given === 'keep'
         ? undefined
         : parseOwnerAddress(given, Number(protocolVersion), genesis.addressPrefix);
-    const [validators, allowList] = [named, validatorAllowList].map((list) =>
-      list?.split(',').map((text) => normalizeAddress(text.trim(), genesis.addressPrefix)),
-    );
+    const read = (option: string, list: string | undefined) =>
+      list?.split(',').map((text) => inOption(option, text, normalizeAddress(text, genesis.addressPrefix)));
+    const validators = read('--validators', named)?.map(({ address }) => address);
+    const listed = read('--validator-allow-list', validatorAllowList === 'keep' ? undefined : validatorAllowList);
+    const written = [...(owner === undefined ? [] : [inOption('--owner', given!, owner)]), ...(listed ?? [])];
     note('Reading the state…');
     const partial = `${statePath}.${process.pid}.partial`;
     const options = {
       networkId: chainId,
       owner,
       validators,
-      allowList,
+      allowList: listed?.map(({ address }) => address),
+      excludesOmitted: validatorAllowList === undefined,
       version: Number(protocolVersion),
       height: at,
       statePath: partial,
-      isSplit: split,
+      isSplit: flags.split,
     };
     try {
       const exported = await database.transaction(
@@ -129,10 +125,20 @@ async function exportFile(
         (tx) => exportChain(tx, genesis, options),
         LIMIT_MS,
       );
-      if (given === undefined && allowList) refuseInheritedReferenda(exported.genesis);
+      const isListNew = allowListInForce(exported.genesis.params) !== allowListInForce(exported.oldParams);
+      if (given === undefined && (listed || isListNew)) refuseInheritedReferenda(exported.genesis);
+      const { hazards, warnings } = reviewExport(exported, {
+        owner,
+        selectsValidators: (validators ?? listed) !== undefined,
+        written,
+        ownAddresses: await readOwnAddresses(written, flags),
+      });
+      note(warnings);
+      warnOfGenesisParams(exported.genesis);
+      await refuseHazards(hazards, flags, genesis.addressPrefix);
       if (exported.genesis.stateFile !== null) renameSync(partial, statePath);
-      writeAndReport(file, exported, json);
-      if (validators && canOmittedValidatorReturn(exported.genesis)) note(OMITTED_CAN_RETURN);
+      if (isListNew) note(LIST_IS_NEW);
+      writeAndReport(file, exported, flags.json);
     } finally {
       rmSync(partial, { force: true });
     }

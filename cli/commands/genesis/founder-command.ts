@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { homeLayout } from '../../../actors/home-layout.ts';
 import { formatTokens, parseTokens, parseUnit, splitUnit, tokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { looksLikeBech32, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { addressText } from '../../client/address.ts';
@@ -14,17 +14,19 @@ import {
   localAddressPrefix,
   withHome,
 } from '../../client/resolve-node.ts';
+import { type ReviewFlags, withReview } from '../../client/review/options.ts';
+import { refuseHazards } from '../../client/review/refuse-hazards.ts';
 import { Command } from '../../command.ts';
 import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { ensureValidatorKey, parseKeyProtection } from '../init/validator-key.ts';
 import { parseCommission } from '../staking/commission.ts';
-import type { Field } from './network-file/field.ts';
 import { formatEntry, parseEndpoint, parseName, profileText } from './network-file/founders.ts';
 import { parseKeyAddress } from './network-file/values.ts';
 import { ownOptions } from './parent-options.ts';
+import { findWrittenHazards, inOption, readOwnAddresses } from './review/addresses.ts';
 
-interface Flags extends CommonFlags {
+interface Flags extends CommonFlags, ReviewFlags {
   name: string;
   website?: string;
   commission: number;
@@ -35,7 +37,7 @@ interface Flags extends CommonFlags {
 }
 
 export function founderCommand(): Command {
-  return withHome(new Command('founder'))
+  return withReview(withHome(new Command('founder')))
     .description("Create a founder's validator key, and its public entry for a network file")
     .argument('<file>', 'the entry to write; must not exist')
     .requiredOption('--name <text>', 'name of the validator, at most 64 bytes (required)')
@@ -73,32 +75,31 @@ async function writeEntry(file: string, flags: Flags): Promise<void> {
   const prefix = await localAddressPrefix(target);
   await learnTokenOffline(target);
   const given = await addressText(flags.output, target);
-  // The address of a key on this machine cannot be mistyped.
-  const checked = given === flags.output ? given : toBech32(given, prefix);
-  const { address: output, hasChecksum } = parseOption('--output', checked, (text) =>
-    parseKeyAddress(text, prefix, placeOf('--output')),
-  );
+  const output = parseOption('--output', given, (text) => parseKeyAddress(text, prefix));
   const announce = parseOption('--announce', flags.announce, parseEndpoint);
   const stake = flags.stake === undefined ? RECOMMENDED_STAKE : parseStake(flags.stake);
   const profile = {
-    name: parseOption('--name', flags.name, (text) => parseName(text, placeOf('--name'))),
+    name: parseOption('--name', flags.name, parseName),
     website: parseOption('--website', flags.website ?? '', profileText('website')),
     commission: flags.commission,
   };
+  const uses = [inOption('--output', given, output)];
+  const ownAddresses = await readOwnAddresses(uses, target);
+  await refuseHazards(
+    findWrittenHazards(uses, { genesis: { groups: [], validators: [] }, ownAddresses }),
+    flags,
+    prefix,
+  );
   const { address, publicKey, path } = await ensureValidatorKey(layout, protection);
   if (output === address)
     throw usageError('--output is the validator key, so the stake would be lost with the server. Name another key');
   // A checksum that is added here would hide an earlier mistake from `genesis build`.
-  const written = hasChecksum ? toBech32(output, prefix) : given;
+  const written = looksLikeBech32(given) || ownAddresses.includes(output) ? toBech32(output, prefix) : given;
   writeFileSync(file, formatEntry({ address, publicKey, output: written, announce, stake, profile }), { flag: 'wx' });
   const made = { file, validator: address, key_file: path, output, announce };
   if (flags.json) printJson({ ...made, stake: String(stake), public_key: publicKey });
   else print(formatFields({ ...made, stake: formatTokens(stake) }, 9));
   note(`Send ${file} to the other founders. It holds no secret.`);
-}
-
-function placeOf(option: string): Pick<Field, 'warn'> {
-  return { warn: (problem) => note(`warning: ${option}: ${problem}.`) };
 }
 
 /** @throws AMOUNT_INVALID */

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
 import { testGenesis, testValidators } from '../../../actors/pocket/chain/testing/fixtures.ts';
@@ -140,26 +141,26 @@ describe('the address of a node', () => {
 
 describe('potoroo genesis', () => {
   const key = (number: number) => toHex(publicKeyOf(new Uint8Array(32).fill(number)));
-  const account = '0x5E9C4AB5AE2E2D4F3DBB0F1E0A83D0E4C1A3F7AA=1000000pokt';
-  const network = ['--chain-id', 'example-1', '--account', account];
+  const holder = toBech32('5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa', 'poto');
+  const [second, third] = ['ab', 'cd'].map((digits) => toBech32(digits.repeat(20), 'poto'));
+  const network = ['--chain-id', 'example-1', '--account', `${holder}=1000000pokt`, '--owner', holder];
   const run = (...parameters: string[]) => runCommand('genesis', ...parameters);
 
-  it('weighs votes by stake, and gives one vote per validator only with an allow list or a warning', async () => {
+  it('weighs votes by stake, and gives one vote per validator only with an allow list or as a hazard', async () => {
     const write = async (name: string, ...flags: string[]) => {
       const file = join(directory, name);
       const { stderr } = await run(file, ...network, '--validator', `${key(1)}@a.org:1`, ...flags);
       const { voteWeight, params } = readGenesis(file).genesis;
       const listed = params.get('validator_allow_list')?.match(/[0-9a-f]{40}/g)?.length ?? 0;
-      return [voteWeight, listed, /costs 15000000000 uPOKT/.test(stderr)];
+      return [voteWeight, listed, /allowed PARAM_RISK.*no allow list/.test(stderr)];
     };
     assert.deepEqual(await write('default'), ['stake', 0, false]);
-    const listed = await write('listed', '--vote-weight', 'validator', '--validator-allow-list', 'AB'.repeat(20));
+    const listed = await write('listed', '--vote-weight', 'validator', '--validator-allow-list', second!);
     assert.deepEqual(listed, ['validator', 2, false]);
-    assert.deepEqual(await write('older', '--vote-weight', 'validator', '--protocol-version', '3'), [
-      'validator',
-      0,
-      true,
-    ]);
+    assert.deepEqual(
+      await write('older', '--vote-weight', 'validator', '--protocol-version', '3', '--allow', 'PARAM_RISK'),
+      ['validator', 0, true],
+    );
   });
 
   it('warns about short epochs, and writes none before protocol version 5', async () => {
@@ -188,22 +189,16 @@ describe('potoroo genesis', () => {
     ]);
     assert.equal(genesis.params.get('protocol_version'), '6');
     assert.deepEqual([genesis.params.get('feature.ibc'), genesis.params.get('ibc_fee_per_byte')], ['on', '1']);
-    assert.match(stderr, /nobody governs/);
-    const group = await run(
-      join(directory, 'group.json'),
-      ...flags,
-      '--owner',
-      `1/${account.slice(0, 42)},${'ab'.repeat(20)}`,
-    );
-    assert.match(group.stderr, /fees of governance: (ab){20}\. /);
+    const group = await run(join(directory, 'group.json'), ...flags, '--owner', `2/${holder},${second},${third}`);
+    assert.match(group.stderr, /fees of governance: (ab){20}, (cd){20}\. /);
     const other = join(directory, 'governed.json');
     assert.match(
       (await run(other, ...flags, '--owner', DEFAULT_OWNER.toUpperCase())).stderr,
       /^error USAGE: .*private key/,
     );
     assert.match(
-      (await run(other, ...flags, '--owner', account.slice(0, 42), '--protocol-version', '1')).stderr,
-      /^warning: 5e9c4ab5.*like Ethereum's.*\nwarning: a signing key is the output address.*\nwarning: an output address has too little for the fees.*\n$/,
+      (await run(other, ...flags, '--protocol-version', '1')).stderr,
+      /^warning: each signing key owns its stake.*\nwarning: an output address has too little for the fees.*\n$/,
     );
     const { params } = readGenesis(other).genesis;
     assert.deepEqual([params.has('protocol_version'), [...params.values()].includes(DEFAULT_OWNER)], [false, false]);

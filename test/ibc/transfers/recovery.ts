@@ -139,13 +139,13 @@ async function restart(pair: Pair, isSplit: boolean): Promise<void> {
   const CHAIN_ID = `pocket-${revisionOf(network.status.network_id) + 1n}`;
   const VALIDATORS = remaining.map(({ address }) => address).join();
   const exportState = `${MANUAL.get('Export the state')!.trim()} ${isSplit ? '--split' : ''}`;
-  const commands = ['(umask 077; echo unused-password > secret)', exportState, MANUAL.get('Create the new home')];
+  const commands = [exportState, MANUAL.get('Move to the new chain')];
   const files = await Promise.all(
     remaining.map(async (old) => {
       const machine = join(pair.directory, `machine-${old.number}`);
-      const status = { ...old, home: `${old.home}-new`, log: join(machine, 'node.log') };
+      const status = { ...old, log: join(machine, 'node.log') };
       mkdirSync(machine);
-      await pasteIntoShell(machine, commands.join('\n'), { OLD: old.home, NEW: status.home, CHAIN_ID, VALIDATORS });
+      await pasteIntoShell(machine, commands.join('\n'), { NODE_HOME: old.home, CHAIN_ID, VALIDATORS });
       const node = createNode('shared', { status, note: console.error, changed: () => undefined });
       pair.defer(() => node.stop());
       await node.start();

@@ -102,8 +102,8 @@ async function build(founders: readonly Founder[]): Promise<string> {
   const hashes = new Set<string>();
   for (const { name, server, output: outputAddress, validator } of founders) {
     server.write('network.yaml', networkFile().replace('14 days', '3 seconds'));
-    const output = await server.paste(blockOf(BUILD));
-    assert.deepEqual(output.match(/(?<=warning: )\S+/g), [
+    const output = await server.paste(`${blockOf(BUILD).trim()} --allow PARAM_RISK`);
+    assert.deepEqual(output.match(/(?<=(?:warning|allowed \w+): )\S+/g), [
       'validator_max_evidence_age_in_blocks',
       'validator_unstaking_blocks',
     ]);

@@ -122,6 +122,7 @@ test('an omitted validator can unpause on the new chain exactly if the export wa
   const validators = [active.hex];
   for (let protocol_version = 1; protocol_version <= LATEST_VERSION; protocol_version++) {
     check({ protocol_version }, { validators }, true);
+    check({ protocol_version }, { validators, excludesOmitted: true }, false);
     check({ protocol_version }, { validators, allowList: validators }, false);
   }
   const listed = { protocol_version: 4, params: { validator_allow_list: `${active.hex},${paused.hex}` } };
@@ -158,7 +159,7 @@ test('an export has all staked validators, also if they do not fit into the set'
 test('the list of losses counts every item, and names the first ones', () => {
   const previous = parseGenesis(genesisText([active], [], { protocol_version: 4 }));
   const params = new Map([...previous.params, ['feature.burn_fees', 'on@600'], ['validator_allow_list', active.hex]]);
-  const losses = new ExportLosses({ ...previous, timestamp_ms: 1n, params, actors: [], claims: [] }, null);
+  const losses = new ExportLosses({ ...previous, timestamp_ms: 1n, params, actors: [], claims: [] });
   const proposals = [1n, 2n, 3n].map((id) => ({ id, proposer: active.address, lastHeight: 9n }));
   for (let slice = 0; slice < 10; slice++) losses.addGroups([{ ...GROUP, proposals }]);
   const [pending, open] = losses.describe();

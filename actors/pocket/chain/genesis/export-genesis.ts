@@ -26,7 +26,7 @@ import {
 import type { Bond } from '../state/bond.ts';
 import { commissionAt, type Profile } from '../state/delegation/profile.ts';
 import type { Group } from '../state/groups/group.ts';
-import { checkParamValue } from '../state/param-value.ts';
+import { checkParamValue, splitAddresses } from '../state/param-value.ts';
 import { addedByRelays, IBC_PARAMS, isOwnerParam } from '../state/params.ts';
 import { POOL_IBC_ESCROW, POOL_VALIDATOR_STAKE } from '../state/pools.ts';
 import type { Referendum } from '../state/referenda/referendum.ts';
@@ -71,6 +71,8 @@ export interface ExportOptions {
   readonly validators?: readonly string[] | undefined;
   /** Only these hex addresses and `validators` can validate. All others are paused. Default: the list in force. */
   readonly allowList?: readonly string[] | undefined;
+  /** Without `allowList`, the list is narrowed so that a validator which `validators` omits cannot return. */
+  readonly excludesOmitted?: boolean;
   /** The protocol version of the new chain. Default: the latest. */
   readonly version?: number | undefined;
 }
@@ -82,14 +84,10 @@ export interface ExportOptions {
  * @param previous supplies the settings that are not state, such as the block interval
  * @throws GENESIS_INVALID, RELAY_PARAMS_INVALID
  */
-export function exportGenesis(
-  previous: Genesis,
-  state: ExportedState,
-  { networkId, owner, validators, allowList, version = LATEST_VERSION }: ExportOptions,
-): FullGenesis {
+export function exportGenesis(previous: Genesis, state: ExportedState, options: ExportOptions): FullGenesis {
+  const { networkId, owner, validators, version = LATEST_VERSION } = options;
   requireVersion(version, state.params);
-  // Not the pending list, which could exclude the validators that the new chain starts with.
-  const permitted = allowList ? toAllowList([...allowList, ...(validators ?? [])]) : allowListInForce(state.params);
+  const permitted = chooseAllowList(state, options);
   const [accounts, pools] = [amountsByAddress(state.accounts), amountsByAddress(state.pools)];
   if (hasHadIbc(state.params)) {
     requireHigherRevision(previous.networkId, networkId);
@@ -147,6 +145,21 @@ export function exportGenesis(
     ]),
   };
   return normalizeGenesis(draft);
+}
+
+/** @throws GENESIS_INVALID */
+function chooseAllowList(
+  { params, actors }: ExportedState,
+  { validators, allowList, excludesOmitted }: ExportOptions,
+): string {
+  if (allowList) return toAllowList([...allowList, ...(validators ?? [])]);
+  // Not the pending list, which could exclude the validators that the new chain starts with.
+  const inForce = allowListInForce(params);
+  if (!excludesOmitted || validators === undefined) return inForce;
+  const all = actors.filter(({ type }) => type === ACTOR_VALIDATOR).map(({ address }) => toHex(address));
+  const omitted = new Set(all.filter((address) => !validators.includes(address)));
+  if (omitted.size === 0) return inForce;
+  return toAllowList([...splitAddresses(inForce).filter((address) => !omitted.has(address)), ...validators]);
 }
 
 /** True if the holder of a validator that the export left out could unpause it, or stake another. */

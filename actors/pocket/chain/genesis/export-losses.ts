@@ -16,12 +16,9 @@ const NAMED_ITEMS = 20;
 export class ExportLosses {
   readonly #kinds = new Map<string, { count: number; named: string[] }>();
   readonly #params: Params;
-  readonly #laterIbcHeight: bigint | null;
 
-  /** @param laterIbcHeight the last height after the exported one that changed a packet or a channel, if any */
-  constructor({ claims, actors, params, holders = NO_HOLDERS }: ExportedState, laterIbcHeight: bigint | null) {
+  constructor({ claims, actors, params, holders = NO_HOLDERS }: ExportedState) {
     this.#params = params;
-    this.#laterIbcHeight = laterIbcHeight;
     this.#add(
       `Open claims, whose ${sumAmounts(claims)} uPOKT return to the applications`,
       claims,
@@ -76,11 +73,6 @@ export class ExportLosses {
       lines.push('The epoch with its leaders, and the record of slashes. Slashed stakes stay as they are.');
     if (hasHadIbc(this.#params))
       lines.push('The record of checkpoints. A false one of the old chain cannot be slashed.');
-    if (this.#laterIbcHeight !== null) {
-      lines.push(
-        `IBC packets or handshakes of later blocks, up to ${this.#laterIbcHeight}. If another chain has seen them, tokens are duplicated or lost. Export the last height.`,
-      );
-    }
     return lines;
   }
 

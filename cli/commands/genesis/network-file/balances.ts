@@ -1,20 +1,18 @@
-import { type KnownAddresses, withNetworkProblem } from '../../../../actors/pocket/api/text/recipient.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { findPaymentTable, ignoredColumnsOf } from '../../../lists/header.ts';
+import { findColumn, findPaymentTable, ignoredColumnsOf } from '../../../lists/header.ts';
 import { type Notation, readRows } from '../../../lists/payments.ts';
 import { readTableText, type Table } from '../../../lists/table.ts';
 import { note } from '../../../terminal/terminal.ts';
-import type { Warnings } from '../../../terminal/warnings.ts';
+import type { WrittenAddress } from '../review/addresses.ts';
 import { invalidLine, invalidValue } from './field.ts';
-import { NO_CHECKSUM } from './values.ts';
 
 /** All rows are in memory at once. */
 const MAX_LINES = 2_000_000;
 const MAX_FILE_BYTES = 256 * 1024 * 1024;
 
 interface Context extends Notation {
-  readonly known: KnownAddresses;
-  readonly warnings: Warnings;
+  /** Gets each row's address, for the review. */
+  readonly addresses: WrittenAddress[];
 }
 
 /** Reads the uPOKT of each hex address from a list. @throws NETWORK_FILE_INVALID */
@@ -42,13 +40,14 @@ export function readBalances(file: string, context: Context): Map<string, bigint
 function collectBalances(file: string, table: Table, context: Context): Map<string, bigint> {
   const balances = new Map<string, bigint>();
   const lines = new Map<string, number>();
+  const column = findColumn(table.header, 'address');
+  const texts = new Map(table.rows.map(({ line, cells }) => [line, cells[column]!]));
   readRows(table, context, ({ line, to, amount, recipient }) => {
-    const { problem, hasChecksum } = withNetworkProblem(recipient, context.known);
-    if (problem?.kind === 'pool')
+    if (recipient.problem?.kind === 'pool')
       throw invalidValue('this address is a pool. To fund the treasury, set treasury in the network file');
     if (lines.has(to))
       throw invalidValue(`line ${lines.get(to)} has the same address. Keep one row, with the whole amount`);
-    if (problem !== null || !hasChecksum) context.warnings.add(`${file} line ${line}`, problem?.text ?? NO_CHECKSUM);
+    context.addresses.push({ address: to, role: 'payment', text: texts.get(line)!, place: `${file} line ${line}` });
     lines.set(to, line);
     balances.set(to, amount);
   });

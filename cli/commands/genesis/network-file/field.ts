@@ -5,6 +5,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { type ParsedYaml, parseYamlStrings } from '../../../../runtime/formats/yaml.ts';
 import { readText } from '../../../../runtime/io/files/file.ts';
 import type { Warnings } from '../../../terminal/warnings.ts';
+import type { WrittenAddress } from '../review/addresses.ts';
 
 /** Room for the entries of 1,000 founders. */
 const MAX_FILE_BYTES = 1_048_576;
@@ -17,8 +18,14 @@ export function invalidLine(file: string, line: number, problem: string): CodedE
   return new CodedError('NETWORK_FILE_INVALID', `${file}: line ${line}: ${problem}`, { file, line });
 }
 
-interface YamlFile extends ParsedYaml {
+/** What the text of the files shows, and the genesis file will not. */
+export interface Spelling {
   readonly warnings: Warnings;
+  readonly addresses: WrittenAddress[];
+}
+
+interface YamlFile extends ParsedYaml {
+  readonly spelling: Spelling;
   readonly name: string;
 }
 
@@ -34,11 +41,11 @@ export class Field {
     this.#value = value;
   }
 
-  static open(name: string, warnings: Warnings): Field {
+  static open(name: string, spelling: Spelling): Field {
     if (statSync(name).isDirectory()) throw invalidValue(`${name} is a directory. Name the file in it`);
     const source = { name, code: 'NETWORK_FILE_INVALID', maxBytes: MAX_FILE_BYTES };
     const parsed = parseYamlStrings(readText(source), source);
-    return new Field({ ...parsed, name, warnings }, [], parsed.value);
+    return new Field({ ...parsed, name, spelling }, [], parsed.value);
   }
 
   get isSet(): boolean {
@@ -53,8 +60,18 @@ export class Field {
     return this.#file.isShortened(this.#path);
   }
 
+  get #place(): string {
+    return `${this.#file.name} line ${this.#file.lineOf(this.#path)}`;
+  }
+
   warn(problem: string): void {
-    this.#file.warnings.add(`${this.#file.name} line ${this.#file.lineOf(this.#path)}`, problem);
+    this.#file.spelling.warnings.add(this.#place, problem);
+  }
+
+  /** Records for the review that `text` stands here for this hex address, and returns the address. */
+  recordAddress(text: string, address: string): string {
+    this.#file.spelling.addresses.push({ address, role: 'other', text, place: this.#place });
+    return address;
   }
 
   invalid(problem: string): CodedError {
@@ -118,7 +135,7 @@ export class Field {
 
   /** The YAML file that this value names. */
   openFile(): Field {
-    return Field.open(this.readPath(), this.#file.warnings);
+    return Field.open(this.readPath(), this.#file.spelling);
   }
 
   #child(key: string | number, value: unknown): Field {

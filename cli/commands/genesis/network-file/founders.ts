@@ -88,7 +88,8 @@ function readEntry(label: string, entry: Field, context: Context): Founder {
     label,
     publicKey,
     address,
-    output: group?.address ?? fields.output.read((text, place) => parseKeyAddress(text, prefix, place).address),
+    output:
+      group?.address ?? fields.output.read((text, place) => place.recordAddress(text, parseKeyAddress(text, prefix))),
     groups: group?.groups ?? [],
     announce: fields.announce.read(parseEndpoint),
     stake: fields.stake.read((text) => parseAmountWithUnit(text, context)),
@@ -111,8 +112,8 @@ function parsePublicKey(text: string): string {
 /** Spaces that look like the ordinary one, and letters that show nothing. */
 const BLANK = /[\u00a0\u1680\u2000-\u200a\u202f\u205f\u2800\u115f\u1160\u3164\uffa0]|\u034f/g;
 
-/** An invisible character stays in the name, because files with one have been built before. */
-export function parseName(text: string, place: Pick<Field, 'warn'>): string {
+/** Founders who see the same name must get the same hash. */
+export function parseName(text: string): string {
   const name = profileText('name')(text);
   const found = new Set<string>();
   const collect = (character: string): string => {
@@ -120,11 +121,10 @@ export function parseName(text: string, place: Pick<Field, 'warn'>): string {
     return character;
   };
   replaceInvisible(name, collect).replace(BLANK, collect);
-  if (found.size > 0)
-    place.warn(
-      `the name has an invisible character or an unusual space (${[...found].join(', ')}), which changes the hash. Unless it is intended, type the name again`,
-    );
-  return name;
+  if (found.size === 0) return name;
+  throw invalidValue(
+    `the name has an invisible character or an unusual space (${[...found].join(', ')}), which would change the hash. Type the name again`,
+  );
 }
 
 /** Editors store accents in either of two forms, which must give the same hash. */

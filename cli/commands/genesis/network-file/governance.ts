@@ -110,6 +110,6 @@ function parseAccount(
 ): string {
   const founder = founders.find(({ label }) => label === text.toLowerCase());
   if (founder) return founder[role];
-  if (/^\w{32,}$/.test(text)) return parseKeyAddress(text, prefix, place).address;
+  if (/^\w{32,}$/.test(text)) return place.recordAddress(text, parseKeyAddress(text, prefix));
   throw invalidValue(`"${text.slice(0, 80)}" is neither a name under founders nor an address`);
 }

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { genesisStatePath, homeLayout } from '../../../../actors/home-layout.ts';
 import { toBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeStateLines } from '../../../../actors/pocket/chain/genesis/state-file.ts';
-import { DEFAULT_OWNER } from '../../../../actors/pocket/chain/state/params.ts';
 import { POOL_DAO } from '../../../../actors/pocket/chain/state/pools.ts';
 import { listKeys } from '../../../../actors/pocket/keys/keystore.ts';
 import { parseGenesisFile, readGenesis } from '../../../../config/genesis-file.ts';
@@ -15,74 +14,28 @@ import { encodeNetwork } from '../../../../config/new-network.ts';
 import { localnetLayout } from '../../../../local-network/files.ts';
 import { chooseAdditionalPorts } from '../../../../local-network/ports.ts';
 import { prepareNetwork } from '../../../../local-network/setup/network.ts';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { addressOfKey } from '../../../../sdk/client/signer.ts';
 import { codeBlocks, readPage } from '../../../../test/support/pages.ts';
-import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
-import { runCommandWith } from '../../../testing/in-process.ts';
 import { rehearsalOptions } from '../../localnet/rehearsal.ts';
 import { formatDerived } from '../derived.ts';
-import { networkWarnings } from '../warnings.ts';
+import { networkWarnings } from '../review/warnings.ts';
+import {
+  csv,
+  type Edit,
+  entry,
+  HOLDER,
+  inBech32,
+  KEYS,
+  MEMBER,
+  NAMES,
+  OUTPUTS,
+  param,
+  replace,
+  runBeside,
+  save,
+  setting,
+} from '../testing/network-files.ts';
 import { NETWORK_KEYS, readNetwork } from './read-network.ts';
-
-const root = temporaryDirectory();
-const NAMES = ['acme', 'birch', 'cedar', 'dune'];
-const KEYS = NAMES.map((_, index) => toHex(publicKeyOf(new Uint8Array(32).fill(index + 1))));
-/** YAML takes the first three for numbers. */
-const OUTPUTS = [`1e${'5'.repeat(38)}`, '12'.repeat(20), `00${'7'.repeat(38)}`, 'd4'.repeat(20)] as const;
-const [HOLDER, MEMBER] = ['ab'.repeat(20), 'cd'.repeat(20)];
-
-const entry = (index: number): string => `name: Café ${index}
-commission: 7.5%
-stake: 100000pokt
-output: ${OUTPUTS[index]}
-announce: node${index}.example
-public_key: ${KEYS[index]}
-address: ${addressOfKey(KEYS[index]!)}
-`;
-const FILES: Record<string, string> = {
-  'network.yaml': `chain_id: 1e3
-genesis_time: 2026-01-31
-founders:
-  acme: acme.yaml
-  birch: birch.yaml
-  cedar: cedar.yaml
-  dune: dune.yaml
-owner:
-  members: [acme, birch, ${MEMBER}]
-  threshold: 2
-treasury: 9007199254740993upokt
-fee_funds: 10pokt
-balances: balances.csv
-params:
-  validator_unstaking_blocks: 3 days
-  message_send_fee: 0.02pokt
-`,
-  'balances.csv': `address,amount (POKT)\n${HOLDER},1234.5\n${OUTPUTS[0]},7\n`,
-  ...Object.fromEntries(NAMES.map((name, index) => [`${name}.yaml`, entry(index)])),
-};
-
-type Edit = (text: string, name: string) => string | Buffer;
-const replace =
-  (from: string | RegExp, to: string): Edit =>
-  (text) =>
-    text.replace(from, to);
-const setting = (lines: string): Edit => replace('params:', `${lines}\nparams:`);
-const csv = (text: string): Edit => replace(FILES['balances.csv']!, text);
-const param = (line: string): Edit => replace('params:', `params:\n  ${line}`);
-const inBech32: Edit = (text) => text.replace(/\b[0-9a-f]{40}\b/g, (hex) => toBech32(hex, 'poto'));
-
-function save(...edits: Edit[]): string {
-  const directory = mkdtempSync(join(root, 'network-'));
-  for (const [name, text] of Object.entries(FILES))
-    writeFileSync(
-      join(directory, name),
-      edits.reduce<string | Buffer>((edited, edit) => edit(String(edited), name), text),
-    );
-  return join(directory, 'network.yaml');
-}
-
-const runBeside = (file: string, line: string) => runCommandWith({ cwd: join(file, '..') }, line.split(' '));
 
 test('the genesis file has exactly what the files say, and the summary what that means', async () => {
   const file = save(inBech32);
@@ -112,7 +65,7 @@ test('the genesis file has exactly what the files say, and the summary what that
   );
 
   assert.equal((await runBeside(file, 'genesis build network.yaml')).stdout, stdout);
-  writeFileSync(file, FILES['network.yaml']!.replace('1e3', 'other'));
+  writeFileSync(file, readFileSync(file, 'utf8').replace('1e3', 'other'));
   assert.match((await runBeside(file, 'genesis build network.yaml')).stderr, /^error USAGE: .*differs/);
   assert.match((await runBeside(file, 'genesis build network.yaml --owner referendum')).stderr, /no option --owner/);
 });
@@ -134,7 +87,10 @@ test('the summary has the yield, and the cost of full blocks', async () => {
 
 test('with protocol version 5, the files give the genesis file of release 0.8.0', async () => {
   const build = (version: number) =>
-    runBeside(save(setting(`protocol_version: ${version}`)), 'genesis build network.yaml --field genesis_sha256');
+    runBeside(
+      save(setting(`protocol_version: ${version}`), inBech32),
+      'genesis build network.yaml --field genesis_sha256',
+    );
   assert.equal((await build(5)).stdout.trim(), '1dca13fd4e15c3dd71526e839c3acde70cb98de300a63da56aa809d4099e0334');
   assert.match((await build(4)).stderr, /expected a version from 5 to/);
 });
@@ -254,6 +210,8 @@ test('a mistake or an ambiguity is refused with its file and line', () => {
       csv(`to,POKT\nacme,0\n${'birch,1\n'.repeat(12)}`),
     ],
     [/acme.yaml: line 1: name/, replace('Café', '#1')],
+    [/acme.yaml: line 1: .*invisible.*U\+00A0/, replace('Café 0', 'Café\u00a00')],
+    [/acme.yaml: line 1: .*invisible.*U\+200B, U\+3164/, replace('Café 0', 'Ca\u200bfé\u31640')],
     [/balances.csv: line 1: no row/, csv('address,POKT\n')],
     [/acme.yaml: line 6: .*not a usable/, replace(KEYS[0]!, '01'.padEnd(64, '0'))],
     [/network.yaml: line 12: .*ambiguous/, replace('10pokt', '12.345pokt')],
@@ -286,41 +244,21 @@ test('a mistake or an ambiguity is refused with its file and line', () => {
     assert.throws(() => readNetwork(save(...edits)), { code: 'NETWORK_FILE_INVALID', message }, String(message));
 });
 
-test('what is valid but dangerous gets a warning', () => {
+test('what cannot be avoided, or can be put right later, gets a warning', () => {
   const risks: [RegExp, Edit][] = [
-    [/signing key is the output address.*: birch\..*signing key governs/, replace(OUTPUTS[1], addressOfKey(KEYS[3]!))],
     [/output address has too little.*cedar.*member of its group has too little/, replace('10pokt', '1upokt')],
-    [/acme has at least a third/, replace(entry(0), entry(0).replace('100000', '150000'))],
     [/acme has at least a third.*birch has at least a third/, replace(/ {2}cedar.*\n.*\n/, '')],
-    [/one output address.*cedar\/dune/, replace(OUTPUTS[3], OUTPUTS[2])],
     [/have the name/, replace('Café 1', 'Café 0')],
     [/in the future/, replace('2026-01', '2126-01')],
     [/several founders announce/, replace('node1', 'node0')],
     [/cannot reach/, replace('node1.example', 'localhost')],
     [/cannot reach .*192/, replace('node1.example', '192.168.1.5')],
-    [/acme.yaml line 4, .* and 2 more: .*no checksum/, (text) => text],
-    [/birch.yaml line 4: .*Ethereum/, replace(OUTPUTS[1], `0x${OUTPUTS[1]}`)],
-    [/csv line 2: .*Ethereum/, replace(HOLDER, `0x${HOLDER}`)],
-    [/csv line 2: .*is public/, replace(HOLDER, DEFAULT_OWNER)],
-    [/csv line 2: .*signing key/, replace(HOLDER, addressOfKey(KEYS[0]!))],
-    [/csv line 2: .*group that does not exist/, replace(HOLDER, '47726f75703a'.padEnd(40, '1'))],
     [/acme.yaml line 1: .*in quotes/, replace('Café 0', 'Acme #1')],
     [/acme.yaml line 1: .*in quotes/, replace('Café 0', '&Stake Labs')],
-    [/acme.yaml line 1: .*invisible.*U\+00A0/, replace('Café 0', 'Café\u00a00')],
-    [/acme.yaml line 1: .*invisible.*U\+200B, U\+3164/, replace('Café 0', 'Ca\u200bfé\u31640')],
-    [/message_send_fee is 0/, replace('0.02pokt', '0')],
-    [/fill the state/, param('state_byte_price: 0')],
-    [/fork the chain/, param('double_sign_burn_percentage: 0%')],
     [/at least 500/, param('validator_maximum_missed_blocks: 1 minute')],
-    [/evidence .* too late/, replace('3 days', '1 hour')],
-    [/1,200 times as long/, setting('empty_block_interval_ms: 600000')],
-    [/validator_epoch_blocks .*20 hours/, setting('block_interval_ms: 60000')],
     [/the set to 4 validators/, setting('max_block_bytes: 19000')],
-    [/expire before they reach a block.*at least 10/, setting('tx_window_blocks: 9')],
     [/only 25 seconds/, setting('tx_window_blocks: 50')],
-    [/another network/, setting('address_prefix: cosmos')],
-    [/single key controls/, replace('threshold: 2', 'threshold: 1')],
-    [/buys a third/, replace('1234.5', '200000')],
+    [/4 GB of memory/, param('max_state_bytes: 2GiB')],
     [/one slash/, replace('100000pokt', '15000pokt')],
   ];
   for (const [message, edit] of risks)
@@ -348,13 +286,19 @@ test('a rehearsal does not warn of the genesis time, which it replaces', (t) => 
   assert.match(write.mock.calls.map((call) => call.arguments[0]).join(''), /^warning: .*have the name.*\n$/);
 });
 
+test('a rehearsal shows a hazard, and goes on', (t) => {
+  const write = t.mock.method(process.stderr, 'write', () => true);
+  assert.equal(rehearsalOptions(save(replace('3 days', '1 hour'), inBech32), 4).validators, 4);
+  assert.match(write.mock.calls.map((call) => call.arguments[0]).join(''), /unstaking_blocks .* hazard PARAM_RISK/);
+});
+
 test("`init` finds the address of a founder's entry and its peers", async () => {
-  const file = save(replace('acme.yaml', 'own.yaml'));
+  const file = save(replace('acme.yaml', 'own.yaml'), inBech32);
   const [port] = await chooseAdditionalPorts([], 1);
   const founder = `genesis founder own.yaml --home home --name #1: --commission 5% --unencrypted --announce Own.example:${port} --output`;
   assert.match((await runBeside(file, `${founder} ${'00'.repeat(20)}`)).stderr, /^error USAGE: --output/);
   assert.ok(!existsSync(join(file, '../home')));
-  for (const line of [`${founder} ${HOLDER}`, 'genesis build network.yaml'])
+  for (const line of [`${founder} ${toBech32(HOLDER, 'poto')} --stake 100000pokt`, 'genesis build network.yaml'])
     assert.equal((await runBeside(file, line)).code, 0);
   assert.match((await runBeside(file, `${founder.replace('own', 'hot')} validator`)).stderr, /is the validator key/);
   for (const prefix of ['acme', 'poto']) {
@@ -378,15 +322,16 @@ test("`init` finds the address of a founder's entry and its peers", async () => 
   assert.match(other.stdout + other.stderr, /peers +4\n.*listen +\/ip4\/127\.0\.0\.1.*starts as a full node/s);
 });
 
-test('`genesis founder` refuses a stake without a unit, and warns of an invisible character', async () => {
+test('`genesis founder` refuses a stake without a unit, and an invisible character', async () => {
   const file = save();
   const founder = `--home home --commission 5% --unencrypted --announce own.example --output ${toBech32(HOLDER, 'poto')}`;
   const run = async (line: string) => (await runBeside(file, `genesis founder ${line} ${founder}`)).stderr;
   assert.match(await run('a.yaml --name A --stake 800000'), /AMOUNT_INVALID.*800000pokt or 800000upokt/);
-  assert.match(await run('a.yaml --name A\u00a0B --stake 800000upokt'), /U\+00A0/);
-  assert.match(readFileSync(join(file, '../a.yaml'), 'utf8'), /A\u00a0B.*^stake: 800000upokt$/ms);
+  assert.match(await run('a.yaml --name A\u00a0B --stake 800000upokt'), /^error USAGE.*U\+00A0/);
+  await run('a.yaml --name A --stake 800000upokt');
+  assert.match(readFileSync(join(file, '../a.yaml'), 'utf8'), /^stake: 800000upokt$/m);
   for (const line of ['b.yaml --name 👩\u200d🚀', 'c.yaml --name Café --stake 800000pokt'])
-    assert.doesNotMatch(await run(line), /warning: --/);
+    assert.doesNotMatch(await run(line), /error|warning: --/);
 });
 
 test('a rehearsal keeps every amount, also in a state file, but no key, host or network ID', async () => {
@@ -396,7 +341,7 @@ test('a rehearsal keeps every amount, also in a state file, but no key, host or 
     setting('vote_weight: validator'),
     replace('params:', `params:\n  message_send_fee_owner: ${HOLDER}`),
   );
-  await runBeside(file, 'genesis build network.yaml');
+  await runBeside(file, 'genesis build network.yaml --allow ADDRESS_UNKNOWN');
   const layout = localnetLayout(join(file, '../rehearsal'));
   const { nodes, network_id } = await prepareNetwork(layout, rehearsalOptions(file, 4));
   const [real, rehearsed] = [join(file, '../genesis.json'), homeLayout(layout.home(4)).genesis];
@@ -448,7 +393,7 @@ test("the token's name may be in any letter case", () => {
 });
 
 test('the summary has the derived values, and the name of the token', async () => {
-  const file = save(setting('token: GEM\nblock_interval_ms: 100'), replace(/pokt/gi, 'gem'));
+  const file = save(setting('token: GEM\nblock_interval_ms: 100'), replace(/pokt/gi, 'gem'), inBech32);
   const { stdout, stderr } = await runBeside(file, 'genesis build network.yaml');
   assert.match(
     stdout,

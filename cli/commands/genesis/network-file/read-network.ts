@@ -21,7 +21,8 @@ import { type NewNetwork, supplyOf } from '../../../../config/new-network.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { Warnings } from '../../../terminal/warnings.ts';
 import { ownerParams } from '../../init/network-params.ts';
-import { governingKeys, knownAddresses } from '../custody.ts';
+import { governingKeys } from '../custody.ts';
+import type { WrittenAddress } from '../review/addresses.ts';
 import { readBalances } from './balances.ts';
 import { Field, invalidValue } from './field.ts';
 import { type Founder, readFounders } from './founders.ts';
@@ -56,6 +57,8 @@ type Settings = ReturnType<typeof readSettings>;
 export interface NetworkFile extends NewNetwork {
   /** About the way in which the files are written. */
   readonly warnings: readonly string[];
+  /** Each address that the files give tokens or authority. */
+  readonly addresses: readonly WrittenAddress[];
   /** The settings and parameters that the file sets. */
   readonly chosen: ReadonlySet<string>;
 }
@@ -66,7 +69,8 @@ export interface NetworkFile extends NewNetwork {
  */
 export function readNetwork(file: string): NetworkFile {
   const warnings = new Warnings();
-  const root = Field.open(file, warnings);
+  const addresses: WrittenAddress[] = [];
+  const root = Field.open(file, { warnings, addresses });
   const fields = root.record(NETWORK_KEYS);
   setTokenName(fields.token.readIfSet(parseTokenName));
   const prefix = fields.address_prefix.readIfSet(parsePrefix) ?? DEFAULT_ADDRESS_PREFIX;
@@ -83,12 +87,12 @@ export function readNetwork(file: string): NetworkFile {
   const network = {
     genesis,
     keys,
-    balances: withFeeFunds(readListed(fields, genesis, context, warnings), fields, new Set(keys.values()), context),
+    balances: withFeeFunds(readListed(fields, genesis, context, addresses), fields, new Set(keys.values()), context),
     founders: new Map(founders.map(({ label, address }) => [label, address])),
   };
   if (supplyOf(network) > MAX_AMOUNT) throw fields.balances.invalid(`the supply exceeds ${formatTokens(MAX_AMOUNT)}`);
   const chosen = new Set([...root.entries().keys(), ...fields.params.entries().keys()]);
-  return { ...network, warnings: warnings.lines(), chosen };
+  return { ...network, warnings: warnings.lines(), addresses, chosen };
 }
 
 function parsePrefix(text: string): string {
@@ -197,11 +201,11 @@ function readListed(
   fields: Fields,
   genesis: FullGenesis,
   { founders, decimalMark }: Context,
-  warnings: Warnings,
+  addresses: WrittenAddress[],
 ): Map<string, bigint> {
   if (!fields.balances.isSet) return new Map();
   const names = { get: (name: string) => founders.find(({ label }) => label === name.toLowerCase())?.output };
-  const context = { prefix: genesis.addressPrefix, decimalMark, names, known: knownAddresses(genesis), warnings };
+  const context = { prefix: genesis.addressPrefix, decimalMark, names, addresses };
   return readBalances(fields.balances.readPath(), context);
 }
 

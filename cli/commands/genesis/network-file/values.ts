@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import { parseTokens } from '../../../../actors/pocket/api/text/amounts.ts';
 import { parseBlocks } from '../../../../actors/pocket/api/text/params.ts';
-import { hasGroupPrefix, type Recipient, readRecipient } from '../../../../actors/pocket/api/text/recipient.ts';
+import { hasGroupPrefix, readRecipient } from '../../../../actors/pocket/api/text/recipient.ts';
 import { DEFAULT_ADDRESS_PREFIX } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { checkOwner } from '../../../../actors/pocket/chain/state/param-value.ts';
 import type { Notation } from '../../../lists/payments.ts';
-import { type Field, invalidValue } from './field.ts';
+import { invalidValue } from './field.ts';
 
 /** The values of a network file. A genesis file cannot be corrected, so each amount and period needs its unit. */
 
@@ -37,19 +37,14 @@ export function parseTime(text: string): string {
   throw invalidValue('expected a date such as 2026-01-31, or a time with its zone such as 2026-01-31 12:00 UTC');
 }
 
-export const NO_CHECKSUM =
-  'the address is in hex, which has no checksum, so a mistyped digit goes unnoticed. Ask its holder for the Bech32 form';
-
-/** An address that must be able to sign. Its key is older than the network, so it may have the default prefix. */
-export function parseKeyAddress(text: string, prefix: string, place: Pick<Field, 'warn'>): Recipient {
+/** An address that must be able to sign. Its key is older than the network, so it may have the default prefix. @returns hex */
+export function parseKeyAddress(text: string, prefix: string): string {
   const hasDefaultPrefix = text.toLowerCase().startsWith(`${DEFAULT_ADDRESS_PREFIX}1`);
-  const recipient = readRecipient(text, hasDefaultPrefix ? DEFAULT_ADDRESS_PREFIX : prefix);
-  const { address, hasChecksum, problem } = recipient;
+  const { address, problem } = readRecipient(text, hasDefaultPrefix ? DEFAULT_ADDRESS_PREFIX : prefix);
   const hasNoKey = hasGroupPrefix(address) || problem?.kind === 'pool';
   const fix = hasNoKey ? 'expected the address of a key, not of a group or a pool' : checkOwner(address);
   if (fix !== null) throw invalidValue(fix);
-  if (problem !== null || !hasChecksum) place.warn(problem?.text ?? NO_CHECKSUM);
-  return recipient;
+  return address;
 }
 
 export function oneOf<Choice extends string>(...choices: Choice[]): (text: string) => Choice {

@@ -1,30 +1,35 @@
 import { existsSync, statSync } from 'node:fs';
 import type { HomeLayout } from '../../../../actors/home-layout.ts';
+import { setTokenName } from '../../../../actors/pocket/api/text/amounts.ts';
 import { readKeyInfo } from '../../../../actors/pocket/keys/keystore.ts';
 import { takeLock } from '../../../../actors/pocket/signer/io/lock-file.ts';
+import { readGenesis } from '../../../../config/genesis-file.ts';
+import { readHistory } from '../../../../config/launch-history.ts';
 import { loadConfig } from '../../../../config/load.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { findOwnLocation } from '../../../../runtime/io/postgres/embedded/location.ts';
 import { stopOrphanedServer } from '../../../../runtime/io/postgres/embedded/server.ts';
 import { resolveHome, withHome } from '../../../client/resolve-node.ts';
+import { type ReviewFlags, withReview } from '../../../client/review/options.ts';
+import { refuseHazards } from '../../../client/review/refuse-hazards.ts';
 import { Command } from '../../../command.ts';
 import { openNodeLog } from '../../../log/node-log.ts';
 import { lockHome } from '../../../process/lock.ts';
 import { formatFields } from '../../../terminal/columns.ts';
 import { note, print, printJson } from '../../../terminal/terminal.ts';
 import { describeRole } from '../../init/command.ts';
-import { loadGenesisFile, requireHash } from '../../init/genesis.ts';
+import { type LoadedGenesis, loadGenesisFile, requireHash } from '../../init/genesis.ts';
 import { ownOptions } from '../parent-options.ts';
+import { findRelaunchHazards } from '../review/relaunch-hazards.ts';
 import { finishMove, planMove } from './move-home.ts';
 
-interface Flags {
+interface Flags extends ReviewFlags {
   home?: string;
   genesisHash?: string;
-  json: boolean;
 }
 
 export function relaunchCommand(): Command {
-  return withHome(new Command('relaunch'))
+  return withReview(withHome(new Command('relaunch')))
     .description('Move a stopped home to the genesis file of a second launch. It keeps keys, settings and the old data')
     .argument('<file>', 'genesis file with a new chain_id, or that of an earlier launch to return to')
     .option('--genesis-hash <hash>', 'expected SHA-256 of the file, from a source you trust')
@@ -36,12 +41,14 @@ Settings that name heights of the old chain are removed. After an interruption, 
     .action((file: string, _flags: unknown, self: Command) => relaunch(file, ownOptions<Flags>(self)));
 }
 
-async function relaunch(file: string, { home, genesisHash, json }: Flags): Promise<void> {
+async function relaunch(file: string, flags: Flags): Promise<void> {
+  const { home, genesisHash, json } = flags;
   const layout = resolveHome({ home });
   const { genesis, hash } = await withStoppedHome(layout, async () => {
     await finishMove(layout);
     const loaded = loadGenesisFile(file);
     if (genesisHash !== undefined) requireHash(loaded.hash, genesisHash);
+    await review(layout, loaded, flags);
     await planMove(layout, file, loaded);
     await finishMove(layout);
     return loaded;
@@ -49,11 +56,17 @@ async function relaunch(file: string, { home, genesisHash, json }: Flags): Promi
   const made = { home: layout.home, network_id: genesis.networkId, genesis_sha256: hash };
   if (json) printJson(made);
   else print(formatFields(made, 14));
-  if (genesis.allowV1Transactions)
-    note('warning: allow_v1_transactions accepts transactions without a chain_id, also those of an earlier launch.');
   const { signer, p2p } = loadConfig(layout.home);
   if (signer.remote !== '') note('Run this command in the home of the remote signer too.');
   else note(describeRole(genesis, (await readKeyInfo(signer.key_file)).address, p2p.listen[0] ?? '', {}));
+}
+
+/** A return to an earlier launch chooses nothing. @throws as refuseHazards */
+async function review(layout: HomeLayout, { genesis, hash }: LoadedGenesis, flags: Flags): Promise<void> {
+  if (readHistory(layout).earlier.some(({ genesis_sha256 }) => genesis_sha256 === hash)) return;
+  const present = readGenesis(loadConfig(layout.home).genesis_file).genesis;
+  setTokenName(genesis.token);
+  await refuseHazards(findRelaunchHazards(present, genesis), flags, genesis.addressPrefix);
 }
 
 /** @throws HOME_IN_USE, SIGNER_RECORD_LOCKED, RELAUNCH_REFUSED, EMBEDDED_BUSY */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { ExportedDelegations } from '../../../chain/genesis/export-delegations.ts';
 import { type ExportOptions, exportGenesis } from '../../../chain/genesis/export-genesis.ts';
 import { ExportLosses } from '../../../chain/genesis/export-losses.ts';
@@ -14,7 +14,7 @@ import {
 } from '../../../chain/genesis/genesis.ts';
 import { normalizeGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { encodeStateLines } from '../../../chain/genesis/state-file.ts';
-import { protocolVersion } from '../../../chain/governance/protocol-state.ts';
+import { type Params, protocolVersion } from '../../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { IBC_TREES } from '../../../chain/ibc/entries.ts';
 import { CHECKPOINTS_PREFIX } from '../../../chain/ibc/paths.ts';
@@ -48,6 +48,12 @@ export interface ExportedChain {
   readonly supply: bigint;
   /** What the new chain lacks, as sentences. */
   readonly dropped: string[];
+  /** Those of the old chain. */
+  readonly oldParams: Params;
+  /** True if the new owner has a balance. */
+  readonly isOwnerFunded: boolean;
+  /** The last height after the exported one that changed a packet or a channel, if any. */
+  readonly laterIbcHeight: bigint | null;
 }
 
 /**
@@ -63,7 +69,8 @@ export async function exportChain(
   const { height, blockHash } = block;
   const state = await readBoundedState(tx, block, options.owner);
   const base = exportGenesis(previous, state, options);
-  const losses = new ExportLosses(state, await findLaterIbcChange(tx(), height));
+  const losses = new ExportLosses(state);
+  const laterIbcHeight = await findLaterIbcChange(tx(), height);
   const delegations = new ExportedDelegations(base, state.holders?.bonds ?? []);
   for await (const delegators of recordsAt(tx(), 'delegator', height)) {
     losses.addWithdrawals(delegators.flatMap((one) => delegations.withdraw(one)));
@@ -77,6 +84,8 @@ export async function exportChain(
     supply: sumAmounts(head.pools),
     stateBytes: sizeOfActors(base.validators) + sizeOfLists(head),
   };
+  const owner = fromHex(options.owner ?? '');
+  let isOwnerFunded = false;
   await pipeline(
     async function* () {
       for await (const part of listsAt(tx, height, base, delegations, losses)) {
@@ -85,6 +94,7 @@ export async function exportChain(
         hash.update(lines);
         total.bytes += lines.length;
         total.supply += sumAmounts(lists.accounts);
+        isOwnerFunded ||= lists.accounts.some(({ address }) => equalBytes(address, owner));
         total.stateBytes += sizeOfLists(lists);
         if (total.bytes <= MAX_INLINE_BYTES) small.push(lists);
         yield lines;
@@ -97,7 +107,8 @@ export async function exportChain(
   const hadLimit = hasRule(protocolVersion(state.params), 'boundedState');
   const params = hadLimit ? base.params : withInitialLimit(base.params, total.stateBytes);
   const genesis = normalizeGenesis({ ...head, ...rest, params });
-  return { height, blockHash, genesis, supply: total.supply, dropped: losses.describe() };
+  const review = { oldParams: state.params, isOwnerFunded, laterIbcHeight };
+  return { height, blockHash, genesis, supply: total.supply, dropped: losses.describe(), ...review };
 }
 
 /**

@@ -1,0 +1,72 @@
+/** Gives the shared review the addresses of a launch, with the genesis file in the place of a chain. */
+
+import { HEX_ADDRESS, looksLikeBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
+import { normalizeHex, toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
+import type { Genesis } from '../../../../actors/pocket/chain/genesis/genesis.ts';
+import { type AddressUse, findAddressHazards } from '../../../../sdk/client/review/addresses.ts';
+import { listNamedKeys } from '../../../client/find-key.ts';
+import { defaultHome, type TargetFlags } from '../../../client/resolve-node.ts';
+import type { PlacedHazard } from '../../../client/review/refuse-hazards.ts';
+
+export interface WrittenAddress extends AddressUse {
+  /** As a person wrote it: an address or a name. Empty if nobody did. */
+  readonly text: string;
+  /** Such as `balances.csv line 7`. */
+  readonly place: string;
+}
+
+interface Knowledge {
+  readonly genesis: Pick<Genesis, 'groups' | 'validators'>;
+  readonly ownAddresses?: readonly string[];
+  /** Hex addresses that an earlier chain knows. */
+  readonly usedAddresses?: readonly string[];
+}
+
+/** Quotes keep hex from being shown in Bech32, which would give a mistyped address a checksum. */
+export function inOption(option: string, text: string, address: string): WrittenAddress {
+  return { address, role: option === '--owner' ? 'owner' : 'other', text, place: `${option} "${text}"` };
+}
+
+/** The addresses of the user's keys, if hex needs them. Those of a local network are throwaway keys, and do not count. */
+export async function readOwnAddresses(
+  written: readonly WrittenAddress[],
+  { home = defaultHome(), keysDir }: TargetFlags,
+): Promise<string[]> {
+  if (!written.some(({ text }) => HEX_ADDRESS.test(normalizeHex(text)))) return [];
+  return (await listNamedKeys({ home, keysDir })).map(({ address }) => address);
+}
+
+/** An address that has a checksum in one place is not mistyped in another. The time is linear. */
+export function findWrittenHazards(
+  written: readonly WrittenAddress[],
+  { genesis, ownAddresses, usedAddresses = [] }: Knowledge,
+): PlacedHazard[] {
+  const used = new Set(usedAddresses);
+  for (const { text, address } of written) if (looksLikeBech32(text)) used.add(address);
+  const chain = {
+    usedAddresses: used,
+    groups: new Set(genesis.groups.map(({ address }) => toHex(address))),
+    actors: genesis.validators.map(({ address, output }) => ({
+      actorType: 'validator',
+      address: toHex(address),
+      outputAddr: toHex(output),
+    })),
+  };
+  return inRounds(written).flatMap((round) => {
+    const uses = [...round.values()];
+    return findAddressHazards(uses, { chain, ownAddresses, typedAddresses: uses.map(({ text }) => text) }).map(
+      (hazard) => ({ ...hazard, place: round.get(normalizeHex(hazard.address!))!.place }),
+    );
+  });
+}
+
+/** The review knows one spelling of an address, so its nth use goes into the nth round. */
+function inRounds(written: readonly WrittenAddress[]): Map<string, WrittenAddress>[] {
+  const rounds: Map<string, WrittenAddress>[] = [];
+  for (const use of written) {
+    const free = rounds.find((round) => !round.has(use.address));
+    if (free === undefined) rounds.push(new Map([[use.address, use]]));
+    else free.set(use.address, use);
+  }
+  return rounds;
+}
