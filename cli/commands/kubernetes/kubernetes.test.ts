@@ -265,6 +265,15 @@ test('a new network keeps one archive, on its first validator', async () => {
   assert.deepEqual(isArchive, [false, false, true, false, false]);
 });
 
+test("a validator key on a new volume waits for its record or a later stake, unless it is a founder's", async () => {
+  const holdOf = async (key: Parameters<typeof mountKey>[0]): Promise<string | undefined> => {
+    const layout = newHome();
+    await prepareHome(layout, { config: mount('{}'), genesis: mountGenesis('a'), validatorKey: await mountKey(key) });
+    return RecordFile.inspect(loadConfig(layout.home).signer.record_file)?.stored.guard.hold?.reason;
+  };
+  assert.deepEqual([await holdOf(validators[0]), await holdOf(newDevnetKey())], [undefined, 'unrecorded']);
+});
+
 test('a full node keeps the key that it was given first, and needs no other node to restart', async () => {
   const layout = newHome();
   const config = mount('{}');
@@ -293,7 +302,10 @@ const asPod = (POD_NAME: string, POD_NAMESPACE = 'ns') => ({ POD_NAME, POD_NAMES
 /** Leaves the node key and the safety record, as a node does. */
 function leaveNodeFiles(layout: HomeLayout, signedHeight = 0n): void {
   writeFileSync(join(layout.keys, 'node.key'), 'key');
-  const { file } = RecordFile.open(join(layout.signer, 'record'), { address: new Uint8Array(20), networkId: 'a' });
+  const { file } = RecordFile.open(
+    join(layout.signer, 'record'),
+    RecordFile.inspect(join(layout.signer, 'record'))?.stored.owner ?? { address: new Uint8Array(20), networkId: 'a' },
+  );
   file.write({ state: { ...file.state, height: signedHeight } });
   file.close();
 }

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { fromBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { encodeKeyFile, parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
 import { applyEnvironment, type Environment } from '../../../config/environment.ts';
@@ -15,6 +15,7 @@ import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { resolveNodeUrl } from '../../client/resolve-node.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from '../init/genesis.ts';
 import { installStateFile } from '../init/genesis-state.ts';
+import { holdNewRecord } from '../signer/unrecorded-key.ts';
 import { chooseDefaultRetention } from './default-retention.ts';
 import { MOVED_VARIABLE, needsNewIdentity, removeIdentity, type VolumeUser, writeOwner } from './volume-owner.ts';
 import { tryWrite, tryWriteWithReserve, writeIfChanged } from './volume-writes.ts';
@@ -99,6 +100,8 @@ export async function prepareHome(
     if (genesis) {
       if (!existsSync(layout.genesis)) await installGenesis(layout, genesis, sources);
       mkdirSync(layout.signer, { recursive: true, mode: 0o700 });
+      if (validator && !hasValidatorKey)
+        holdUnlessFounder(resolve(layout.home, settings.signer.record_file), genesis, validator);
       // A full node also needs a key, which is never staked.
       if (!validator && !existsSync(layout.validatorKey)) writeKey(await newKeyFile(), layout.keys, 'validator');
       retention = chooseDefaultRetention(layout, parsed.value as NodeConfigInput, isFirstValidator(genesis, validator));
@@ -140,6 +143,12 @@ export async function prepareHome(
 function isFirstValidator({ genesis }: LoadedGenesis, key: MountedKey | undefined): boolean {
   const first = genesis.validators.reduce((a, b) => (b.serviceUrl < a.serviceUrl ? b : a));
   return toHex(first.address) === key?.address;
+}
+
+/** A key on a new volume may have signed on a lost one. A founder's must sign the first block without an operator. */
+function holdUnlessFounder(recordFile: string, { genesis }: LoadedGenesis, key: MountedKey): void {
+  if (genesis.validators.some(({ address }) => toHex(address) === key.address)) return;
+  holdNewRecord(recordFile, { address: fromHex(key.address), networkId: genesis.networkId });
 }
 
 /** The pod's name comes from variables, which the images of earlier releases ignore. */
