@@ -262,6 +262,9 @@ async function checkJoin(cluster: Cluster, isLong: boolean): Promise<void> {
     if (isLong)
       await install(cluster, JOINED, { ...values, network }, alone, `--set-file=network.genesis=${genesisFile}`);
     else await install(cluster, JOINED, downloading, alone);
+    // Helm does not wait for a StatefulSet that is updated on deletion.
+    const isReady = ['--for=jsonpath={.status.readyReplicas}=1', `--timeout=${WAIT_MS}ms`];
+    await cluster.kubectl(['wait', '-n', JOINED, 'statefulset/alice', ...isReady]);
     await stake(cluster, key.publicKey, alice.announce);
     await awaitProposal(cluster, key.address);
     assert.ok(Number((await sql`select max(height) as height from v_blocks`)[0]!.height) > 0);
@@ -330,7 +333,7 @@ async function checkHalt({ kubelet }: Cluster): Promise<void> {
 async function stake(cluster: Cluster, publicKey: string, serviceUrl: string): Promise<void> {
   const owner = join(cluster.directory, 'owner.json');
   writeFileSync(owner, await readKeyFile(cluster, 'potoroo-owner'), { mode: 0o600 });
-  const node = cluster.kubelet.url(DEVNET, FULL_NODE, RPC_PORT);
+  const node = cluster.kubelet.url(JOINED, 'alice-0', RPC_PORT);
   const options = ['--operator', publicKey, '--node', node, '--wait'];
   await potorooOrThrow('validator', 'stake', owner, '20000pokt', serviceUrl, ...options);
 }
