@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse } from 'yaml';
+import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { Client } from '../../../sdk/client.ts';
 import { outputOf, pauseBetweenPolls, potorooOrThrow, until } from '../../support/command.ts';
 import { withExtraCertificates } from '../../support/environment.ts';
@@ -266,7 +267,16 @@ async function checkTreasury(cluster: Cluster): Promise<void> {
   const file = join(cluster.directory, 'treasury.json');
   writeFileSync(file, Buffer.from(encoded, 'base64'), { mode: 0o600 });
   const [node, address] = [client(cluster), 'ab'.repeat(20)];
-  await potorooOrThrow('account', 'send', file, address, '1pokt', '--node', node.url, '--wait');
+  await potorooOrThrow(
+    'account',
+    'send',
+    file,
+    toBech32(address, DEFAULT_ADDRESS_PREFIX),
+    '1pokt',
+    '--node',
+    node.url,
+    '--wait',
+  );
   assert.equal(await node.balance(address), 1_000_000n);
 }
 
