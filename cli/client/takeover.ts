@@ -32,12 +32,7 @@ export interface TakeoverCost {
   readonly opposed_referendum_pokt: string | null;
 }
 
-export function stakeHoldingOf({
-  stakedAmount,
-  delegatedTokens = 0n,
-  pausedHeight,
-  unstakingHeight,
-}: Actor): StakeHolding {
+function stakeHoldingOf({ stakedAmount, delegatedTokens = 0n, pausedHeight, unstakingHeight }: Actor): StakeHolding {
   return { stake: stakedAmount + delegatedTokens, isActive: pausedHeight === null && unstakingHeight === null };
 }
 

@@ -73,7 +73,7 @@ export const PAYING = {
       Ethereum: `0x${second}`,
       Base58: extension.accounts[1]!.address,
       'another network': addressToBech32(second),
-      'that of referenda': bech32(messages.REFERENDUM_ADDRESS),
+      'the referendum address': bech32(messages.REFERENDUM_ADDRESS),
       shortened: shortenBech32(bech32(second)),
       'The balance is 1,000 ACME, but 5,000.01 ACME are needed': bech32(second),
     };

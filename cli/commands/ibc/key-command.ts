@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { InvalidArgumentError } from 'commander';
+import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { cosmosAddress } from '../../../actors/pocket/ibc-relayer/core/cosmos/address.ts';
 import {
   cosmosKeyOfMnemonic,
@@ -8,6 +9,7 @@ import {
 } from '../../../actors/pocket/ibc-relayer/core/cosmos/mnemonic.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { type LoadedKey, loadKey, readKeyInfo, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
+import { addressPrefixOption, localAddressPrefix } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { checkNewKeyFlags, chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
@@ -16,6 +18,7 @@ import { parsePrefix } from './options.ts';
 
 interface Flags extends PasswordFlags {
   prefix: string;
+  addressPrefix?: string;
   json: boolean;
 }
 
@@ -30,6 +33,7 @@ export function keyCommand(): Command {
 function withKeyOptions(command: Command): Command {
   return command
     .option('--prefix <prefix>', 'Bech32 prefix of the address to show', parsePrefix, 'cosmos')
+    .addOption(addressPrefixOption())
     .option('--password-file <file>', 'file with the key password on its first line')
     .jsonOption();
 }
@@ -55,7 +59,7 @@ function createCommand(): Command {
           ? Uint8Array.from(randomBytes(32))
           : cosmosKeyOfMnemonic(await readMnemonic(flags.mnemonicFile), flags.hdPath);
       await writeSecretFile(path, await encodeKeyFile(seed, await chooseProtection(flags)));
-      show({ ...(await readKeyInfo(path)), seed }, flags);
+      await show({ ...(await readKeyInfo(path)), seed }, flags);
     });
 }
 
@@ -71,12 +75,14 @@ function showCommand(): Command {
     .argument('<file>', 'key file')
     .examples('potoroo ibc key show hub.json --prefix osmo --password-file ./secret')
     .action(async (path: string, flags: Flags) => {
-      show((await unlockWithPassword(flags, path, (...passwords) => loadKey(path, ...passwords))).value, flags);
+      await show((await unlockWithPassword(flags, path, (...passwords) => loadKey(path, ...passwords))).value, flags);
     });
 }
 
-function show({ path, address, seed }: LoadedKey, { prefix, json }: Flags): void {
+async function show({ path, address, seed }: LoadedKey, { prefix, json, addressPrefix }: Flags): Promise<void> {
   const cosmos = cosmosAddress(seed, prefix);
-  if (json) printJson({ path, address, cosmos_address: cosmos });
-  else print([`file             ${path}`, `Cosmos address   ${cosmos}`, `Potoroo address  ${address}`]);
+  if (json) return printJson({ path, address, cosmos_address: cosmos });
+  // It is to be funded, and a command does not pay hex that nobody knows.
+  const own = toBech32(address, await localAddressPrefix({ addressPrefix }));
+  print([`file             ${path}`, `Cosmos address   ${cosmos}`, `Potoroo address  ${own}`]);
 }

@@ -110,7 +110,7 @@ async function openChannel(pair: Pair, periodSeconds: number): Promise<CompleteL
 /** @param terms the arguments of `ibc transfer` after the channel */
 async function transferFromEach(pair: Pair, link: CompleteLink, terms: (from: Side) => string): Promise<void> {
   const command = (side: Side): string =>
-    `potoroo ibc transfer ${ownerOf(pair[side]).owner} ${link[side].channel} ${terms(side)} --node ${urlOf(pair[side])} --wait`;
+    `potoroo ibc transfer ${ownerOf(pair[side]).owner} ${link[side].channel} ${terms(side)} --node ${urlOf(pair[side])} --wait --allow ADDRESS_UNKNOWN`;
   await allEnded(SIDES.map((side) => shell(pair, command(side))));
 }
 

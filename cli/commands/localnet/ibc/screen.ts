@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import { homeLayout } from '../../../../actors/home-layout.ts';
 import { getIbcSummary } from '../../../../actors/pocket/api/routes/ibc.ts';
 import { toBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
+import { protocolVersion } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
+import { hasRule } from '../../../../actors/pocket/chain/governance/versions.ts';
 import { nativePath, pathPrefix, voucherDenom } from '../../../../actors/pocket/chain/ibc/packet.ts';
 import { TRANSFER_PORT } from '../../../../actors/pocket/chain/ibc/paths.ts';
 import type { CompleteLink } from '../../../../actors/pocket/ibc-relayer/config.ts';
@@ -42,7 +44,10 @@ async function formatExample(layout: IbcLocalnetLayout, link: CompleteLink): Pro
   const genesisOf = (side: Side) => pinGenesis(homeLayout(layout[side].home(1)).genesis).genesis;
   const addressOn = async (side: Side): Promise<string | undefined> => {
     const key = (await listKeys(layout[side].accounts)).keys.find(({ name }) => name === USERS[side]);
-    return key && toBech32(key.address, genesisOf(side).addressPrefix);
+    const { params, addressPrefix } = genesisOf(side);
+    return key && hasRule(protocolVersion(params), 'bech32Packets')
+      ? toBech32(key.address, addressPrefix)
+      : key?.address;
   };
   const [alice, bob] = await Promise.all(SIDES.map(addressOn));
   if (alice === undefined || bob === undefined) return [];
