@@ -139,7 +139,8 @@ async function restart(pair: Pair, isSplit: boolean): Promise<void> {
   const CHAIN_ID = `pocket-${revisionOf(network.status.network_id) + 1n}`;
   const VALIDATORS = remaining.map(({ address }) => address).join();
   const exportState = `${MANUAL.get('Export the state')!.trim()} ${isSplit ? '--split' : ''}`;
-  const commands = [exportState, MANUAL.get('Move to the new chain')];
+  // With blocks this fast, the unstaking period is too short for IBC.
+  const commands = [exportState, `${MANUAL.get('Move to the new chain')!.trim()} --allow PARAM_RISK`];
   const files = await Promise.all(
     remaining.map(async (old) => {
       const machine = join(pair.directory, `machine-${old.number}`);
