@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { Option } from 'commander';
 import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -13,6 +14,7 @@ import { collect } from '../../terminal/arguments.ts';
 import { formatFields } from '../../terminal/columns.ts';
 import { useHome } from '../../terminal/home-owner.ts';
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
+import { holdUnrecordedKey } from '../signer/unrecorded-key.ts';
 import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from './genesis.ts';
 import { findGenesisAddresses, type OwnEntry } from './genesis-addresses.ts';
@@ -90,6 +92,7 @@ async function init(flags: InitFlags): Promise<void> {
   }
   requireNoHome(layout, text);
   await installCheckedState(layout, genesis, origin);
+  const hadKey = existsSync(layout.validatorKey);
   const key = await initializeHome(layout, {
     genesis: text,
     heights,
@@ -101,7 +104,11 @@ async function init(flags: InitFlags): Promise<void> {
     startFrom: flags.startFrom,
     protection,
   });
-  const { rpc, p2p, database } = loadConfig(layout.home);
+  // A founder must sign the first block without further steps. Any other key may come from a backup.
+  const isLaunch = flags.join === undefined && genesis.validators.some(({ address }) => toHex(address) === key.address);
+  const config = loadConfig(layout.home);
+  if (hadKey && !isLaunch) await holdUnrecordedKey({ layout, config, genesis });
+  const { rpc, p2p, database } = config;
   const made = {
     home: layout.home,
     network_id: genesis.networkId,

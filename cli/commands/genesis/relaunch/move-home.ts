@@ -14,6 +14,7 @@ import { loadConfig } from '../../../../config/load.ts';
 import type { NodeConfig } from '../../../../config/schema.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
+import { attempt } from '../../../../runtime/util/attempt.ts';
 import { note } from '../../../terminal/terminal.ts';
 import type { LoadedGenesis } from '../../init/genesis.ts';
 import { installCheckedState } from '../../init/genesis-state.ts';
@@ -55,6 +56,7 @@ export async function planMove(
     return;
   }
   if (isLeaving && returning?.has_run) requireRecord(config, networkId);
+  if (isLeaving) requireUnexported(config);
   if (isLeaving) requireMovable(layout, config, from.network_id);
   const isReplaced = isLeaving && (installed.genesis.networkId !== from.network_id || !mayBeFileOf(from, installed));
   if (isReplaced)
@@ -85,6 +87,16 @@ export async function planMove(
       : others,
     pending: { ...(isLeaving && { leaving: from.network_id }), ...stray, settings },
   });
+}
+
+/** The new chain gets a new record, with which this home would sign beside the key's new home. */
+function requireUnexported({ signer }: NodeConfig): void {
+  const record = signer.remote === '' ? attempt(() => RecordFile.inspect(signer.record_file)) : null;
+  if (record?.stored.guard.hold?.reason !== 'exported') return;
+  throw new CodedError(
+    'RELAUNCH_REFUSED',
+    'the safety record of this home was exported. Run the command in the home that imported it. If there is none, run `potoroo signer accept --sole-signer` here first',
+  );
 }
 
 /** The key may have moved to or from a remote signer since, without the record of the launch to return to. */
