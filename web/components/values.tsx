@@ -127,7 +127,7 @@ export function Amount({ value, denom = 'upokt' }: { value: string; denom?: stri
   const isNative = denom === 'upokt';
   const text = isNative ? formatPokt(value) : formatNumber(BigInt(value));
   // The decimals of a large amount matter least.
-  const whole = isNative && /\d{10}/.test(value) ? formatPokt(`${value.slice(0, -6)}000000`) : text;
+  const whole = isNative && /\d{10}/.test(value) ? formatNumber(BigInt(value.slice(0, -6))) : text;
   return (
     <span class="amount number" style={{ '--characters': text.length }}>
       {whole}
