@@ -1,4 +1,5 @@
 /** Where this build breaks the last release's programs on purpose. See README.md. */
+import { addressToBech32 } from '../../sdk/client.ts';
 import type { Edit } from './edits.ts';
 import type { Exception } from './verdict.ts';
 
@@ -11,8 +12,45 @@ interface RemovedNames {
   readonly step: string;
 }
 
+const UNIT = 'write `1000upokt` for `1000`';
+const BECH32 = "Give a new account's address in Bech32";
+const HAZARD = 'name the hazard with `--allow`, such as';
+/** The Bech32 form of the hex address that repeats this byte. */
+const repeated = (byte: string): string => `'${addressToBech32(byte.repeat(20))}'`;
+
 /** The changelog's steps, applied to the release's recipes, examples and tests, which must then pass. */
-export const EDITS: readonly Edit[] = [];
+export const EDITS: readonly Edit[] = [
+  { file: 'examples/README.md', from: '"$ALICE" 1000000 ', to: '"$ALICE" 1000000upokt ', step: UNIT },
+  { file: 'examples/README.md', from: '--field address', to: '--field bech32', step: BECH32 },
+  {
+    file: 'test/manual/keys.ts',
+    from: "'potoroo keys create --unencrypted --field address'",
+    to: "'potoroo keys create --unencrypted --field bech32'",
+    step: BECH32,
+  },
+  { file: 'test/manual/keys.ts', from: 'TO: to }', to: `TO: ${repeated('a3')} }`, step: BECH32 },
+  { file: 'test/manual/holders.ts', from: "'ab'.repeat(20)", to: repeated('ab'), step: BECH32 },
+  {
+    file: 'test/manual/holders.ts',
+    from: 'referendum --dry-run',
+    to: 'referendum --dry-run --allow OWNER_CHANGE',
+    step: HAZARD,
+  },
+  { file: 'test/manual/holders.ts', from: '"$VALIDATOR" 1\n', to: '"$VALIDATOR" 1upokt\n', step: UNIT },
+  {
+    file: 'test/manual/holders.ts',
+    from: 'account send bob "$VALIDATOR"',
+    to: 'account send --allow ADDRESS_OF_VALIDATOR bob "$VALIDATOR"',
+    step: HAZARD,
+  },
+  { file: 'test/manual/sentries.ts', from: ' 20000000000 ', to: ' 20000000000upokt ', step: UNIT },
+  {
+    file: 'test/manual/sentries.ts',
+    from: '"$VALIDATOR" 1 ',
+    to: '"$VALIDATOR" 1upokt --allow ADDRESS_UNKNOWN ',
+    step: UNIT,
+  },
+];
 
 /** The release's tests that must fail, because they assert the very behaviour that was changed. */
 export const EXCEPTIONS: readonly Exception[] = [];

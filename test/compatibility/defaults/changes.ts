@@ -10,4 +10,56 @@ interface ChangedDefault {
 }
 
 /** The defaults that differ from those of the last release. See ../README.md. */
-export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [];
+export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [
+  {
+    name: 'config gateway.applications[].api_keys',
+    change: '[] -> none',
+    reason: 'Revoking the last key must not open an application. An absent list means what an empty one did.',
+    step: 'An empty list now pays for nobody',
+  },
+  {
+    name: 'config gateway.cors_origins',
+    change: '["*"] -> []',
+    reason: 'Any web page could use the node behind a gateway.',
+    step: 'List the origins of the web pages',
+  },
+  {
+    name: 'command potoroo genesis --stake',
+    change: '"20000000000" -> 20,000 POKT',
+    reason: 'The same amount, written with its unit.',
+    step: null,
+  },
+  {
+    name: 'command potoroo genesis --owner',
+    change: 'nobody governs -> none',
+    reason: 'A network without an owner can never be governed, so it is a hazard.',
+    step: 'a network without an owner',
+  },
+  {
+    name: 'command potoroo genesis export --owner',
+    change:
+      'keep; required with --validator-allow-list if referenda own anything -> keep; required if referenda own anything and validators are kept out',
+    reason: 'It follows the allow list, which an export of some validators now has.',
+    step: 'keeps the omitted validators out',
+  },
+  {
+    name: 'command potoroo genesis export --validator-allow-list',
+    change: 'keep the list in force -> the list in force, without them',
+    reason: 'An omitted validator could return, and halt the new chain too.',
+    step: 'keeps the omitted validators out',
+  },
+  {
+    name: 'command potoroo gateway local --allow-methods',
+    change: 'none -> those of the last start',
+    reason: 'It is new, and empty until it is first given.',
+    step: null,
+  },
+  ...'chain forecast balanceAfter typedAddresses ownAddresses namedValidators runningValidators'
+    .split(' ')
+    .map((field) => ({
+      name: `client ReviewState.${field}`,
+      change: 'a new option without a probe',
+      reason: 'It is an input of a new function, and has no default.',
+      step: null,
+    })),
+];
