@@ -1,11 +1,12 @@
 /** Gives the library's review what a command knows: the typed addresses, the user's keys, and the user's node. */
 
 import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { homeLayout } from '../../../actors/home-layout.ts';
 import { listPeers } from '../../../actors/pocket/api/routes/node.ts';
 import { isStakingMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { type KeyInfo, readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { findAddressHazards } from '../../../sdk/client/review/addresses.ts';
 import { messagesDecidedBy } from '../../../sdk/client/review/decided-messages.ts';
@@ -14,10 +15,11 @@ import { describeUnsupported } from '../../../sdk/client/review/governance.ts';
 import { describeLargeValidators, isAboutPower } from '../../../sdk/client/review/powers.ts';
 import { readAccounts, readReviewState } from '../../../sdk/client/review/read-state.ts';
 import type { Hazard, ReviewState, SignerKnowledge } from '../../../sdk/client/review/types.ts';
+import { signerAddress } from '../../../sdk/client/transactions/sign.ts';
 import { type NodeClient, splitUrls } from '../../../sdk/node/node-client.ts';
 import { note } from '../../terminal/terminal.ts';
 import { listNamedKeys } from '../find-key.ts';
-import { defaultHome, localAddressPrefix, resolveNode, type TargetFlags } from '../resolve-node.ts';
+import { defaultHome, localAddressPrefix, resolveNode, type TargetFlags, targetLocalnet } from '../resolve-node.ts';
 import { explain } from '../text/explain.ts';
 import { unlessUnavailable } from '../text/optional.ts';
 import type { ReviewFlags } from './options.ts';
@@ -68,12 +70,29 @@ export async function reviewAddress(client: NodeClient | null, address: string, 
     await refuseHazards(hazards, flags, await (client?.addressPrefix() ?? localAddressPrefix(flags)));
 }
 
+/** A home that cannot be read only makes the review stricter. */
 async function readKnowledge(messages: readonly Message[], flags: Flags): Promise<SignerKnowledge> {
-  const keys = (await listNamedKeys(flags)).map(({ address }) => address);
+  const [keys, outputs] = await Promise.all([
+    unlessUnavailable(readOwnKeys(messages, flags)),
+    // Other messages are spared the time to load a configuration.
+    messages.some(isStakingMessage) ? unlessUnavailable(readOutputs(flags)) : null,
+  ]);
+  return { ownAddresses: [...(keys ?? []), ...(outputs ?? [])] };
+}
+
+/** A local network's accounts stand for other people, unless one of them signs. */
+async function readOwnKeys([message]: readonly Message[], flags: Flags): Promise<string[]> {
+  const keys = await listNamedKeys(flags);
+  const signer = message && signerAddress({ message });
+  const accounts = targetLocalnet(flags)?.accounts;
+  const isShared = ({ path }: KeyInfo): boolean => dirname(path) === accounts;
+  const signsShared = keys.some((key) => key.address === signer && isShared(key));
+  return keys.filter((key) => signsShared || !isShared(key)).map(({ address }) => address);
+}
+
+async function readOutputs(flags: Flags): Promise<readonly string[]> {
   const { home, config } = homeLayout(flags.home ?? defaultHome());
-  // Other messages are spared the time to load a configuration.
-  const outputs = messages.some(isStakingMessage) && existsSync(config) ? loadConfig(home).output_addresses : [];
-  return { ownAddresses: [...keys, ...(outputs ?? [])] };
+  return (existsSync(config) ? loadConfig(home).output_addresses : undefined) ?? [];
 }
 
 /** The validator key of the node that takes the transaction. The command has waited until that node was in sync. */

@@ -17,7 +17,7 @@ export interface SignedTransaction extends chain.Transaction {
 }
 
 /** The address that must sign a transaction, as hex. It is empty for evidence. */
-export function signerAddress({ message }: chain.UnsignedTransaction): string {
+export function signerAddress({ message }: Pick<chain.UnsignedTransaction, 'message'>): string {
   return toHex(signerOf(message) ?? new Uint8Array());
 }
 
