@@ -24,7 +24,7 @@ export async function pay(network: TestNetwork, to: string, amount: number) {
   return result;
 }
 
-/** @param owner an address or a key file */
+/** The tests' periods are seconds long, which a real network could not afford. @param owner an address or a key file */
 export function govern(network: TestNetwork, owner: string, command: string, ...rest: string[]) {
-  return network.json('governance', command, owner, ...rest, '--wait');
+  return network.json('governance', command, owner, ...rest, '--wait', '--allow', 'PARAM_RISK');
 }
