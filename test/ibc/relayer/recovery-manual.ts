@@ -37,7 +37,15 @@ export async function testRecoveryManual({ network, pairs }: World, there: Leg):
   const { link } = there;
   const { ownerKey } = network.layout;
   await step('recovery-manual: the unstaking time changes, and the client on ibc-go expires', async () => {
-    await network.submit('governance', 'change-parameter', ownerKey, 'validator_unstaking_blocks', UNSTAKING_BLOCKS);
+    await network.submit(
+      'governance',
+      'change-parameter',
+      ownerKey,
+      'validator_unstaking_blocks',
+      UNSTAKING_BLOCKS,
+      '--allow',
+      'PARAM_RISK',
+    );
     await expireClient(there.to);
     assert.match(await follow(there, 'Find the client'), new RegExp(`--like ${there.to.client.id}\\b`));
   });
