@@ -14,6 +14,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../errors.ts';
 import { writeFileAtomically } from '../../../util/atomic-write.ts';
+import { attempt } from '../../../util/attempt.ts';
 import { listDirectory } from '../../../util/list-directory.ts';
 import { FIXED_MODES_FIX } from '../../files/secret-access.ts';
 import { canHoldSockets, temporarySocketDirectory } from '../../files/socket-directory.ts';
@@ -58,10 +59,15 @@ export function prepareLocation(
   const recorded = readLocation(recordOf(real));
   const location =
     recorded === undefined ? newLocation(real, identity, stateDirectory, log) : recordedLocation(recorded, real);
-  if (recorded?.url !== undefined && !existsSync(location.data)) throw missingData(location);
+  if (recorded?.url !== undefined && isMissing(location.data)) throw missingData(location);
   for (const directory of [dirname(location.data), location.socket]) ensurePrivateDirectory(directory, identity);
   if (!isInside(location)) createAnchor(real, dirname(location.data));
   return location;
+}
+
+/** A path that this user may not look at is not missing. */
+function isMissing(path: string): boolean {
+  return attempt(() => statSync(path, { throwIfNoEntry: false }) === undefined) === true;
 }
 
 function missingData({ home, data }: ServerLocation): CodedError {
