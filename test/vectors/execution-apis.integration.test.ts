@@ -26,13 +26,16 @@ test("every exchange of Ethereum's conformance suite matches through a gateway",
   const node = new RecordedNode(exchanges);
   const world = await RelayWorld.start(t);
   const backend = await world.backend((request, response) => void node.serve(request, response));
-  for (const number of [1, 2, 3]) await world.servicer(number, backend, { services: { '0021': { url: backend } } });
+  // The suite also has a method that builds blocks, which is restricted.
+  const methods = { allowed_methods: ['*', 'testing_buildBlockV1'] };
+  for (const number of [1, 2, 3])
+    await world.servicer(number, backend, { services: { '0021': { url: backend, ...methods } } });
 
   for (const cache of [false, true]) {
     await t.test(cache ? 'twice with the cache' : 'without the cache', async (t) => {
       // At the default depth, no block of the suite's short chain would be final.
       const service = cache ? { cache, finality_depth: 4, cache_tip_ms: 60_000 } : {};
-      const { url } = await world.startGateway({ services: { '0021': service } });
+      const { url } = await world.startGateway({ services: { '0021': { ...service, ...methods } } });
       const sent = exchanges.flatMap((one) => (cache ? [one, one] : [one]));
       const { mismatches, hits } = await replay(`${url}/v1/0021`, sent);
       t.diagnostic(`${sent.length} exchanges, ${hits} cache hits`);

@@ -5,6 +5,7 @@ import { runCommand } from '../../../cli/testing/in-process.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { codeBlocks } from '../../../test/support/pages.ts';
 import { checkAndRollBack, type RealLedger } from '../../../test/support/real-ledger.ts';
+import { toBech32 } from '../chain/encoding/address-text.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
 import { ACTOR_SERVICER } from '../chain/state/actor.ts';
@@ -191,8 +192,16 @@ test('the commands for services, zones and staked gateways do what the manual sa
   const { node, post, stop } = await startLedgerApi(GENESIS);
   t.after(stop);
   const { path } = await createKey(join(temporaryDirectory(), 'keys'), { unencrypted: true, seed: OWNER.seed });
+  const bob = toBech32(APP.hex, 'test');
   const run = (line: string) =>
-    runCommand(...line.split(' ').map((word) => (word === 'alice' ? path : word)), '--node', node.url);
+    runCommand(
+      ...line
+        .replace('bob=', `${bob}=`)
+        .split(' ')
+        .map((word) => (word === 'alice' ? path : word)),
+      '--node',
+      node.url,
+    );
   const outputs = new Map<string, string>();
   const servicerPage = codeBlocks('docs/relays/servicer.md', 'sh');
   const blocks = [
