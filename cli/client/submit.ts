@@ -43,7 +43,7 @@ import { forecastParams } from './params/read-changes.ts';
 import { activationHeightOf, groupMemoError, groupSender, toProposal } from './propose.ts';
 import { printDryRun, printEffect, printReceipt, type Subject } from './receipt.ts';
 import { type CommonFlags, resolveNode, type SelectedNode, withNode } from './resolve-node.ts';
-import { type ReviewFlags, withReview } from './review/options.ts';
+import { isAllowed, type ReviewFlags, withReview } from './review/options.ts';
 import { readHazards } from './review/read-hazards.ts';
 import { refuseHazards } from './review/refuse-hazards.ts';
 import { findSender, type Sender, signerOf } from './sender.ts';
@@ -173,7 +173,7 @@ async function reviewTransaction(
 ): Promise<{ fee: bigint; forecast: DryRunResult | null }> {
   note(await forecastParams(client, [draft.message]));
   const fee = feeOf(draft, await RecentChain.of(client).params());
-  const forecast = await (flags.allowFailure ? tryDryRun : settledDryRun)(client, draft);
+  const forecast = await (isAllowed('TX_REFUSED', flags) ? tryDryRun : settledDryRun)(client, draft);
   await showCost(client, draft, { fee, forecast }, flags.generateOnly === true || flags.yes === false);
   if (forecast === null) note('warning: the node gave no forecast. If the transaction fails, it still pays its fee');
   const activation = activationHeightOf(draft.message);
