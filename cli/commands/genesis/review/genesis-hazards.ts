@@ -69,7 +69,7 @@ function groupRisks(genesis: Genesis, nameOf: (address: string) => string): Risk
       [members.length > 1 && threshold === 1, `the threshold of ${name} is 1, so any single key controls it`, majority],
       [
         members.length > 1 && threshold === members.length,
-        `the threshold of ${name} needs every member, so one lost key locks it for good`,
+        `the threshold of ${name} needs every member, so one lost key locks it permanently`,
         majority,
       ],
       [

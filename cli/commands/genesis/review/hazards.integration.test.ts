@@ -31,7 +31,7 @@ import {
 } from '../testing/network-files.ts';
 
 const bech32 = (hex: string): string => toBech32(hex, 'poto');
-const STRANGER = '3c'.repeat(20);
+const UNKNOWN_HEX = '3c'.repeat(20);
 const PUBLISHED = 'db5783e932e6e610053b96488707701820bcaca5';
 const SIGNER = addressOfKey(KEYS[3]!);
 const [A, B, C] = [HOLDER, MEMBER, OUTPUTS[3]].map(bech32);
@@ -91,8 +91,8 @@ const json = (key: string, value: unknown) => (text: string) =>
   text.replace(new RegExp(`"${key}": ?[^,\\n]*`), `"${key}": ${JSON.stringify(value)}`);
 
 const ADDRESSES: readonly (readonly [text: string, code: AllowedCode, message: RegExp])[] = [
-  [STRANGER, 'ADDRESS_UNKNOWN', /no checksum/],
-  [`0x${STRANGER}`, 'ADDRESS_UNSPENDABLE', /Ethereum/],
+  [UNKNOWN_HEX, 'ADDRESS_UNKNOWN', /no checksum/],
+  [`0x${UNKNOWN_HEX}`, 'ADDRESS_UNSPENDABLE', /Ethereum/],
   [bech32(PUBLISHED), 'ADDRESS_UNSPENDABLE', /is public/],
   [bech32('dead'.padStart(40, '0')), 'ADDRESS_UNSPENDABLE', /placeholder/],
 ];

@@ -73,7 +73,7 @@ function powerRisks(network: NewNetwork): Risk[] {
   const risks = strong.map(
     (name): Risk => [
       founders.size >= FEWEST_FOR_A_SPARE,
-      `${name} has at least a third of the votes, so the chain halts whenever its node stops, and for good if its key is lost`,
+      `${name} has at least a third of the votes, so the chain halts whenever its node stops, and permanently if its key is lost`,
       'Even out the stakes',
     ],
   );
