@@ -99,6 +99,10 @@ test('a suspension of the process does not count against the threads', async (co
   assert.deepEqual(await result, ones(1));
 });
 
+test('the worker has no default export, with which a thread that ends while it loads can abort the process', async () => {
+  assert.deepEqual(Object.keys(await import('./verify-worker.ts')), ['runTask']);
+});
+
 /** A worker module with this text until `repair` is called, and the real one afterwards. */
 function faultyWorker(context: TestContext, source: string) {
   const directory = mkdtempSync(join(tmpdir(), 'verify-pool-'));
@@ -106,16 +110,16 @@ function faultyWorker(context: TestContext, source: string) {
   const path = join(directory, 'worker.mjs');
   writeFileSync(path, source);
   const real = JSON.stringify(new URL('./verify-worker.js', import.meta.url).href);
-  return { worker: pathToFileURL(path), repair: () => writeFileSync(path, `export { default } from ${real};`) };
+  return { worker: pathToFileURL(path), repair: () => writeFileSync(path, `export * from ${real};`) };
 }
 
 /** The last two never report a failure, and are found by the deadline. */
 const FAULTY_WORKERS: [string, string, boolean?][] = [
   ['cannot be loaded', 'import "./missing.js";'],
-  ['throws in a task', 'export default () => { throw new Error("broken"); };'],
-  ['exits in a task', 'export default () => process.exit(1);'],
+  ['throws in a task', 'export const runTask = () => { throw new Error("broken"); };'],
+  ['exits in a task', 'export const runTask = () => process.exit(1);'],
   ['exits while it starts', 'process.exit(1);', true],
-  ['hangs', 'export default () => { for (;;); };', true],
+  ['hangs', 'export const runTask = () => { for (;;); };', true],
 ];
 
 for (const [how, source, isSilent] of FAULTY_WORKERS) {

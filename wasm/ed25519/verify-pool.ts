@@ -103,6 +103,7 @@ export class VerifyPool {
     this.#lanes = Array.from({ length: threads }, () => {
       const pool = new Piscina<PoolTask, Uint8Array>({
         filename: worker.href,
+        name: 'runTask',
         minThreads: 0,
         maxThreads: 1,
         idleTimeout: IDLE_MS,
