@@ -14,6 +14,7 @@ import { ledgerRules, rulesAt } from '../../../utility/core/rules.ts';
 import { hashedBatch } from '../../../utility/testing/ledger.ts';
 import {
   addressOfValidator,
+  clockWithDelays,
   startNode,
   type TestNode,
   testGenesis,
@@ -54,6 +55,21 @@ test('the same batch passes full nodes and a validator, and does so again when i
     assert.deepEqual(transactions.map(toHex), [toHex(TRANSACTION)]);
   }
   assert.equal(await nodes[0]!.metric(...SENT), 2);
+});
+
+test('a batch that is due does not wait for a timer of 0 ms', async (t) => {
+  const delaysMs: number[] = [];
+  const clock = clockWithDelays((delayMs) => {
+    delaysMs.push(delayMs);
+    return delayMs;
+  });
+  const receiver = await startNode(t, { index: 0, discover: false });
+  const sender = await startNode(t, { index: 1, discover: false, peers: [receiver.address], clock });
+  await until(() => sender.network.gossipPeers === 1, 'the subscription');
+  delaysMs.length = 0;
+  sender.network.gossip(BATCH);
+  assert.ok(!delaysMs.includes(0));
+  await until(() => receiver.batches.length === 1, 'the batch');
 });
 
 test('a full node sends a batch to its block source and one more validator, a repeat to all, and nothing back', async (t) => {
