@@ -4,6 +4,7 @@ import { TopicValidatorResult } from '@libp2p/gossipsub';
 import { multiaddr } from '@multiformats/multiaddr';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { toArrays } from '../../../../../wasm/slices.ts';
+import { EARLY_BLOCKS } from '../../../chain/consensus/early-blocks.ts';
 import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { PlainTransferReader } from '../../../chain/transactions/plain-transfer.ts';
@@ -12,6 +13,7 @@ import { Mempool } from '../../../utility/core/mempool/mempool.ts';
 import { isAlwaysInvalid } from '../../../utility/core/result-codes.ts';
 import { ledgerRules, rulesAt } from '../../../utility/core/rules.ts';
 import { hashedBatch } from '../../../utility/testing/ledger.ts';
+import { AMPLE_TRANSACTIONS, BATCH_DELAY_MS } from '../../core/gossip/batcher.ts';
 import {
   addressOfValidator,
   clockWithDelays,
@@ -70,6 +72,24 @@ test('a batch that is due does not wait for a timer of 0 ms', async (t) => {
   sender.network.gossip(BATCH);
   assert.ok(!delaysMs.includes(0));
   await until(() => receiver.batches.length === 1, 'the batch');
+});
+
+test('a waiting batch leaves once it is ample', async (t) => {
+  // Time stands still, and no timer of a batch fires.
+  const clock = {
+    ...clockWithDelays((delayMs) => (delayMs === BATCH_DELAY_MS ? 600_000 : delayMs)),
+    monotonicMs: () => 0,
+  };
+  const receiver = await startNode(t, { index: 0, discover: false });
+  const sender = await startNode(t, { index: 1, discover: false, peers: [receiver.address], clock });
+  await until(() => sender.network.gossipPeers === 1, 'the subscription');
+  const expected = [...Array<number>(EARLY_BLOCKS + 1).fill(1), AMPLE_TRANSACTIONS];
+  for (let n = 0; n <= EARLY_BLOCKS + AMPLE_TRANSACTIONS; n++) sender.network.gossip(joinByteList([Uint8Array.of(n)]));
+  await until(() => receiver.batches.length === expected.length, 'the batches');
+  assert.deepEqual(
+    receiver.batches.map(({ transactions }) => transactions.length).sort((a, b) => a - b),
+    expected,
+  );
 });
 
 test('a full node sends a batch to its block source and one more validator, a repeat to all, and nothing back', async (t) => {
