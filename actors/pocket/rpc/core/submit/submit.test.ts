@@ -76,14 +76,14 @@ for (const { name, clients, pauseMs } of [
   });
 }
 
-test('a large submission, an ample group and an interval of 0 end the wait', async () => {
+test('a large submission, a full group and an interval of 0 end the wait', async () => {
   const arrivals = async (intervalMs: number, sizes: number[]) => {
     const { requests, submit, at, run } = setUp({ isPatient: true, intervalMs });
     await run(Promise.all(sizes.map((size, n) => at(30 * n, () => submit(...Array<string>(size).fill('00'))))));
     return requests;
   };
   assert.deepEqual(await arrivals(200, [1, 1, 1_000]), ['0: 1', '60: 1', '60: 1000']);
-  assert.deepEqual(await arrivals(2_000, [1, ...Array(8).fill(25)]), ['0: 1', '120: 100', '240: 100']);
+  assert.deepEqual(await arrivals(2_000, [1, ...Array(40).fill(25)]), ['0: 1', '1200: 1000']);
   assert.deepEqual(await arrivals(0, [1, 1]), ['0: 1', '30: 1']);
 });
 
@@ -106,12 +106,6 @@ test('a crowd shares a few requests and is not refused, also after a failure', a
   assert.deepEqual(requests, [...Array(8).fill('0: 1'), '0: 1000', '0: 1000', '5: 492']);
   await run(assert.rejects(submit('ff')));
   await burst();
-});
-
-test('a crowd that waits for a block is not refused, and does not wait for the interval', async () => {
-  const { requests, submit, run } = setUp({ isPatient: true });
-  await run(Promise.all(Array.from({ length: 2_500 }, () => submit('00'))));
-  assert.deepEqual(requests, ['0: 1', '0: 100', '0: 1000', '0: 1000', '5: 399']);
 });
 
 test('clients that wait for a block share requests even if utility keeps up', async () => {
