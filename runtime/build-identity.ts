@@ -20,7 +20,7 @@ setEnvironmentData(KEY, OWN_BUILD);
 
 function readStamp(url: string): string {
   try {
-    return STAMP.exec(readFileSync(new URL(url), 'latin1'))?.[1] ?? '';
+    return STAMP.exec(readFileSync(new URL(url), 'utf8'))?.[1] ?? '';
   } catch (error) {
     if (hasCode(error, 'ENOENT')) return '';
     throw error;

@@ -1,29 +1,6 @@
-const BRAND = Symbol.for('potoroo.CodedError');
+import { CodedError } from './coded-error.ts';
 
-/**
- * The only class of coded errors. The code is stable and documented, `data` holds the values that an operator needs,
- * and the message says what to do. It crosses threads as {code, message, data}, as does any other error with a string
- * `code`, such as those of Node and PostgreSQL.
- */
-export class CodedError extends Error {
-  readonly code: string;
-  readonly data: Readonly<Record<string, unknown>>;
-
-  constructor(code: string, message: string, data: Record<string, unknown> = {}, options?: ErrorOptions) {
-    super(message, options);
-    this.name = 'CodedError';
-    this.code = code;
-    this.data = data;
-  }
-}
-
-// Each export of the package is a bundle with its own copy of the class, and a program may use several.
-Object.defineProperty(CodedError.prototype, BRAND, { value: true });
-Object.defineProperty(CodedError, Symbol.hasInstance, {
-  value(this: typeof CodedError, error: object): boolean {
-    return this === CodedError ? BRAND in Object(error) : Object.prototype.isPrototypeOf.call(this.prototype, error);
-  },
-});
+export { CodedError };
 
 /** A bug found by `invariant`. It has no code, so it is reported as INTERNAL_ERROR and never blamed on a peer. */
 export class InvariantError extends Error {

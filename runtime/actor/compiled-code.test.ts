@@ -13,16 +13,19 @@ const script = pathToFileURL(join(directory, 'actor.cjs'));
 const seen: string[] = [];
 (globalThis as { seen?: string[] }).seen = seen;
 
+function bundled(code: string): string {
+  return `module.exports = function (require, importModule, moduleUrl, keepCode, shared) { ${code} };\n`;
+}
+
 /** Runs the script as another thread would. V8 caches by text within a thread, but files are matched by length. */
 function start(use?: string): void {
   writeFileSync(
     script,
-    `const { basename } = require('node:path'); // ${seen.length}
+    bundled(`const { basename } = require('node:path'); // ${seen.length}
 seen.push(basename(moduleUrl));
-keepCode();
-`,
+keepCode();`),
   );
-  runCompiled(script, use);
+  runCompiled(script, use === undefined ? {} : { use });
 }
 
 function kept(): string {
@@ -68,10 +71,22 @@ describe('the script of an actor', () => {
     const mapped = join(directory, 'mapped.cjs');
     const map = { version: 3, sources: ['original.ts'], names: [], mappings: 'AAAA' };
     writeFileSync(`${mapped}.map`, JSON.stringify(map));
-    writeFileSync(mapped, 'keepCode(); seen.push(new Error(moduleUrl).stack);\n//# sourceMappingURL=mapped.cjs.map\n');
+    writeFileSync(
+      mapped,
+      `${bundled('keepCode(); seen.push(new Error(moduleUrl).stack);')}//# sourceMappingURL=mapped.cjs.map\n`,
+    );
     process.setSourceMapsEnabled(true);
     runCompiled(pathToFileURL(mapped));
     assert.match(seen[0]!, /mapped\.cjs\n.*original\.ts:1:1/);
+  });
+
+  it('gets the shared values and returns its exports, with and without source maps', () => {
+    const file = pathToFileURL(join(directory, 'exporting.cjs'));
+    writeFileSync(file, bundled('return shared.answer;'));
+    for (const isEnabled of [false, true]) {
+      process.setSourceMapsEnabled(isEnabled);
+      assert.equal(runCompiled(file, { shared: { answer: 42 } }), 42);
+    }
   });
 
   it('runs when the code cache cannot be written', () => {

@@ -1,5 +1,4 @@
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { promises, renameSync, rmSync, writeFileSync } from 'node:fs';
 
 /**
  * Writes a file atomically: a reader never sees partial content. After a power failure, the file may have its previous
@@ -22,7 +21,7 @@ export function writeFileAtomically(path: string, text: string | Uint8Array, mod
 export async function syncDirectory(path: string): Promise<void> {
   // A directory cannot be opened on Windows, and need not be synced there.
   if (process.platform === 'win32') return;
-  const handle = await open(path, 'r');
+  const handle = await promises.open(path, 'r');
   try {
     await handle.sync();
   } finally {

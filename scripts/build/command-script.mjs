@@ -51,7 +51,7 @@ export function mainModule(script) {
   return `const command = process.argv[2];
 if (${JSON.stringify(SCRIPT_COMMANDS)}.includes(command)) {
   const { runCompiled } = await import('./compiled-code.js');
-  runCompiled(new URL('./${script}', import.meta.url), command);
+  runCompiled(new URL('./${script}', import.meta.url), { use: command });
 } else await import('./commands.js');
 `;
 }

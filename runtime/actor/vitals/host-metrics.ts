@@ -5,7 +5,7 @@ import { metricFactory, plainMetricFactory } from '../../metrics/metric-factory.
 import { externalBytes } from './external-memory.ts';
 import type { FlightRecorder } from './flight-recorder.ts';
 import type { LoopDelay } from './loop-delay.ts';
-import { readTaskStat } from './task-stat.ts';
+import { threadCpuSeconds } from './task-stat.ts';
 
 /** The metrics that the runtime collects for one actor. Telemetry adds the label `actor`. */
 export interface HostMetrics {
@@ -45,13 +45,6 @@ export function hostMetrics(registry: Registry, depth: (lane: Lane) => number): 
 }
 
 const LAG_PERCENTILES = [50, 99, 100];
-
-/** The CPU time of the calling thread in seconds, or 0 if the system does not report it. */
-export function threadCpuSeconds(): number {
-  // Node.js has this from 22.19 on. It is much cheaper than reading a file.
-  const usage = (process as { threadCpuUsage?(): NodeJS.CpuUsage }).threadCpuUsage?.();
-  return (usage ? Math.round((usage.user + usage.system) / 1_000) : (readTaskStat()?.cpuMs ?? 0)) / 1_000;
-}
 
 /** Registers the resource metrics of a thread: CPU time, event loop delay and the memory of its isolate. */
 export function threadMetrics(registry: Registry, delay: LoopDelay, box?: FlightRecorder): void {

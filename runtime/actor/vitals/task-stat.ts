@@ -36,3 +36,10 @@ export function isAnyThreadWaitingForDisk(): boolean {
     return false;
   }
 }
+
+/** The CPU time of the calling thread in seconds, or 0 if the system does not report it. */
+export function threadCpuSeconds(): number {
+  // Node.js has this from 22.19 on. It is much cheaper than reading a file.
+  const usage = (process as { threadCpuUsage?(): NodeJS.CpuUsage }).threadCpuUsage?.();
+  return (usage ? Math.round((usage.user + usage.system) / 1_000) : (readTaskStat()?.cpuMs ?? 0)) / 1_000;
+}
