@@ -1,7 +1,7 @@
 /** How the built library starts. Each test runs a program beside its own copy, which has no code cache yet. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -67,6 +67,16 @@ test('the first start stores the code of both threads, and the second one uses i
   assert.deepEqual(installation.readCache(), stored);
 });
 
+test("a corrupt code cache of an actor's thread is not run, and is written again", () => {
+  const installation = new Installation(programOf(ECHO));
+  installation.run();
+  const file = join(installation.cache, readdirSync(installation.cache).find((name) => name.includes('worker'))!);
+  const damaged = readFileSync(file).fill(0xff, 1_000, 50_000);
+  writeFileSync(file, damaged);
+  assert.deepEqual(installation.run(), { result: { value: 1 }, stderr: '' });
+  assert.ok(!readFileSync(file).equals(damaged));
+});
+
 test('a program that never stops its actors stores the code too', () => {
   const before = `import { readdirSync } from 'node:fs'; import { setTimeout } from 'node:timers/promises';
     const count = () => { try { return readdirSync(new URL('./threads/compiled', import.meta.url)).filter((file) => file.endsWith(process.arch)).length; } catch { return 0; } };
@@ -83,7 +93,9 @@ test('the library runs where the code cannot be stored, and with source maps', (
 
 test("a start and a small call load none of Node's slow modules", () => {
   const expression = `(${ECHO}, [await peer.ask('loaded', {}), process.moduleLoadList])`;
-  const [thread, main] = new Installation(programOf(expression)).run().result as [string[], string[]];
+  const installation = new Installation(programOf(expression));
+  installation.run();
+  const [thread, main] = installation.run().result as [string[], string[]];
   assert.ok(thread.includes('NativeModule vm'));
   // pino would load `assert`. The main thread's `net` and `tty` depend on where its output goes.
   const slow = ['assert', 'child_process', 'crypto', 'http', 'inspector'];
@@ -92,7 +104,7 @@ test("a start and a small call load none of Node's slow modules", () => {
     [],
   );
   assert.deepEqual(
-    [...slow, 'net', 'tty'].filter((name) => thread.includes(`NativeModule ${name}`)),
+    [...slow, 'net', 'tty', 'zlib'].filter((name) => thread.includes(`NativeModule ${name}`)),
     [],
   );
 });

@@ -1,16 +1,20 @@
 /** Loads the supervisor in the built library, where it is a script of its own (scripts/build/library.mjs). */
 import { existsSync } from 'node:fs';
 import { Script } from 'node:vm';
-import { type BundledScript, runCompiled, runScript } from '../actor/compiled-code.ts';
+import { type BundledScript, runCompiled, runScript, shareCompiled } from '../actor/compiled-code.ts';
 import { CodedError } from '../coded-error.ts';
 import { timers } from '../timers.ts';
 
-/** @param importScript imports the same script, in a way that a bundler or a test runner can follow */
-export async function loadSystem(url: URL, importScript: () => Promise<{ default: BundledScript }>): Promise<unknown> {
+/** @param importScript imports the supervisor's script, in a way that a bundler or a test runner can follow */
+export async function loadSystem(
+  { system, worker }: { readonly system: URL; readonly worker: URL },
+  importScript: () => Promise<{ default: BundledScript }>,
+): Promise<unknown> {
   const shared = { CodedError, timers };
   // A compiled script runs in the thread's first context. In a test runner's own, its objects would look foreign.
   const isFirstContext = Script instanceof Object;
   // The file is absent if a program has bundled this module.
-  if (isFirstContext && existsSync(url)) return runCompiled(url, { shared });
-  return runScript((await importScript()).default, url, shared);
+  if (!isFirstContext || !existsSync(system)) return runScript((await importScript()).default, system, shared);
+  shareCompiled(worker);
+  return runCompiled(system, { shared });
 }
