@@ -2,6 +2,7 @@ import { decodeQc, type QuorumCertificate, verifyQc } from '../../chain/consensu
 import { vrfVerify } from '../../chain/consensus/ecvrf.ts';
 import { type TimeoutCertificate, verifyTimeoutCertificate } from '../../chain/consensus/timeout-certificate.ts';
 import { isQuorumOf, type Validator, type ValidatorSet } from '../../chain/consensus/validators.ts';
+import type { VerifiedVotes } from '../../chain/consensus/verified-votes.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 
 /** A certificate with verified signatures, and its canonical encoding. */
@@ -30,7 +31,7 @@ export interface Rules {
   /** @throws if the bytes are not a well-formed certificate */
   decodeQc(bytes: Uint8Array): QuorumCertificate;
   /** @throws if the certificate does not prove that a quorum voted for its block */
-  verifyQc(qc: QuorumCertificate, validators: ValidatorSet, networkId: string): void;
+  verifyQc(qc: QuorumCertificate, validators: ValidatorSet, networkId: string, known?: VerifiedVotes): void;
 }
 
 export const hotpokt: Rules = {

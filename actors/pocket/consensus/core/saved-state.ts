@@ -16,6 +16,7 @@ type DerivedField =
   | 'isValidator'
   | 'tip'
   | 'verified'
+  | 'verifiedVotes'
   | 'due'
   | 'out';
 
@@ -40,8 +41,8 @@ export interface SavedState extends Omit<State, DerivedField | 'forwarding' | 'b
 
 /** The result shares objects with the state, so encode it before the next input. */
 export function saveState(s: State): SavedState {
-  const { settings, rules, selfHex, voters, validators, leaders, isValidator, tip, verified, due, out, ...journaled } =
-    s;
+  const { settings, rules, selfHex, voters, validators, leaders, isValidator, tip, ...changing } = s;
+  const { verified, verifiedVotes, due, out, ...journaled } = changing;
   return {
     ...journaled,
     tipHash: tip.blockHash,

@@ -30,7 +30,7 @@ export function verifyCertificate(s: State, bytes: Uint8Array, shownBy: Uint8Arr
   if (earlier && equalBytes(earlier.bytes, bytes)) return earlier;
   try {
     const qc = s.rules.decodeQc(bytes);
-    s.rules.verifyQc(qc, votersAt(s, qc.height), s.settings.networkId);
+    s.rules.verifyQc(qc, votersAt(s, qc.height), s.settings.networkId, s.verifiedVotes);
     return qc.height > s.height ? { qc, bytes } : remember(s, { qc, bytes });
   } catch (error) {
     if (!isInvalidData(error)) throw error;
