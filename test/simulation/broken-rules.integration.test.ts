@@ -10,7 +10,7 @@ const SEEDS: Record<BrokenRulesName, number> = {
   'inverted-unlock': 155,
   'unverified-highqc': 5,
   'duplicate-signers': 5,
-  'vote-before-persist': 8,
+  'vote-before-persist': 9,
 };
 
 for (const name of RULES) {

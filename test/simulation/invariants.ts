@@ -91,6 +91,8 @@ export interface LedView {
   readonly leader: string;
 }
 
+export type CastVote = Pick<SignRequest, 'height' | 'round' | 'step' | 'blockHash'>;
+
 interface Lock {
   readonly height: bigint;
   readonly round: number;
@@ -149,12 +151,21 @@ export class InvariantChecker {
     }
     this.#contents.set(position, blockHash);
     if (type !== MESSAGE_VOTE) return;
-    if (!node.disk.isDurable(request.blockHash) && !this.#isDecided(node, request, blockHash)) {
+    // A PREPARE vote is signed ahead of its block, and checked when the core uses it.
+    if (step === STEP_PREPARE) this.#checkLock(node, { height, round, blockHash });
+    else this.cast(node, request);
+    if (step === STEP_COMMIT) this.#locks.set(node, { height, round, blockHash });
+  }
+
+  /** Checks a node's own vote when it is sent, or counted towards a QC. */
+  cast(node: CheckedNode, vote: CastVote) {
+    if (node.options.liar || !vote.blockHash) return;
+    const blockHash = toHex(vote.blockHash);
+    if (!node.disk.isDurable(vote.blockHash) && !this.#isDecided(node, vote, blockHash)) {
+      const position = `${node.name} ${vote.height}/${vote.round}/${vote.step}`;
       throw new Violation('durability', `${position} votes for ${short(blockHash)}, which a crash would lose`);
     }
-    this.#voted.set(node, height);
-    if (step === STEP_PREPARE) this.#checkLock(node, { height, round, blockHash });
-    if (step === STEP_COMMIT) this.#locks.set(node, { height, round, blockHash });
+    this.#voted.set(node, vote.height);
   }
 
   /** Checks a block that a node's core passes to its ledger. */
@@ -180,7 +191,7 @@ export class InvariantChecker {
   }
 
   /** A signer with a slow disk can release a vote after its node has committed another block. */
-  #isDecided(node: CheckedNode, { height, round }: SignRequest, blockHash: string): boolean {
+  #isDecided(node: CheckedNode, { height, round }: CastVote, blockHash: string): boolean {
     const voters = this.#votes.get(positionOf(height, round, STEP_COMMIT, blockHash))?.keys() ?? [];
     return node.disk.committed.length >= height || this.#isQuorum(height, voters);
   }

@@ -5,6 +5,7 @@ import {
   type SignedView,
   STEP_COMMIT,
   STEP_NEWROUND,
+  STEP_PREPARE,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { electionInput } from '../../../actors/pocket/chain/consensus/sortition.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
@@ -27,7 +28,7 @@ import { checkGuard, type Guard } from '../../../actors/pocket/signer/core/guard
 import type { SafetyState } from '../../../actors/pocket/signer/core/rules.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { InvariantError, toErrorRecord } from '../../../runtime/errors.ts';
-import { type LedView, Violation } from '../invariants.ts';
+import { type CastVote, type LedView, Violation } from '../invariants.ts';
 import type { RandomSource } from '../world/random-source.ts';
 import type { WorldSettings } from '../world/settings.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
@@ -124,6 +125,8 @@ export interface NodeEnvironment {
   fetch(from: SimulatedNode, exchange: SyncExchange): void;
   /** A signature left its signer. */
   released(node: SimulatedNode, request: SignRequest): void;
+  /** Its core has sent or counted its own PREPARE vote. */
+  cast(node: SimulatedNode, vote: CastVote): void;
   entered(node: SimulatedNode, view: LedView): void;
   committed(node: SimulatedNode, height: number): void;
   stepped(node: SimulatedNode, what: string, message: ConsensusMessage | null): void;
@@ -316,9 +319,19 @@ export class SimulatedNode {
   #take(input: Input) {
     if (!this.state) return;
     this.#journal?.append(this.state, input, this.#nowMs());
+    const { height, view } = this.state;
+    const wasCounted = this.#countedVote(view) !== undefined;
     const effects = checkedStep(this.state, input, this.#nowMs());
     this.#journal?.follow(this.state);
+    const counted = wasCounted ? undefined : this.#countedVote(view);
+    if (counted)
+      this.#world.cast(this, { height, round: view.round, step: STEP_PREPARE, blockHash: counted.blockHash });
     this.#perform(effects);
+  }
+
+  /** A leader's own PREPARE vote leaves only in a QC. */
+  #countedVote({ votes }: State['view']) {
+    return votes.get(STEP_PREPARE)?.find(({ address }) => equalBytes(address, this.options.address));
   }
 
   /** Signs a message with this node's key, bypassing its signer. */
@@ -392,6 +405,8 @@ export class SimulatedNode {
   }
 
   #send(outbound: readonly SimulatedMessage[]) {
+    const message = outbound[0]?.message;
+    if (message?.type === MESSAGE_VOTE && message.step === STEP_PREPARE) this.#world.cast(this, message);
     this.#world.post(this, this.hooks ? this.hooks.onSend(outbound) : outbound);
   }
 

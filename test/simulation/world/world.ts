@@ -12,7 +12,7 @@ import { DISTANT_MS } from '../../../actors/pocket/p2p/protocol.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { InvariantError } from '../../../runtime/errors.ts';
 import { seededRandom } from '../../../runtime/random.ts';
-import { InvariantChecker, type LedView, Violation } from '../invariants.ts';
+import { type CastVote, InvariantChecker, type LedView, Violation } from '../invariants.ts';
 import { memoize } from '../memoize.ts';
 import { HeaderRules } from '../node/header-rules.ts';
 import { authenticator, encodedSize, type Keys, rulesWith } from '../node/keys.ts';
@@ -269,6 +269,10 @@ export class World implements NodeEnvironment {
 
   released(node: SimulatedNode, request: SignRequest) {
     this.checker.released(node, request);
+  }
+
+  cast(node: SimulatedNode, vote: CastVote) {
+    this.checker.cast(node, vote);
   }
 
   entered(node: SimulatedNode, view: LedView) {

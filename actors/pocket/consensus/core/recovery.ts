@@ -1,11 +1,11 @@
-import { decodeQc } from '../../chain/consensus/consensus.ts';
+import { type ConsensusMessage, decodeQc } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
 import type { VerifiedQc } from './rules.ts';
 import { restoreState, type SavedState } from './saved-state.ts';
-import { findPendingRequest, type Start, type State } from './state.ts';
+import { findPendingRequest, positionOf, type Start, type State } from './state.ts';
 import { type StartResult, step } from './step.ts';
 
 /** A journaled input. */
@@ -90,8 +90,10 @@ function compare(s: State, record: SafetyRecord): 'ahead' | 'behind' | 'equal' {
   return record.step > step ? 'ahead' : record.step < step ? 'behind' : 'equal';
 }
 
-function lastOwnMessage(s: State) {
-  return [...s.view.ownMessages.values()].findLast((message) => message !== null);
+/** The last message of the view that was signed, whether or not it was sent. */
+function lastOwnMessage({ view: { ownMessages, earlyVote } }: State): ConsensusMessage | undefined {
+  const sent = [...ownMessages.values()].findLast((message) => message !== null);
+  return earlyVote && (!sent || positionOf(sent) < positionOf(earlyVote)) ? earlyVote : sent;
 }
 
 /** True if `own` is the recorded certificate or one of a later round. */

@@ -112,6 +112,8 @@ export class Harness {
   proposed = block().bytes;
   refuse: (request: SignRequest) => string | null = () => null;
   execute: () => string | null = () => null;
+  /** Requests of these kinds get no response until `respond`. */
+  readonly delayed = new Set<CoreRequest['kind']>();
   /** The validators of the next height. */
   nextValidators: Validator[] = [...set.list];
 
@@ -142,6 +144,12 @@ export class Harness {
     this.#perform(checkedStep(this.state, input, nowMs));
   }
 
+  /** Ends the delay of a kind of request, and responds to the pending one. */
+  respond(kind: CoreRequest['kind']) {
+    this.delayed.delete(kind);
+    for (const [id, ask] of [...this.state.asks]) if (ask.kind === kind) this.#answer(id, ask);
+  }
+
   tick() {
     this.input({ kind: 'timer', timer: 'tick', token: this.state.timers.get('tick')!.token });
   }
@@ -165,12 +173,16 @@ export class Harness {
         this.sent.push(effect.message);
       else if (effect.kind === 'forward') this.forwarded.push({ message: effect.message, from: effect.from });
       else if (effect.kind === 'accuse') this.accused.push(effect.address);
-      else if (effect.kind === 'ask') this.#answer(effect.id, effect.ask);
+      else if (effect.kind === 'ask') this.#request(effect.id, effect.ask);
     }
   }
 
-  #answer(id: number, ask: CoreRequest) {
+  #request(id: number, ask: CoreRequest) {
     this.asks.push(ask);
+    if (!this.delayed.has(ask.kind)) this.#answer(id, ask);
+  }
+
+  #answer(id: number, ask: CoreRequest) {
     if (ask.kind === 'sign') {
       const code = this.refuse(ask.request);
       if (code) return this.input({ kind: 'failed', id, code, message: '' });
