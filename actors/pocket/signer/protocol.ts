@@ -73,7 +73,8 @@ export const signerProtocol = defineProtocol('signer', {
      */
     prove: request<{ height: bigint; round: number; parentHash: Uint8Array }, { proof: Uint8Array }>('high', 5_000),
     /**
-     * Computes this validator's beacon proof (80 bytes) for a block that it proposes. It is not recorded either.
+     * Computes this validator's beacon proof (80 bytes) for a block that it may propose. It is not recorded either, so a
+     * leader can request it in advance.
      * @throws HEADER_MALFORMED; SIGNER_OUTDATED if the remote signer does not know header version 2
      */
     beacon: request<{ height: bigint; previous: Uint8Array }, { proof: Uint8Array }>('high', 5_000),

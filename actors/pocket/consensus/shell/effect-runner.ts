@@ -1,10 +1,14 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { encodeConsensusMessage } from '../../chain/consensus/consensus.ts';
+import { equalBytes } from '../../chain/encoding/hex.ts';
+import type { NextLeader } from '../../utility/protocol.ts';
 import { certificatesToWitness } from '../core/commit/witness.ts';
 import type { CoreRequest, Effect } from '../core/effect.ts';
 import type { Input, TimerName } from '../core/input.ts';
-import { getKnownBlock } from '../core/state.ts';
+import { getKnownBlock, isLeader, isViewOpen, type State } from '../core/state.ts';
 import { isRequestPending } from '../core/step.ts';
+import { beaconToContinue } from '../core/voting/leader.ts';
+import { upcomingLeaders } from '../core/voting/schedule.ts';
 import type { ConsensusContext } from './context.ts';
 import type { Driver } from './driver.ts';
 import type { EventPublisher } from './events.ts';
@@ -53,6 +57,7 @@ export class EffectRunner {
   cancelTimers(): void {
     for (const cancel of this.#timers.values()) cancel();
     this.#timers.clear();
+    this.#options.peers.beacons.reset();
   }
 
   #perform(effect: Effect) {
@@ -99,6 +104,7 @@ export class EffectRunner {
         return;
       case 'event':
         events.publish(effect.event);
+        if (effect.event.kind === 'view') this.#prepareToLead();
         if (effect.event.kind === 'pruned') p2p.tell('seekPeers', {});
         return reporter.report(effect.event);
       case 'fatal':
@@ -107,13 +113,25 @@ export class EffectRunner {
     }
   }
 
+  /** If the block is requested at once, that effect comes later and cancels this. */
+  #prepareToLead(): void {
+    const { driver, peers } = this.#options;
+    const state = driver.requireState();
+    const previous = isViewOpen(state) && isLeader(state) && beaconToContinue(state);
+    const { height, settings } = state;
+    if (!previous) peers.beacons.reset();
+    else
+      peers.beacons.prepare({ proposer: settings.self, height, previous }, heightTraceId(settings.networkId, height));
+  }
+
   async #request(id: number, ask: CoreRequest): Promise<void> {
     const { context, peers, driver, reporter, signerUpdates } = this.#options;
     const state = driver.requireState();
     const startNs = context.clock.monotonicNs();
     const isPending = () => driver.state === state && isRequestPending(state, id);
     const trace = heightTraceId(state.settings.networkId, state.height);
-    const send = () => reporter.watchSigner(sendRequest(peers, id, ask, trace));
+    const next = ask.kind === 'propose' || ask.kind === 'execute' ? nextLeaderOf(state) : undefined;
+    const send = () => reporter.watchSigner(sendRequest(peers, id, ask, trace, next));
     const response = await retryWhileWanted(context.clock, isPending, send).catch((error) => toFailureInput(id, error));
     if (response?.kind === 'committed' && ask.kind === 'commit') {
       const { decided } = state;
@@ -143,4 +161,10 @@ export class EffectRunner {
     };
     this.#timers.set(timer, context.clock.after(delayMs, fire));
   }
+}
+
+/** Undefined under sortition, and for a node that the next block does not wait for. */
+function nextLeaderOf(state: State): NextLeader | undefined {
+  const proposer = state.isValidator && !state.catchup ? upcomingLeaders(state)[1] : undefined;
+  return proposer && { proposer, isSelf: equalBytes(proposer, state.settings.self) };
 }

@@ -9,15 +9,18 @@ import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../c
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { NextHeight, PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
-import type { UtilityProtocol } from '../../utility/protocol.ts';
+import type { NextLeader, UtilityProtocol } from '../../utility/protocol.ts';
 import type { CoreRequest, PeerRequest, RestoreRequest } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
+import type { BeaconProver } from './beacon-prover.ts';
 
 export interface Peers {
   readonly signer: Peer<SignerProtocol>;
   readonly persistence: Peer<PersistenceProtocol>;
   readonly utility: Peer<UtilityProtocol>;
   readonly p2p: Peer<P2pProtocol>;
+  /** The signer's beacon proofs. */
+  readonly beacons: BeaconProver;
 }
 
 /**
@@ -73,8 +76,17 @@ export function heightTraceId(networkId: string, height: bigint): string {
   return toHex(sha256(new TextEncoder().encode(`${networkId}/${height}`))).slice(0, 32);
 }
 
-/** Sends one request of the core to the responsible actor, and returns the response as an input. */
-export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, trace: string): Promise<Input> {
+/**
+ * Sends one request of the core to the responsible actor, and returns the response as an input.
+ * @param next for a block that is built or executed
+ */
+export async function sendRequest(
+  peers: Peers,
+  id: number,
+  ask: CoreRequest,
+  trace: string,
+  next?: NextLeader,
+): Promise<Input> {
   switch (ask.kind) {
     case 'sign': {
       const { signature } = await peers.signer.ask('sign', ask.request, { trace });
@@ -86,9 +98,9 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
       return { kind: 'proved', id, proof };
     }
     case 'propose':
-      return { kind: 'proposed', id, block: await propose(peers, ask, trace) };
+      return { kind: 'proposed', id, block: await propose(peers, ask, trace, next) };
     case 'execute':
-      await peers.utility.ask('execute', { block: ask.block, isDecided: ask.isDecided }, { trace });
+      await peers.utility.ask('execute', { block: ask.block, isDecided: ask.isDecided, next }, { trace });
       return { kind: 'executed', id };
     case 'save':
       await peers.persistence.ask('save', { blockHash: ask.blockHash }, { trace });
@@ -118,7 +130,7 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
 
 /** Has the ledger build a block, with the signer's beacon proof if it needs one. */
 async function propose(
-  { signer, utility }: Peers,
+  { beacons, utility }: Peers,
   {
     kind,
     previousBeacon: previous,
@@ -129,12 +141,17 @@ async function propose(
     ...terms
   }: Extract<CoreRequest, { kind: 'propose' }>,
   trace: string,
+  next: NextLeader | undefined,
 ): Promise<Uint8Array> {
   const beacon = previous && {
-    ...(await signer.ask('beacon', { height: terms.height, previous }, { trace })),
+    proof: await beacons.prove({ proposer: terms.proposer, height: terms.height, previous }, trace),
     previous,
   };
-  const { block } = await utility.ask(kind, { ...terms, beacon, lateVotes, maxBytes, timeoutMs, share }, { trace });
+  const { block } = await utility.ask(
+    kind,
+    { ...terms, beacon, lateVotes, maxBytes, timeoutMs, share, next },
+    { trace },
+  );
   return block;
 }
 
