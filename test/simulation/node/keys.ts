@@ -178,10 +178,10 @@ const NOBODY = new Uint8Array(32);
 /** Caches valid certificates. All nodes of a world share the same objects. */
 function once(check: Rules['verifyQc']): Rules['verifyQc'] {
   const valid = new WeakMap<QuorumCertificate, string>();
-  return (qc, set, networkId) => {
+  return (qc, set, networkId, known) => {
     const members = nameOf(set);
     if (valid.get(qc) === members) return;
-    check(qc, set, networkId);
+    check(qc, set, networkId, known);
     valid.set(qc, members);
   };
 }
