@@ -1,9 +1,11 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { percentile } from '../../local-network/report.ts';
+import { endlessLoop } from '../cluster/under-load.ts';
 import { describeMachine, ROOT, today, writeResult } from '../support/measure.ts';
 import { choices, parseOptions } from '../support/options.ts';
 import { table } from '../support/table.ts';
@@ -16,7 +18,18 @@ const START = 'start and first call, ms';
 const COMPLETE = { runs: 5, calls: 10_000, only: Object.keys(WORKLOADS).join() };
 
 const flags = parseOptions({ ...COMPLETE, beside: undefined });
-const workloads = choices('only', flags.only, Object.keys(WORKLOADS));
+const workloads = choices('only', flags.only, Object.keys(WORKLOADS)).filter(canRun);
+
+function canRun(workload: string): boolean {
+  if (WORKLOADS[workload]!.machine !== 'one core' || spawnSync('taskset', ['--version']).status === 0) return true;
+  console.error(`Skipping ${workload}, which needs the program taskset.`);
+  return false;
+}
+
+/** The first core that this process may use. */
+function firstCore(): string {
+  return /^Cpus_allowed_list:\s*(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8'))![1]!;
+}
 
 interface Column {
   readonly title: string;
@@ -41,17 +54,20 @@ function otherBuild(checkout: string): Column {
 function sample({ library, bundle }: Column, workload: string, calls: number): Sample {
   const env = { ...process.env, ACTORS_BUNDLE: bundle };
   const options = { env, encoding: 'utf8', timeout: SAMPLE_TIMEOUT_MS } as const;
-  return JSON.parse(execFileSync(process.execPath, [SAMPLE, library, workload, `${calls}`], options));
+  const { machine } = WORKLOADS[workload]!;
+  const pinning = machine === 'one core' ? ['taskset', '-c', firstCore()] : [];
+  const [program, ...parameters] = [...pinning, process.execPath, SAMPLE, library, workload, `${calls}`];
+  const rivals = Array.from({ length: machine === 'busy cores' ? availableParallelism() : 0 }, endlessLoop);
+  try {
+    return JSON.parse(execFileSync(program!, parameters, options));
+  } finally {
+    for (const rival of rivals) rival.kill();
+  }
 }
 
 const own: Column = { title: '`potoroo/actors`', library: 'potoroo' };
-const comlink = dependency('comlink');
-const columns = [
-  own,
-  ...(flags.beside === undefined ? [] : [otherBuild(flags.beside)]),
-  dependency('piscina'),
-  comlink,
-];
+const peers = [dependency('piscina'), dependency('comlink')];
+const columns = [own, ...(flags.beside === undefined ? [] : [otherBuild(flags.beside)]), ...peers];
 
 // Fills the file and code caches.
 for (const column of columns) sample(column, 'serial', 1);
@@ -60,7 +76,9 @@ for (let run = 0; run < flags.runs; run += 1) {
   for (const workload of workloads) {
     for (const column of run % 2 === 0 ? columns : columns.toReversed()) {
       const { startMs, callUs } = sample(column, workload, flags.calls);
-      figures.push({ row: WORKLOADS[workload]!.title, column, value: callUs }, { row: START, column, value: startMs });
+      const { title, machine } = WORKLOADS[workload]!;
+      figures.push({ row: title, column, value: callUs });
+      if (machine === undefined) figures.push({ row: START, column, value: startMs });
     }
   }
 }
@@ -75,7 +93,9 @@ function summarize(row: string, column: Column): { library: string; median: numb
 const rows = [...workloads.map((workload) => WORKLOADS[workload]!.title), START].map((row) => ({
   row,
   libraries: columns.map((column) => summarize(row, column)),
-  beside_comlink: Number((summarize(row, own).median / summarize(row, comlink).median).toFixed(2)),
+  beside_peers: Number(
+    (summarize(row, own).median / Math.min(...peers.map((peer) => summarize(row, peer).median))).toFixed(2),
+  ),
 }));
 const text = `# Actor library, ${today()}
 
@@ -84,13 +104,13 @@ const text = `# Actor library, ${today()}
 CPU time of the whole process for an echo on one worker thread: the median, and the range of the samples.
 
 ${table(
-  ['', ...columns.map(({ title }) => title), `${own.title} ÷ comlink`],
-  rows.map(({ row, libraries, beside_comlink }) => [
+  ['', ...columns.map(({ title }) => title), '÷ the better peer'],
+  rows.map(({ row, libraries, beside_peers }) => [
     row,
     ...libraries.map(({ median, min, max }) => `${median} (${min} to ${max})`),
-    beside_comlink,
+    beside_peers,
   ]),
 )}`;
-const isComplete = flags.only === COMPLETE.only && flags.runs >= COMPLETE.runs && flags.calls >= COMPLETE.calls;
+const isComplete = workloads.join() === COMPLETE.only && flags.runs >= COMPLETE.runs && flags.calls >= COMPLETE.calls;
 if (isComplete) writeResult(flags.out, 'actors', { rows }, text);
 else process.stdout.write(text);

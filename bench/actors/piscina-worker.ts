@@ -1,3 +1,1 @@
-export default function echo(body: object): object {
-  return body;
-}
+export { echo } from './workloads.ts';

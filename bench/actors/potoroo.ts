@@ -1,4 +1,4 @@
-import type { Echo } from './workloads.ts';
+import { type Echo, echo } from './workloads.ts';
 
 const { defineActor, defineProtocol, request, supervise }: typeof import('../../runtime/index.ts') = await import(
   process.env.ACTORS_BUNDLE ?? 'potoroo/actors'
@@ -6,7 +6,7 @@ const { defineActor, defineProtocol, request, supervise }: typeof import('../../
 
 const protocol = defineProtocol('echo', { ask: { echo: request<object, object>() } });
 
-export default defineActor({ protocol, start: () => ({ ask: { echo: (body) => body } }) });
+export default defineActor({ protocol, start: () => ({ ask: { echo } }) });
 
 export async function start(): Promise<Echo> {
   const system = await supervise([{ protocol, module: import.meta.url }]);
