@@ -11,7 +11,7 @@ import { findMember, type Roster, setListens } from './roster.ts';
 import { checkActor, handlersCheck } from './schemas.ts';
 import { Sender } from './sender.ts';
 import { copyError, throwCopy, throwWrapped } from './values/errors.ts';
-import { packValue } from './values/values.ts';
+import { packBody } from './values/values.ts';
 
 /** What `supervise` passes to the runtime as an actor's configuration. */
 export interface ActorSetup {
@@ -99,7 +99,7 @@ async function startActor(
   return {
     tell: adaptHandlers(declared.protocol.tell, handlers.tell, oneWay),
     ask: adaptHandlers(declared.protocol.ask, handlers.ask, {
-      returned: (reply, type, { from }) => packValue(reply ?? {}, `the reply to ${type}`, findMember(roster, from)!),
+      returned: (reply, type, { from }) => packBody(reply ?? {}, `the reply to ${type}`, findMember(roster, from)!),
       threw: throwWrapped,
     }),
     on: Object.fromEntries(listeners),

@@ -4,6 +4,7 @@ import { VirtualClock } from '../testing/virtual-clock.ts';
 import { memoryChannels } from './channel.ts';
 import { Link, type LinkEvents, WINDOW } from './link.ts';
 import type { Lane } from './protocol.ts';
+import { plainScheduler } from './scheduler.ts';
 import { Tally } from './tally.ts';
 import { OP, type WireEnvelope } from './wire.ts';
 
@@ -26,7 +27,7 @@ function pair(receive: (envelope: WireEnvelope, finished: () => void) => void) {
       channel: channels[index],
       tallies: { sent: memory[index]!, received: memory[1 - index]! },
       clock,
-      schedule,
+      scheduler: plainScheduler(schedule),
       events: {
         receive: () => undefined,
         acknowledged: () => undefined,

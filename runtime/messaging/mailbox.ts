@@ -1,5 +1,6 @@
 import type { Clock } from '../clock.ts';
 import { LANES, type Lane } from './protocol.ts';
+import type { Scheduler } from './scheduler.ts';
 
 /** A message waiting for its handler. `run` handles it and sends the reply, and never rejects. */
 export interface MailboxEntry {
@@ -38,14 +39,16 @@ export class Mailbox {
     bulk: newLane(),
   };
   readonly #byPriority = LANES.map((lane) => this.#lanes[lane]);
-  readonly #schedule: (task: () => void, mustYield: boolean) => void;
+  readonly #scheduler: Scheduler;
+  readonly #turnTask = (): void => this.#turn();
   readonly #clock: Clock;
   #state: 'new' | 'open' | 'closed' = 'new';
   #scheduled = false;
+  #size = 0;
 
-  constructor(clock: Clock, schedule: (task: () => void, mustYield: boolean) => void) {
+  constructor(clock: Clock, scheduler: Scheduler) {
     this.#clock = clock;
-    this.#schedule = schedule;
+    this.#scheduler = scheduler;
   }
 
   /** Starts delivery. Messages are queued until then. */
@@ -59,16 +62,18 @@ export class Mailbox {
   close(): void {
     this.#state = 'closed';
     for (const lane of LANES) this.#lanes[lane].queue.length = 0;
+    this.#size = 0;
   }
 
   put(letter: MailboxEntry): void {
     this.#lanes[letter.lane].queue.push(letter);
+    this.#size++;
     this.#wake();
   }
 
   /** Messages waiting in all lanes. */
   get size(): number {
-    return this.#byPriority.reduce((sum, { queue }) => sum + queue.length, 0);
+    return this.#size;
   }
 
   /** Messages waiting in a lane. */
@@ -79,18 +84,17 @@ export class Mailbox {
   #wake(mustYield = false): void {
     if (this.#scheduled || this.#state !== 'open') return;
     this.#scheduled = true;
-    this.#schedule(() => {
-      this.#scheduled = false;
-      this.#turn();
-    }, mustYield);
+    this.#scheduler.schedule(this.#turnTask, mustYield);
   }
 
   #turn(): void {
+    this.#scheduled = false;
     // The usual turn has one message, and reads no clock.
     const endMs = this.size > 1 ? this.#clock.monotonicMs() + TURN_MS : 0;
     for (let served = 0; served < TURN_MESSAGES; served++) {
       const letter = this.#next();
       if (!letter) return;
+      this.#size--;
       this.#serve(letter);
       if (this.size === 0) return;
       if (this.#clock.monotonicMs() >= endMs) break;

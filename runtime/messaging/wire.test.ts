@@ -2,9 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { pack, unpack } from 'msgpackr/pack';
-import { estimateSize, type Frame, FrameCodec, OP } from './wire.ts';
+import { estimateSize, type Frame, FrameCodec, MovedBody, OP, type Packet } from './wire.ts';
 
 const codecs = () => [new FrameCodec(), new FrameCodec()] as const;
+
+/** The packet as another thread gets it through a port. */
+function posted({ bytes, isBorrowed, moved }: Packet): Packet {
+  const own = isBorrowed ? new Uint8Array(bytes) : bytes;
+  return structuredClone({ bytes: own, isBorrowed: false, moved }, { transfer: [own.buffer as ArrayBuffer, ...moved] });
+}
 
 function frame(bodies: unknown[]): Frame {
   const envelopes = bodies.map((body, i) => ({
@@ -54,7 +60,7 @@ test('any message survives a hop, with any keys and nesting', () => {
   })).value;
   fc.assert(
     fc.property(fc.array(value, { maxLength: 6 }), (bodies) => {
-      assert.deepEqual(receiver.decode(sender.encode(frame(bodies))), frame(bodies));
+      assert.deepEqual(receiver.decode(posted(sender.encode(frame(bodies)))), frame(bodies));
     }),
     { numRuns: 300 },
   );
@@ -65,14 +71,14 @@ test('both ends keep the same shapes, however many there are and whichever frame
   fc.assert(
     fc.property(fc.array(step, { minLength: 40, maxLength: 80 }), (steps) => {
       // Two links, because the codecs of a thread share msgpackr's buffers.
-      const ends = [...codecs(), ...codecs()].map((codec) => ({ codec, inbox: [] as [Uint8Array, Frame][] }));
+      const ends = [...codecs(), ...codecs()].map((codec) => ({ codec, inbox: [] as [Packet, Frame][] }));
       const deliver = ({ codec, inbox }: (typeof ends)[number]): void => {
         for (const [bytes, sent] of inbox.splice(0)) assert.deepEqual(codec.decode(bytes), sent);
       };
       for (const { end, body, action } of steps) {
         const [{ codec }, other] = [ends[end]!, ends[end ^ 1]!];
         if (action === 'fail') assert.throws(() => codec.encode(frame([body, Symbol()])));
-        other.inbox.push([codec.encode(frame([body])), frame([body])]);
+        other.inbox.push([posted(codec.encode(frame([body]))), frame([body])]);
         if (action === 'deliver') deliver(other);
       }
       ends.forEach(deliver);
@@ -86,23 +92,23 @@ test('a long-lived link carries thousands of shapes, each repeatedly', () => {
   for (let first = 0; first < 2_000; first += 10) {
     // msgpackr compiles the reader of a shape after a few uses, and clears its encoder after many new shapes.
     const sent = frame([shapes(0, 3), ...Array(5).fill(shapes(first, 10))]);
-    assert.deepEqual(receiver.decode(sender.encode(sent)), sent);
+    assert.deepEqual(receiver.decode(posted(sender.encode(sent))), sent);
   }
 });
 
 test('no frame is delivered after one that is lost, repeated, overtaken, cut short or from a restarted end', () => {
-  const faults: ((frames: Uint8Array[], at: number) => Uint8Array[])[] = [
+  const faults: ((frames: Packet[], at: number) => Packet[])[] = [
     (frames, at) => frames.toSpliced(at, 1),
     (frames, at) => frames.toSpliced(at, 0, frames[at - 1]!),
     (frames, at) => frames.toSpliced(at, 2, frames[at + 1]!, frames[at]!),
-    (frames, at) => frames.with(at, frames[at]!.subarray(0, -1)),
-    (frames, at) => frames.toSpliced(at, 0, new FrameCodec().encode(frame([{ other: 1 }]))),
+    (frames, at) => frames.with(at, { ...frames[at]!, bytes: frames[at]!.bytes.subarray(0, -1) }),
+    (frames, at) => frames.toSpliced(at, 0, posted(new FrameCodec().encode(frame([{ other: 1 }])))),
   ];
   const bodies = fc.array(anyShapes, { minLength: 6, maxLength: 6 });
   fc.assert(
     fc.property(bodies, fc.constantFrom(...faults), fc.integer({ min: 1, max: 4 }), (sent, fault, at) => {
       const [sender, receiver] = codecs();
-      const frames = sent.map((body) => sender.encode(frame([body])));
+      const frames = sent.map((body) => posted(sender.encode(frame([body]))));
       for (const [index, bytes] of fault(frames, at).entries()) {
         if (index < at) assert.deepEqual(receiver.decode(bytes), frame([sent[index]]));
         else assert.throws(() => receiver.decode(bytes), { code: 'FRAME_MALFORMED' });
@@ -114,19 +120,50 @@ test('no frame is delivered after one that is lost, repeated, overtaken, cut sho
 
 test('field names are sent only once', () => {
   const [sender] = codecs();
-  const hasName = () => Buffer.from(sender.encode(frame([{ amount: 1n }]))).includes('amount');
+  const hasName = () => Buffer.from(sender.encode(frame([{ amount: 1n }])).bytes).includes('amount');
   assert.deepEqual([hasName(), hasName()], [true, false]);
 });
 
-test('an encoded frame owns its buffer, so that it can be transferred', () => {
-  const [sender] = codecs();
-  const bytes = sender.encode(frame([]));
-  assert.equal(bytes.byteLength, bytes.buffer.byteLength);
+test('a decoded frame keeps no view of borrowed bytes', () => {
+  const [sender, receiver] = codecs();
+  const sent = frame([{ hash: new Uint8Array(32).fill(1), list: [new Uint8Array(500).fill(2)], text: 'é'.repeat(99) }]);
+  const packet = sender.encode(sent);
+  const bytes = new Uint8Array(new SharedArrayBuffer(packet.bytes.length));
+  bytes.set(packet.bytes);
+  const received = receiver.decode({ ...packet, bytes });
+  bytes.fill(0);
+  assert.deepEqual(received, sent);
+});
+
+test('each buffer of a moved body arrives as a whole ArrayBuffer of its own', () => {
+  const [sender, receiver] = codecs();
+  const lengths = fc.array(fc.array(fc.nat(9_000), { maxLength: 3 }), { maxLength: 4 });
+  fc.assert(
+    fc.property(lengths, (bodies) => {
+      const make = () =>
+        frame(
+          bodies.map(
+            (sizes, at) =>
+              new MovedBody(
+                at,
+                sizes.map((size) => new Uint8Array(size).fill(size)),
+              ),
+          ),
+        );
+      const received = receiver.decode(posted(sender.encode(make())));
+      assert.deepEqual(received, make());
+      const buffers = received.envelopes.flatMap(({ body }) => (body as MovedBody).buffers);
+      assert.deepEqual(
+        buffers.map(({ buffer }) => buffer.byteLength),
+        bodies.flat(),
+      );
+    }),
+  );
 });
 
 test('a large frame is packed straight into its own buffer', () => {
   const [sender] = codecs();
-  const bytes = sender.encode(frame([new Uint8Array(60_000)]));
+  const { bytes } = sender.encode(frame([new Uint8Array(60_000)]));
   assert.ok(bytes.byteLength < bytes.buffer.byteLength, 'a copy would have no spare room');
 });
 
@@ -138,10 +175,10 @@ test('frames of any size can be transferred, carry nothing else, and leave the r
       const body = { nested: { bytes: new Uint8Array(length).fill(7) }, text: 'x'.repeat(letters) };
       const foreign = pack({ length });
       if (failsFirst) assert.throws(() => sender.encode(frame([body, Symbol()])));
-      const encoded = sender.encode(frame([body]));
-      const bytes = structuredClone(encoded, { transfer: [encoded.buffer] });
+      const packet = posted(sender.encode(frame([body])));
+      const { bytes } = packet;
       pack('x'.repeat(100));
-      assert.deepEqual(receiver.decode(bytes), frame([body]));
+      assert.deepEqual(receiver.decode(packet), frame([body]));
       const spare = new Uint8Array(bytes.buffer, bytes.length);
       assert.ok(spare.length <= bytes.length / 2 && spare.every((byte) => byte === 0));
       assert.deepEqual(unpack(foreign), { length });
@@ -151,7 +188,9 @@ test('frames of any size can be transferred, carry nothing else, and leave the r
 
 test('garbage gives a coded error', () => {
   const [, receiver] = codecs();
-  assert.throws(() => receiver.decode(new Uint8Array([0xc1, 1, 2])), { code: 'FRAME_MALFORMED' });
+  assert.throws(() => receiver.decode({ bytes: Uint8Array.of(0xc1, 1, 2), isBorrowed: false, moved: [] }), {
+    code: 'FRAME_MALFORMED',
+  });
 });
 
 test('the weight of a message counts its bytes and its text', () => {

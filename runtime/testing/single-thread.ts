@@ -5,6 +5,7 @@ import { ActorHost } from '../actor/host.ts';
 import { CodedError } from '../errors.ts';
 import { memoryChannels } from '../messaging/channel.ts';
 import type { Protocol } from '../messaging/protocol.ts';
+import { plainScheduler } from '../messaging/scheduler.ts';
 import { seededRandom } from '../random.ts';
 import { areLinked, type Party } from '../supervision/topology.ts';
 import { VirtualClock } from './virtual-clock.ts';
@@ -124,7 +125,7 @@ export class SingleThreadHost {
       clock: this.clock,
       random: seededRandom(this.#seed ^ (position << 32n) ^ BigInt(member.incarnation)),
       log: pino({ level: 'silent' }),
-      schedule: (task) => this.#tasks.push(task),
+      scheduler: plainScheduler((task) => this.#tasks.push(task)),
       fail: (error) => {
         this.#failure ??= error;
       },

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { checkHanging, checkPoison } from './calls/blame.ts';
 import { checkThrowing } from './calls/throwing.ts';
 import { checkValues } from './calls/values.ts';
+import { checkKills } from './kills/run.ts';
 import type { Mode } from './library.ts';
 import { checkSchedules } from './schedules/run.ts';
 
@@ -22,5 +23,6 @@ export function describeContract(mode: Mode, { isThorough, ...runs }: Size): voi
     it('handles or reports every message of a schedule', () => checkSchedules(mode, runs.schedules, isThorough));
     it('ends a handler that hangs', () => checkHanging(mode));
     it('refuses only a message that crashed twice', () => checkPoison(mode, runs.poisons, isThorough));
+    if (mode === 'real threads') it('keeps messages whole and in order while threads are killed', () => checkKills(10));
   });
 }

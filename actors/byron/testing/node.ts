@@ -8,6 +8,7 @@ import { declaredPeers } from '../../../runtime/actor/control.ts';
 import { ActorHost } from '../../../runtime/actor/host.ts';
 import { type Clock, systemClock } from '../../../runtime/clock.ts';
 import { defineProtocol, type Protocol } from '../../../runtime/messaging/protocol.ts';
+import { plainScheduler } from '../../../runtime/messaging/scheduler.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { bindPair } from '../../../runtime/testing/single-thread.ts';
 import { until } from '../../../test/support/command.ts';
@@ -177,7 +178,7 @@ function hosted<P extends Protocol, C>(
     config,
     clock,
     random: systemRandom,
-    schedule,
+    scheduler: plainScheduler(schedule),
     log: log.child({ name }),
     fail: (error: unknown) => {
       throw error;

@@ -1,7 +1,7 @@
 /** The exceptions to rule 1: an instance that a clone would lose is sent as its `toJSON()`, and a proxy as its data. */
 import { types } from 'node:util';
 import { attempt } from '../../util/attempt.ts';
-import { hasGetter, hasToJson, isPlain } from './json.ts';
+import { hasGetter, hasToJson, isPlain, type Readings } from './json.ts';
 import { checkDepth, isLeaf, isObject, isOrdinary, MAX_LISTED_LENGTH } from './survey.ts';
 
 /** True if a clone would keep nothing of this instance. Newer versions of Node.js refuse some, such as a `URL`. */
@@ -9,9 +9,6 @@ export function hasEmptyClone(instance: object): boolean {
   if (!types.isProxy(instance) && Object.keys(instance).length > 0) return false;
   return attempt(() => isPlain(structuredClone(instance))) ?? true;
 }
-
-/** The fields of each object that has been read. Conversions of one value share them, so that a getter runs once. */
-export type Readings = Map<object, Record<string, unknown>>;
 
 /** Copies the containers of a value, with their shared references and cycles. */
 export class Conversion {
@@ -70,7 +67,7 @@ export class Conversion {
       value,
       Object.setPrototypeOf(Array.isArray(value) ? new Array(value.length) : {}, null),
     );
-    const fields: Record<string, unknown> = this.#readings.get(value) ?? { ...value };
+    const fields: Record<string, unknown> = this.#readings.get(value) ?? Object.fromEntries(Object.entries(value));
     this.#readings.set(value, fields);
     for (const key of Object.keys(fields)) copy[key] = this.#convert(fields[key], depth);
     return copy;

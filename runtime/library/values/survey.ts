@@ -7,6 +7,8 @@ const MAX_DEPTH = 1_000;
 export const MAX_LISTED_LENGTH = 1_024;
 /** A record of this many primitives is visited again faster than it is remembered. */
 const MAX_FORGOTTEN_FIELDS = 32;
+/** From this size on, it is cheaper to move a copy of a buffer to another thread than to write it into a frame. */
+export const LARGE_BYTES = 16_384;
 
 /**
  * Visits the objects of a value before it is serialized, and copies none of them. Its tests hold for objects of another
@@ -18,6 +20,8 @@ export class Survey {
   hasSlice = false;
   /** The bytes that need no room in the receiver's heap. */
   bufferBytes = 0;
+  /** The large buffers that are sent whole. */
+  readonly largeBuffers = new Set<ArrayBuffer>();
   readonly #seen = new Set<object>();
   readonly #ordinaryPrototypes = new Set<object | null>([Object.prototype, null]);
   readonly #isClone: boolean;
@@ -33,6 +37,7 @@ export class Survey {
     checkDepth(depth);
     if (Array.isArray(value)) this.#visitArray(value, depth);
     else if (this.#ordinaryPrototypes.has(Object.getPrototypeOf(value))) this.#visitFields(value, depth);
+    else if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) this.#visitBytes(value);
     else this.#visitInstance(value, depth);
   }
 
@@ -63,12 +68,9 @@ export class Survey {
   }
 
   #visitInstance(value: object, depth: number): void {
-    if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) this.bufferBytes += value.byteLength;
     if (isLeaf(value)) return;
     const prototype = Object.getPrototypeOf(value);
-    if (ArrayBuffer.isView(value)) {
-      this.hasSlice ||= isSlice(value);
-    } else if (types.isMap(value) || types.isSet(value)) {
+    if (types.isMap(value) || types.isSet(value)) {
       this.#visitCollection(value, depth);
     } else if (types.isNativeError(value)) {
       // Some versions of V8 cannot read an error that is its own cause, which a clone shows. A DOMException has a tag.
@@ -81,6 +83,18 @@ export class Survey {
     } else {
       this.unknown = value;
     }
+  }
+
+  #visitBytes(value: ArrayBufferView | ArrayBuffer): void {
+    this.bufferBytes += value.byteLength;
+    const isView = ArrayBuffer.isView(value);
+    if (isView && isSlice(value)) {
+      this.hasSlice = true;
+      return;
+    }
+    const buffer = isView ? value.buffer : value;
+    if (buffer.byteLength >= LARGE_BYTES && types.isArrayBuffer(buffer) && !Reflect.get(buffer, 'resizable'))
+      this.largeBuffers.add(buffer);
   }
 
   #visitCollection(value: object, depth: number): void {

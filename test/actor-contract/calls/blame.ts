@@ -14,6 +14,8 @@ const FAMILIES: Readonly<Record<string, (variant: number) => object>> = {
   text: (variant) => ({ path: `${PADDING}${variant}${PADDING}` }),
   surrogates: (variant) => ({ text: String.fromCharCode(0xd800 + variant) }),
   bytes: (variant) => ({ bytes: new Uint8Array(9_000).with(4_321, variant) }),
+  moved: (variant) => ({ bytes: new Uint8Array(70_000).with(43_210, variant) }),
+  movedInside: (variant) => ({ list: [new Float64Array(9_000).with(4_321, variant)] }),
   list: (variant) => ({ list: Array(500).fill(0).with(251, variant) }),
   nested: (variant) => ({ a: [{ b: [{ c: [{ d: [{ e: new Set([new Map([[1, variant]])]) }] }] }] }] }),
   keys: (variant) => ({ [`key${variant}`]: undefined }),

@@ -85,11 +85,20 @@ export const ODD_VALUES: Readonly<Record<string, () => unknown>> = {
   ignoredFields: () => [new Map(), new Date(1), new Uint8Array(1)].map((one) => Object.assign(one, { field() {} })),
   foreign: () => runInNewContext('({ list: [1], map: new Map([[1, 2]]), date: new Date(1), bytes: Uint8Array.of(1) })'),
   changingGetter: () => withGetter({}, 'reads', counting()),
+  getterBeforeMap: () => [withGetter({ list: [{}] }, 'reads', counting()), withGetter([], '0', counting()), new Map()],
+  symbolGetter: () => Object.defineProperty({ a: [] }, Symbol('a'), { get: () => JSON.parse(''), enumerable: true }),
   changingElement: () => withGetter([], '0', counting()),
   pooledBuffer: () => Buffer.from('hi'),
   sharedBytes: () => new Uint8Array(new SharedArrayBuffer(8), 2, 3).fill(9),
   emptyBytes: () => new Uint8Array(0),
   manyBytes: () => new Uint8Array(70_000).fill(3),
+  manySlicedBytes: () => new Uint8Array(90_000).fill(3, 20).subarray(9, 70_000),
+  manyBytesTwice() {
+    const bytes = new Uint8Array(70_000).fill(3, 20);
+    return [bytes, bytes, bytes.buffer, new Float64Array(bytes.buffer, 16, 9), Uint8Array.from(bytes).subarray(1)];
+  },
+  manyBuffers: () => Array.from({ length: 70 }, (_, at) => new Uint8Array(17_000).fill(at).subarray(at % 2)),
+  resizable: () => new Uint8Array(Reflect.construct(ArrayBuffer, [20_000, { maxByteLength: 30_000 }])),
   arrayBuffer: () => Uint8Array.of(1, 2).buffer,
   errors: () => [new TypeError('a'), new AggregateError([1], 'b'), new Error()].map(withStack),
   manyKeys: () => Object.fromEntries(Array.from({ length: 300 }, (_, index) => [`key${index}`, index])),
