@@ -9,7 +9,7 @@ import { withCode } from '../errors.ts';
 import type { Notice, WorkerControl, WorkerStart } from './control.ts';
 import { isWorkerIdle } from './dispatch/hang-probes.ts';
 import { allowTermination } from './http-termination.ts';
-import { createControl, type Load, type Thread } from './serve-control.ts';
+import { createControl, type Thread } from './serve-control.ts';
 import { Collector, compactAfterStart } from './vitals/collector.ts';
 import { countWasmMemories } from './vitals/external-memory.ts';
 import { FlightRecorder } from './vitals/flight-recorder.ts';
@@ -25,8 +25,7 @@ countWasmMemories();
 allowTermination();
 
 /** What differs between the thread of a node's actor and that of a program's. */
-interface ThreadParts {
-  readonly load: Load;
+interface ThreadParts extends Pick<Thread, 'load' | 'meterThread'> {
   readonly createLog: (start: WorkerStart) => Logger;
   /** Called once the actor is ready. */
   readonly started: () => void;
@@ -35,7 +34,7 @@ interface ThreadParts {
 }
 
 /** Runs the actor of this thread. Call it once. */
-export function serveThread({ load, createLog, started, stopped }: ThreadParts): void {
+export function serveThread({ load, meterThread, createLog, started, stopped }: ThreadParts): void {
   const start = workerData as WorkerStart;
   nameThread(start.name);
   const log = createLog(start);
@@ -50,6 +49,7 @@ export function serveThread({ load, createLog, started, stopped }: ThreadParts):
     delay: new LoopDelay(),
     clock: systemClock,
     load,
+    meterThread,
     started() {
       started();
       compactAfterStart();

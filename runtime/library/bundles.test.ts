@@ -17,7 +17,7 @@ const PINO = [
   'sonic-boom',
   'thread-stream',
 ];
-const PACKAGES = ['comlink', 'msgpackr', 'prom-client', ...PINO].sort();
+const PACKAGES = ['comlink', 'msgpackr', ...PINO].sort();
 
 /** The packages in a bundle, and its own source files, as its source map lists them. */
 function readContents(name: RegExp): { packages: string[]; files: string[] } {
@@ -47,7 +47,7 @@ test("the scripts of the library have only the listed packages, and nothing of a
     const { packages, files } = readContents(name);
     assert.deepEqual(packages, PACKAGES);
     assert.deepEqual(
-      files.filter((file) => !/^runtime\/(?!io\/|formats\/)/.test(file)),
+      files.filter((file) => !/^runtime\/(?!io\/|formats\/|metrics\/)/.test(file)),
       [],
     );
   }

@@ -1,11 +1,12 @@
 import type { Registry } from 'prom-client';
 import { metricFactory } from '../metrics/metric-factory.ts';
+import type { SupervisorMetrics } from './meters.ts';
 
 /** A restart takes about as long as loading the actor's modules, and several times that on a busy machine. */
 const RECOVERY_BUCKETS_S = [0.1, 0.2, 0.4, 0.7, 1, 1.5, 2.5, 5, 10, 30, 60];
 
 /** Registers the supervisor's metrics. They set their own `actor` label. */
-export function supervisorMetrics(registry: Registry) {
+export function supervisorMetrics(registry: Registry): SupervisorMetrics {
   const { counter, gauge, histogram } = metricFactory(registry, 'potoroo');
   return {
     restarts: counter(
@@ -38,4 +39,3 @@ export function supervisorMetrics(registry: Registry) {
     ),
   };
 }
-export type SupervisorMetrics = ReturnType<typeof supervisorMetrics>;

@@ -6,6 +6,7 @@ import type { TracingOptions } from '../tracing/span.ts';
 import type { GroupSpec } from './child-spec.ts';
 import type { Deliveries } from './deliveries.ts';
 import type { MainPart } from './main-actor.ts';
+import type { MainMeters } from './meters.ts';
 import type { Death, Threads } from './threads/thread.ts';
 
 export interface SupervisorOptions {
@@ -23,6 +24,8 @@ export interface SupervisorOptions {
   readonly crashes: string | null;
   readonly deadLetters: string | null;
   readonly main?: MainPart;
+  /** Without this, the main thread has no metrics. */
+  readonly meters?: MainMeters;
   /** With this, an actor finishes its accepted messages before it stops, and losses are reported. */
   readonly deliveries?: Deliveries;
   /** Called for each death that was not part of a graceful stop. */

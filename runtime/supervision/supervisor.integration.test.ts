@@ -1,4 +1,5 @@
 // @every-node: they differ in how they terminate and measure a thread
+
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,6 +20,7 @@ import { QUIET, virtualChild } from '../testing/virtual-node.ts';
 import { type ChildSpec, FAULTS } from './child-spec.ts';
 import { WATCH_MS } from './limits/own-time.ts';
 import type { MainProtocol } from './main-protocol.ts';
+import { MAIN_METERS } from './node-meters.ts';
 import type { CrashReport } from './records/crash-report.ts';
 import type { DeadLetter } from './records/dead-letters.ts';
 import { Supervisor } from './supervisor.ts';
@@ -46,6 +48,7 @@ async function start(
 ): Promise<Started> {
   let context: Context<MainProtocol, unknown> | undefined;
   const supervisor = new Supervisor({
+    meters: MAIN_METERS,
     groups: [{ name: 'all', children, intensity: { restarts: 3, periodMs: 10_000 }, exceeded: { action: 'escalate' } }],
     clock: systemClock,
     random: systemRandom,

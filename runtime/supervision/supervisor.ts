@@ -9,7 +9,7 @@ import { attributeFailure, failureOf, type Incarnation, StartFailure } from './i
 import { Launcher } from './launcher.ts';
 import { MainActor, type MainPart } from './main-actor.ts';
 import { mainProtocol } from './main-protocol.ts';
-import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
+import { NO_SUPERVISOR_METRICS, type SupervisorMetrics } from './meters.ts';
 import { monitorThreads } from './monitor.ts';
 import { DeathRecords } from './records/death-records.ts';
 import { restartSet } from './restart-set.ts';
@@ -47,7 +47,7 @@ export class Supervisor {
   #cancelWatch: () => void = () => undefined;
 
   constructor(options: SupervisorOptions) {
-    const { clock, random, log, groups, main = NO_MAIN_PART, threads = workerThreads } = options;
+    const { clock, random, log, groups, meters, main = NO_MAIN_PART, threads = workerThreads } = options;
     this.#options = options;
     this.#threads = threads;
     this.#groups = groups.map((spec) => createGroup(spec, random));
@@ -60,10 +60,11 @@ export class Supervisor {
       clock,
       random,
       log,
+      meterThread: meters?.meterThread,
       status: () => this.status(),
       fail: (error) => this.#fail(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message)),
     });
-    this.#metrics = supervisorMetrics(this.#main.host.registry);
+    this.#metrics = meters?.supervisorMetrics(this.#main.host.registry) ?? NO_SUPERVISOR_METRICS;
     this.#records = new DeathRecords(options, names, this.#metrics);
     this.#connections = new ConnectionManager(this.#main.connectionEnd, this.#children, {
       clock,

@@ -2,6 +2,7 @@ import { pino } from 'pino';
 import type { ActorDefinition } from '../actor/actor.ts';
 import { declaredPeers } from '../actor/control.ts';
 import { ActorHost } from '../actor/host.ts';
+import { createMeters } from '../actor/vitals/node-meters.ts';
 import { CodedError } from '../errors.ts';
 import { memoryChannels } from '../messaging/channel.ts';
 import type { Protocol } from '../messaging/protocol.ts';
@@ -126,6 +127,7 @@ export class SingleThreadHost {
       random: seededRandom(this.#seed ^ (position << 32n) ^ BigInt(member.incarnation)),
       log: pino({ level: 'silent' }),
       scheduler: plainScheduler((task) => this.#tasks.push(task)),
+      createMeters,
       fail: (error) => {
         this.#failure ??= error;
       },

@@ -5,6 +5,7 @@ import { createRecorderMemory, FlightRecorder } from '../actor/vitals/flight-rec
 import { CodedError } from '../errors.ts';
 import { seededRandom } from '../random.ts';
 import type { ChildSpec, GroupSpec } from '../supervision/child-spec.ts';
+import { MAIN_METERS } from '../supervision/node-meters.ts';
 import { Supervisor } from '../supervision/supervisor.ts';
 import { ControlCalls } from '../supervision/threads/control-calls.ts';
 import type { ActorThread, Death, ThreadStart } from '../supervision/threads/thread.ts';
@@ -210,6 +211,7 @@ export class VirtualNode {
   constructor(groups: readonly GroupSpec[], uses: Readonly<Record<string, readonly string[]>> = {}, seed = 1n) {
     this.#uses = uses;
     this.supervisor = new Supervisor({
+      meters: MAIN_METERS,
       groups,
       clock: this.clock,
       random: seededRandom(seed),

@@ -6,6 +6,7 @@ import { type Logger, pino } from 'pino';
 import { type ActorDefinition, defineActor, type Peer } from '../../../runtime/actor/actor.ts';
 import { declaredPeers } from '../../../runtime/actor/control.ts';
 import { ActorHost } from '../../../runtime/actor/host.ts';
+import { createMeters } from '../../../runtime/actor/vitals/node-meters.ts';
 import { type Clock, systemClock } from '../../../runtime/clock.ts';
 import { defineProtocol, type Protocol } from '../../../runtime/messaging/protocol.ts';
 import { plainScheduler } from '../../../runtime/messaging/scheduler.ts';
@@ -180,6 +181,7 @@ function hosted<P extends Protocol, C>(
     random: systemRandom,
     scheduler: plainScheduler(schedule),
     log: log.child({ name }),
+    createMeters,
     fail: (error: unknown) => {
       throw error;
     },

@@ -5,15 +5,8 @@ import { metricFactory, plainMetricFactory } from '../../metrics/metric-factory.
 import { externalBytes } from './external-memory.ts';
 import type { FlightRecorder } from './flight-recorder.ts';
 import type { LoopDelay } from './loop-delay.ts';
+import type { HostMetrics } from './meters.ts';
 import { threadCpuSeconds } from './task-stat.ts';
-
-/** The metrics that the runtime collects for one actor. Telemetry adds the label `actor`. */
-export interface HostMetrics {
-  /** Observes the time from sending to the start of handling, s. */
-  hop(from: string, seconds: number): void;
-  handled(lane: Lane): void;
-  dropped(lane: Lane, reason: string): void;
-}
 
 /** A hop between threads costs tens of µs when idle; a second means a blocked thread. */
 const HOP_BUCKETS_S = [0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.1, 0.5, 1, 5];

@@ -3,7 +3,7 @@ import type { Notice, Quarantined } from '../../actor/control.ts';
 import type { Clock } from '../../clock.ts';
 import type { LastDeath } from '../child-spec.ts';
 import type { Incarnation } from '../incarnation.ts';
-import type { SupervisorMetrics } from '../metrics.ts';
+import type { SupervisorMetrics } from '../meters.ts';
 import type { Death } from '../threads/thread.ts';
 import { buildCrashReport, CrashReports } from './crash-reports.ts';
 import { DeadLetters, type FatalRequest } from './dead-letters.ts';

@@ -29,7 +29,7 @@ export class InlineThread implements ActorThread {
   #ending: Promise<void> | undefined;
   #hasEnded = false;
 
-  constructor(given: ThreadStart, options: ThreadOptions, entry: Pick<Thread, 'load' | 'started'>) {
+  constructor(given: ThreadStart, options: ThreadOptions, entry: Pick<Thread, 'load' | 'started' | 'meterThread'>) {
     // A worker gets a copy too.
     const start = structuredClone({ ...given, box: this.box });
     const log = createLog(start.name, start.log);
