@@ -30,7 +30,9 @@ export class Links extends Map<string, Connection> {
   }
 
   get heldBytes(): number {
-    return [...this.values()].reduce((sum, { link }) => sum + link.heldBytes, 0);
+    let sum = 0;
+    for (const { link } of this.values()) sum += link.heldBytes;
+    return sum;
   }
 
   /** Call this when a link has opened, has closed or has room again. */

@@ -5,7 +5,7 @@ import type { Scheduler } from './scheduler.ts';
 /** A message waiting for its handler. `run` handles it and sends the reply, and never rejects. */
 export interface MailboxEntry {
   readonly lane: Lane;
-  run(): Promise<void> | undefined;
+  run(nowMs: number): Promise<void> | undefined;
 }
 
 /**
@@ -89,15 +89,16 @@ export class Mailbox {
 
   #turn(): void {
     this.#scheduled = false;
-    // The usual turn has one message, and reads no clock.
-    const endMs = this.size > 1 ? this.#clock.monotonicMs() + TURN_MS : 0;
+    let nowMs = this.#clock.monotonicMs();
+    const endMs = nowMs + TURN_MS;
     for (let served = 0; served < TURN_MESSAGES; served++) {
       const letter = this.#next();
       if (!letter) return;
       this.#size--;
-      this.#serve(letter);
+      this.#serve(letter, nowMs);
       if (this.size === 0) return;
-      if (this.#clock.monotonicMs() >= endMs) break;
+      nowMs = this.#clock.monotonicMs();
+      if (nowMs >= endMs) break;
     }
     this.#wake(true);
   }
@@ -107,8 +108,8 @@ export class Mailbox {
     return this.#byPriority.find(({ queue, busy, parallel }) => queue.length > 0 && busy < parallel)?.queue.shift();
   }
 
-  #serve(letter: MailboxEntry): void {
-    const pending = letter.run();
+  #serve(letter: MailboxEntry, nowMs: number): void {
+    const pending = letter.run(nowMs);
     if (!pending) return;
     this.#lanes[letter.lane].busy++;
     const done = (): void => {
