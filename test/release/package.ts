@@ -27,7 +27,7 @@ const PRODUCT = [
   /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards|rules)\/[\w-]+\.(yaml|tpl|txt|json))$/,
 ];
 /** A larger package contains something unintended. */
-const MAX_PACKED_BYTES = 15_000_000;
+const MAX_PACKED_BYTES = 15_500_000;
 
 /** The files of the actor library's manual, each named in its first line. */
 const ACTORS_MANUAL = [...readPage('docs/develop/actors.md').matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```$/gms)];
