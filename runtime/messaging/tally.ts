@@ -38,9 +38,9 @@ export class Tally {
     return Atomics.compareExchange(this.#counts, ACCEPTED + kind, open, (open + STEP) | 0) === open;
   }
 
-  /** Counts messages that have left their sender's thread. */
-  post(kind: Kind, count = 1): void {
-    Atomics.add(this.#counts, POSTED + kind, count * STEP);
+  /** Counts a message that has left its sender's thread. */
+  post(kind: Kind): void {
+    Atomics.add(this.#counts, POSTED + kind, STEP);
   }
 
   finish(kind: Kind): void {
