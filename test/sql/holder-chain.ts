@@ -4,9 +4,7 @@ import type { VoteOption } from '../../actors/pocket/chain/state/delegation/vote
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import { REFERENDUM_ADDRESS } from '../../actors/pocket/chain/state/referenda/referendum.ts';
 import { signerOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { GovernanceMessage } from '../../actors/pocket/chain/transactions/messages/governance-messages.ts';
-import type { BatchedMessage } from '../../actors/pocket/chain/transactions/messages/holder-messages.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
+import type { BatchedMessage, GovernanceMessage, Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { actorMessageOf, doubleSign } from '../../actors/pocket/utility/testing/chain.ts';
 import {

@@ -4,7 +4,7 @@ import { findHaltReason } from '../../actors/pocket/chain/activation/halt.ts';
 import { pendingUpgrade } from '../../actors/pocket/chain/governance/protocol-state.ts';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { POOL_DAO, POOL_VALIDATOR_STAKE } from '../../actors/pocket/chain/state/pools.ts';
-import type { GovernanceMessage } from '../../actors/pocket/chain/transactions/messages/governance-messages.ts';
+import type { GovernanceMessage } from '../../actors/pocket/chain/transactions/messages.ts';
 import { actorMessageOf, editOf } from '../../actors/pocket/utility/testing/chain.ts';
 import { changeOf, sendOf, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { approve, policyOf, propose, TestGroup } from '../../actors/pocket/utility/testing/groups.ts';

@@ -7,7 +7,7 @@ import { decodeCountedRelay } from '../chain/relays/counted-relay.ts';
 import { missingProofFine } from '../chain/relays/payment.ts';
 import { decodeRelayMeta } from '../chain/relays/relay.ts';
 import type { ReportJson } from '../chain/state/record-json.ts';
-import type { MessageReport } from '../chain/transactions/messages/service-messages.ts';
+import type { MessageReport } from '../chain/transactions/messages.ts';
 import { buildReport, buildReportProof, needsReportProof, reportPay } from '../chain/transactions/report-proof.ts';
 import { FeeBudget } from '../relay/chain/fee-budget.ts';
 import { type NodeApi, PINNED } from '../relay/chain/node-api.ts';

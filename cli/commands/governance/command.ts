@@ -5,8 +5,10 @@ import { sessionStartFrom } from '../../../actors/pocket/chain/activation/condit
 import { EARLY_BLOCKS } from '../../../actors/pocket/chain/consensus/early-blocks.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
+import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { missingOwnerError, newOwnerGroupOf } from '../../../actors/pocket/chain/transactions/new-owner.ts';
+import { missingOwnerError } from '../../../actors/pocket/chain/transactions/new-owner.ts';
+import { newOwnerGroupOf } from '../../../actors/pocket/chain/transactions/rows/governance.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
@@ -80,7 +82,7 @@ function setOwnersCommand(): Command {
 
 /** Nodes of earlier releases accept a missing group as an owner. @throws PARAM_VALUE_INVALID */
 async function withExistingOwner(client: NodeClient, message: Message): Promise<Message> {
-  const group = newOwnerGroupOf(message);
+  const group = isGovernanceMessage(message) ? newOwnerGroupOf(message) : null;
   if (group === null) return message;
   if (toHex(group) === messages.REFERENDUM_ADDRESS) {
     await requireRule(client, 'referenda');

@@ -4,7 +4,7 @@ import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { MsgRecoverClientSchema } from '../../../actors/pocket/chain/gen/ibc/client_pb.ts';
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
-import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/messages/ibc-messages.ts';
+import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/rows/ibc.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { withoutName } from '../../client/address.ts';

@@ -2,7 +2,7 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { MAX_ENTRIES } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
 import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
 import { referendumHeights } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
-import type { GovernanceMessage } from '../../../actors/pocket/chain/transactions/messages/governance-messages.ts';
+import type { GovernanceMessage } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { accountPrice } from '../../../actors/pocket/utility/core/max-fee.ts';
 import { transferFee } from '../../../actors/pocket/utility/core/rules.ts';
 import { actorMessageOf } from '../../../actors/pocket/utility/testing/chain.ts';

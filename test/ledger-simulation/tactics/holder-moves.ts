@@ -1,8 +1,7 @@
 import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import type { Referendum } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
 import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { GovernanceMessage } from '../../../actors/pocket/chain/transactions/messages/governance-messages.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { GovernanceMessage, Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { changeOf, type TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import {
   delegateOf,

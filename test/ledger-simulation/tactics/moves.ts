@@ -9,8 +9,7 @@ import {
 } from '../../../actors/pocket/chain/state/actor.ts';
 import { POOL_VALIDATOR_STAKE } from '../../../actors/pocket/chain/state/pools.ts';
 import { decodeMessage, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { MessageReport } from '../../../actors/pocket/chain/transactions/messages/service-messages.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { Message, MessageReport } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { buildReport, buildReportProof, type Sample } from '../../../actors/pocket/chain/transactions/report-proof.ts';
 import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
 import { editOf, stakeOf } from '../../../actors/pocket/utility/testing/chain.ts';

@@ -8,8 +8,7 @@ import { KeyProofTermsSchema } from '../gen/message_pb.ts';
 import type { Params } from '../governance/protocol-state.ts';
 import { ACTOR_VALIDATOR } from '../state/actor.ts';
 import { messagesRunBy } from './message-codecs.ts';
-import type { KeyProof, MessageStake } from './messages/account-messages.ts';
-import type { Message } from './messages.ts';
+import type { KeyProof, Message, MessageStake } from './messages.ts';
 
 /**
  * An allow list names keys, and public keys are public. Without the key's consent, anyone could stake a listed key that

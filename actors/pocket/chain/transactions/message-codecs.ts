@@ -1,14 +1,16 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';
-import type { Message, MessageKind } from './messages.ts';
+import type { Message, MessagesByKind } from './messages.ts';
 import { EVIDENCE_ROWS } from './rows/evidence.ts';
 import { GROUP_ROWS, PROPOSABLE_ROWS } from './rows/groups.ts';
 import { CLAIM_ROWS } from './rows/relays.ts';
-import type { MessageRow, Reads, Requirement } from './rows/row.ts';
 import { REPORT_ROWS } from './rows/services.ts';
+import type { MessageKind, MessageRow, Reads, Requirement } from './rows/traits.ts';
+
+type RowOfKind = { [K in MessageKind]: { kind: K; type: MessagesByKind[K]['type'] } }[MessageKind];
 
 /** The table of message types. A new type needs a row here, and a handler in the ledger. */
-const ROWS = [...PROPOSABLE_ROWS, ...CLAIM_ROWS, ...REPORT_ROWS, ...EVIDENCE_ROWS, ...GROUP_ROWS];
+const ROWS = [...PROPOSABLE_ROWS, ...CLAIM_ROWS, ...REPORT_ROWS, ...EVIDENCE_ROWS, ...GROUP_ROWS] satisfies RowOfKind[];
 
 type Row = (typeof ROWS)[number];
 
@@ -100,7 +102,7 @@ export function paidRecipientsOf(message: Message): Uint8Array[] {
 
 /** The messages directly inside a proposal, a referendum or a batch. */
 export function carriedBy(message: Message): readonly Message[] {
-  return rowOf(message).carries?.(message) ?? [];
+  return (rowOf(message).carries?.(message) ?? []) as readonly Message[];
 }
 
 /** The message, and those inside it that it may execute, at any depth. A rule for a type must look at all of them. */

@@ -1,9 +1,15 @@
 import { kindOf, signerOf } from './message-codecs.ts';
-import type { GovernanceMessage } from './messages/governance-messages.ts';
-import type { MemberMessage, ProposedMessage } from './messages/group-messages.ts';
-import type { ReferendumMessage } from './messages/holder-messages.ts';
-import type { IbcTransactionMessage } from './messages/ibc-messages.ts';
-import type { EvidenceMessage, Message, StakingMessage, Submission } from './messages.ts';
+import type {
+  EvidenceMessage,
+  GovernanceMessage,
+  IbcTransactionMessage,
+  MemberMessage,
+  Message,
+  ProposedMessage,
+  ReferendumMessage,
+  StakingMessage,
+  Submission,
+} from './messages.ts';
 
 /**
  * Code recognises a message by its kind or its type. A test for a field would also catch every later message that

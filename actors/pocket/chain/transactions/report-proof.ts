@@ -3,7 +3,7 @@ import { equalBytes } from '../encoding/hex.ts';
 import { merklePath, merkleRoot, merkleTree, rootOfPath } from '../encoding/merkle.ts';
 import { drawnPosition, drawOf, needsProof } from '../relays/claim-draw.ts';
 import { type Measurements, type ReportId, reportedBytes, reportIdOf } from '../state/relays/report.ts';
-import type { MessageReport, MessageReportProof } from './messages/service-messages.ts';
+import type { MessageReport, MessageReportProof } from './messages.ts';
 
 /** Builds, draws and proves a fisherman's reports. */
 

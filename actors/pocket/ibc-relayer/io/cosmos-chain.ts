@@ -14,7 +14,7 @@ import { type IbcMessage, packIbcMessage } from '../../chain/ibc/messages.ts';
 import { COMMITMENT_PREFIX, TRANSFER_PORT } from '../../chain/ibc/paths.ts';
 import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS, toNs } from '../../chain/ibc/tendermint/time.ts';
-import { MAX_IBC_MESSAGES } from '../../chain/transactions/messages/ibc-messages.ts';
+import { MAX_IBC_MESSAGES } from '../../chain/transactions/rows/ibc.ts';
 import { type CosmosChainConfig, endpointsOf } from '../config.ts';
 import type {
   Chain,

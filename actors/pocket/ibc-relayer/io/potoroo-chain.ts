@@ -36,8 +36,8 @@ import {
 } from '../../chain/ibc/paths.ts';
 import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
-import { MAX_IBC_MESSAGES } from '../../chain/transactions/messages/ibc-messages.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
+import { MAX_IBC_MESSAGES } from '../../chain/transactions/rows/ibc.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
 import { type Caller, convertAnswer, NodeApi, PINNED } from '../../relay/chain/node-api.ts';
 import { type SignedSubmission, Submitter } from '../../relay/chain/submitter.ts';

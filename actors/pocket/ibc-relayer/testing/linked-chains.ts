@@ -6,7 +6,7 @@ import { type Clock, systemClock } from '../../../../runtime/clock.ts';
 import { voucherDenom } from '../../chain/ibc/packet.ts';
 import { escrowKey } from '../../chain/ibc/paths.ts';
 import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
-import type { MessageTransfer } from '../../chain/transactions/messages/ibc-messages.ts';
+import type { MessageTransfer } from '../../chain/transactions/messages.ts';
 import { ALICE, BOB } from '../../utility/testing/ibc/ibc-chain.ts';
 import type { Link } from '../config.ts';
 import { LightClient } from '../light-client.ts';

@@ -1,15 +1,32 @@
 import { check } from '../../encoding/canonical.ts';
 import { equalBytes, toHex } from '../../encoding/hex.ts';
 import { MessageBatchSchema } from '../../gen/holder_pb.ts';
-import type { BatchedMessage } from '../messages/holder-messages.ts';
-import { STAKE_DELEGATION_ROWS } from './delegation.ts';
+import { type DelegationMessage, STAKE_DELEGATION_ROWS } from './delegation.ts';
 import { mapMessages, NestedRows } from './nested.ts';
-import { VOTE_ROW } from './referenda.ts';
-import { DELEGATION_ROWS } from './relays.ts';
-import { bySigner, checkAddress, row } from './row.ts';
-import { SEND_ROW } from './send.ts';
-import { REVENUE_SHARE_ROW } from './services.ts';
-import { STAKING_ROWS } from './staking.ts';
+import { type MessageReferendumVote, VOTE_ROW } from './referenda.ts';
+import { DELEGATION_ROWS, type MessageDelegate, type MessageUndelegate } from './relays.ts';
+import { bySigner, checkAddress, rowsOf } from './row.ts';
+import { type MessageSend, SEND_ROW } from './send.ts';
+import { type MessageRevenueShare, REVENUE_SHARE_ROW } from './services.ts';
+import { STAKING_ROWS, type StakingMessage } from './staking.ts';
+
+export type BatchedMessage =
+  | MessageSend
+  | StakingMessage
+  | MessageDelegate
+  | MessageUndelegate
+  | MessageRevenueShare
+  | DelegationMessage
+  | MessageReferendumVote;
+
+/** Runs 2 to 64 messages of its signer in order: all of them, or none. */
+export interface MessageBatch {
+  type: 'utility.MessageBatch';
+  messages: BatchedMessage[];
+  signer: Uint8Array;
+}
+
+const row = rowsOf<MessageBatch>();
 
 /** This many transfers of any amount also fit into a group's proposal. */
 export const MAX_BATCH_MESSAGES = 64;

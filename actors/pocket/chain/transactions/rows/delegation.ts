@@ -9,11 +9,6 @@ import {
   MessageValidatorProfileSchema,
 } from '../../gen/holder_pb.ts';
 import { findProfileProblem } from '../../state/delegation/profile.ts';
-import type {
-  MessageStakeUndelegate,
-  MessageStakeWithdraw,
-  MessageValidatorProfile,
-} from '../messages/holder-messages.ts';
 import {
   bySigner,
   checkAddress,
@@ -21,10 +16,65 @@ import {
   DELEGATOR_WEIGHT,
   type Fields,
   readAmount,
-  row,
+  rowsOf,
   sameFields,
   upokt,
 } from './row.ts';
+
+/** Publishes a validator's name and commission, which opens it to delegations. */
+export interface MessageValidatorProfile {
+  type: 'utility.MessageValidatorProfile';
+  validator: Uint8Array;
+  name: string;
+  website: string;
+  /** Basis points. The value of a pending rise keeps that rise, and any other replaces it. */
+  commission: number;
+  /** The validator's output address. */
+  signer: Uint8Array;
+}
+
+/** Stakes the signer's uPOKT with a validator. */
+export interface MessageStakeDelegate {
+  type: 'utility.MessageStakeDelegate';
+  validator: Uint8Array;
+  amount: bigint;
+  signer: Uint8Array;
+}
+
+/** Begins to unbond delegated uPOKT. */
+export interface MessageStakeUndelegate {
+  type: 'utility.MessageStakeUndelegate';
+  validator: Uint8Array;
+  amount: bigint | 'all';
+  signer: Uint8Array;
+}
+
+/** Moves delegated uPOKT to another validator. The part that a slash could take unbonds instead. */
+export interface MessageStakeRedelegate {
+  type: 'utility.MessageStakeRedelegate';
+  validator: Uint8Array;
+  amount: bigint | 'all';
+  destination: Uint8Array;
+  signer: Uint8Array;
+}
+
+/** Pays a delegator what has finished unbonding. */
+export interface MessageStakeWithdraw {
+  type: 'utility.MessageStakeWithdraw';
+  delegator: Uint8Array;
+  validator: Uint8Array;
+  /** Anyone. */
+  signer: Uint8Array;
+}
+
+export type DelegationMessage =
+  | MessageValidatorProfile
+  | MessageStakeDelegate
+  | MessageStakeUndelegate
+  | MessageStakeRedelegate
+  | MessageStakeWithdraw;
+
+const row = rowsOf<DelegationMessage>();
 
 type Leaving = Fields<MessageStakeUndelegate>;
 type OnValidator = Omit<Leaving, 'amount'>;

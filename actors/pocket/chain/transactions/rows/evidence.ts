@@ -7,10 +7,25 @@ import {
   MessageFalseCheckpointSchema,
   type Statement as WireStatement,
 } from '../../gen/message_pb.ts';
-import { type CheckpointVote, findVoteProblem, readCheckpointVote } from '../../ibc/checkpoint-vote.ts';
+import { findVoteProblem, readCheckpointVote } from '../../ibc/checkpoint-vote.ts';
+import type { CheckpointVote } from '../../ibc/vote-types.ts';
 import { type Evidence, findEvidenceProblem, type Statement } from '../evidence.ts';
-import type { MessageFalseCheckpoint } from '../messages.ts';
-import { row } from './row.ts';
+import { rowsOf } from './row.ts';
+
+/** Proves that a validator signed two conflicting messages. It has no signature and no fee. */
+export interface MessageDoubleSign extends Evidence {
+  type: 'utility.MessageDoubleSign';
+}
+
+/** Proves that a validator signed a false IBC checkpoint. It has no signature and no fee. */
+export interface MessageFalseCheckpoint {
+  type: 'utility.MessageFalseCheckpoint';
+  vote: CheckpointVote;
+}
+
+export type EvidenceMessage = MessageDoubleSign | MessageFalseCheckpoint;
+
+const row = rowsOf<EvidenceMessage>();
 
 const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckpointSchema, {
   kind: 'evidence',

@@ -1,6 +1,7 @@
+import { HEX_ADDRESS } from '../../encoding/address-text.ts';
 import { formatAmount } from '../../encoding/amounts.ts';
 import { check } from '../../encoding/canonical.ts';
-import { toHex } from '../../encoding/hex.ts';
+import { fromHex, toHex } from '../../encoding/hex.ts';
 import {
   MessageChangeParameterSchema,
   MessageDaoTreasurySchema,
@@ -9,20 +10,69 @@ import {
   MessageUpgradeSchema,
 } from '../../gen/governance_pb.ts';
 import { FEATURE_NAME } from '../../governance/protocol-state.ts';
+import { isGroupAddress } from '../../state/groups/group.ts';
 import { MAX_PARAM_CHARACTERS } from '../../state/param-value.ts';
-import type { MessageChangeParameter, MessageDaoTreasury, MessageOwners } from '../messages/governance-messages.ts';
-import { newOwnerGroupOf } from '../new-owner.ts';
-import {
-  bySigner,
-  checkAddress,
-  checkAmount,
-  MAX_HEIGHT,
-  type Reads,
-  readAmount,
-  readsNothing,
-  row,
-  upokt,
-} from './row.ts';
+import { isOwnerParam } from '../../state/params.ts';
+import type { MessageRateLimit } from './ibc.ts';
+import { bySigner, checkAddress, checkAmount, MAX_HEIGHT, readAmount, readsNothing, rowsOf, upokt } from './row.ts';
+import type { Reads } from './traits.ts';
+
+/** Sets a parameter. Its owner signs. */
+export interface MessageChangeParameter {
+  type: 'utility.MessageChangeParameter';
+  name: string;
+  value: string;
+  /** 20 bytes. In the messages below it is `acl_owner`. */
+  signer: Uint8Array;
+}
+
+/** Sets every owner, `acl_owner` included. */
+export interface MessageOwners {
+  type: 'utility.MessageOwners';
+  /** 20 bytes. */
+  owner: Uint8Array;
+  signer: Uint8Array;
+}
+
+/** Schedules a protocol version, replacing any pending upgrade. */
+export interface MessageUpgrade {
+  type: 'utility.MessageUpgrade';
+  version: number;
+  /** A future session start; 0 cancels the pending upgrade. */
+  height: bigint;
+  signer: Uint8Array;
+}
+
+/** Schedules a feature to turn on or off, replacing any pending switch of it. */
+export interface MessageFeature {
+  type: 'utility.MessageFeature';
+  name: string;
+  enabled: boolean;
+  /** A future session start; 0 cancels the pending switch. */
+  height: bigint;
+  signer: Uint8Array;
+}
+
+/** Transfers or burns funds of the DAO pool. */
+export interface MessageDaoTreasury {
+  type: 'utility.MessageDaoTreasury';
+  action: 'send' | 'burn';
+  /** 20 bytes; empty for a burn. */
+  to: Uint8Array;
+  /** uPOKT, at least 1. */
+  amount: bigint;
+  signer: Uint8Array;
+}
+
+export type GovernanceMessage =
+  | MessageChangeParameter
+  | MessageOwners
+  | MessageUpgrade
+  | MessageFeature
+  | MessageDaoTreasury
+  | MessageRateLimit;
+
+const row = rowsOf<GovernanceMessage>();
 
 const MAX_VERSION = 65_535;
 
@@ -140,6 +190,18 @@ const owners = row('utility.MessageOwners', MessageOwnersSchema, {
 });
 
 export const GOVERNANCE_ROWS = [changeParameter, upgrade, feature, daoTreasury, owners];
+
+/** The group address that a message makes an owner, if any. Unlike a key, a group can be shown not to exist. */
+export function newOwnerGroupOf(message: GovernanceMessage): Uint8Array | null {
+  const owner = newOwnerOf(message);
+  return owner !== null && isGroupAddress(owner) ? owner : null;
+}
+
+function newOwnerOf(message: GovernanceMessage): Uint8Array | null {
+  if (message.type === 'utility.MessageOwners') return message.owner;
+  const setsOwner = message.type === 'utility.MessageChangeParameter' && isOwnerParam(message.name);
+  return setsOwner && HEX_ADDRESS.test(message.value) ? fromHex(message.value) : null;
+}
 
 function ownerReads(message: MessageChangeParameter | MessageOwners): Partial<Reads> {
   const group = newOwnerGroupOf(message);

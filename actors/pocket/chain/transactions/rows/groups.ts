@@ -18,24 +18,75 @@ import {
 } from '../../state/groups/group.ts';
 import { policyJson } from '../../state/groups/group-json.ts';
 import { proposalKey } from '../../state/groups/proposal.ts';
-import type {
-  MessageGroupApprove,
-  MessageGroupExecute,
-  MessageGroupPropose,
-  MessageGroupRevoke,
-  ProposedMessage,
-} from '../messages/group-messages.ts';
-import { BATCH_ROW } from './batch.ts';
+import { BATCH_ROW, type BatchedMessage, type MessageBatch } from './batch.ts';
 import { STAKE_DELEGATION_ROWS } from './delegation.ts';
-import { GOVERNANCE_ROWS } from './governance.ts';
-import { IBC_ROWS } from './ibc.ts';
+import { GOVERNANCE_ROWS, type GovernanceMessage } from './governance.ts';
+import { IBC_ROWS, type IbcTransactionMessage } from './ibc.ts';
 import { MAX_PROPOSED_BYTES, NestedRows } from './nested.ts';
-import { REFERENDUM_ROWS } from './referenda.ts';
+import { REFERENDUM_ROWS, type ReferendumMessage } from './referenda.ts';
 import { DELEGATION_ROWS } from './relays.ts';
-import { bySigner, checkAddress, MAX_ID, type Reads, readsNothing, row } from './row.ts';
+import { bySigner, checkAddress, MAX_ID, readsNothing, rowsOf } from './row.ts';
 import { SEND_ROW } from './send.ts';
-import { SERVICE_ROWS } from './services.ts';
+import { type MessageService, SERVICE_ROWS } from './services.ts';
 import { STAKING_ROWS } from './staking.ts';
+import type { Reads } from './traits.ts';
+
+/** Creates a group. Its address follows from the three fields (`groupAddress`). The signer need not be a member. */
+export interface MessageGroupCreate {
+  type: 'utility.MessageGroupCreate';
+  policy: GroupPolicy;
+  salt: number;
+  /** 20 bytes. */
+  signer: Uint8Array;
+}
+
+/** Replaces a group's policy, and cancels its open proposals. It is valid only as a proposed message. */
+export interface MessageGroupUpdate {
+  type: 'utility.MessageGroupUpdate';
+  policy: GroupPolicy;
+  /** The group. */
+  signer: Uint8Array;
+}
+
+/** What a group can sign. Claims, reports and their proofs are left to the operator, which must meet their windows. */
+export type ProposedMessage =
+  | BatchedMessage
+  | MessageService
+  | GovernanceMessage
+  | IbcTransactionMessage
+  | ReferendumMessage
+  | MessageBatch
+  | MessageGroupUpdate;
+
+/** Proposes a message, and approves it. */
+export interface MessageGroupPropose {
+  type: 'utility.MessageGroupPropose';
+  /** Its signer is the group. */
+  message: ProposedMessage;
+  /** A member. */
+  signer: Uint8Array;
+}
+
+/**
+ * It repeats the proposed message. A member therefore signs the message and not only a number, and a transaction's own
+ * bytes decide its fee, the rules that it needs and the state that it reads.
+ */
+interface MessageOnProposal<T extends string> {
+  type: T;
+  /** The ID of the proposal. */
+  proposal: bigint;
+  message: ProposedMessage;
+  /** A member. */
+  signer: Uint8Array;
+}
+export type MessageGroupApprove = MessageOnProposal<'utility.MessageGroupApprove'>;
+export type MessageGroupRevoke = MessageOnProposal<'utility.MessageGroupRevoke'>;
+export type MessageGroupExecute = MessageOnProposal<'utility.MessageGroupExecute'>;
+
+/** The messages that members send. */
+export type MemberMessage = MessageGroupPropose | MessageGroupApprove | MessageGroupRevoke | MessageGroupExecute;
+
+const row = rowsOf<MessageGroupCreate | MessageGroupUpdate | MemberMessage>();
 
 const requires = { rule: 'groups', what: 'A group account' } as const;
 

@@ -13,9 +13,72 @@ import { checkIbcMessageForm, checkId, ensureForm } from '../../ibc/message-form
 import { type IbcMessage, packIbcMessage, unpackIbcMessage } from '../../ibc/messages.ts';
 import { NATIVE_DENOM, parseTransferData, VOUCHER_DENOM } from '../../ibc/packet.ts';
 import { isWindow } from '../../ibc/rate-limit.ts';
-import { MAX_IBC_MESSAGES } from '../messages/ibc-messages.ts';
-import { SEND_FEE_PARAM } from '../messages.ts';
-import { bySigner, checkAddress, checkAmount, readAmount, readsNothing, row } from './row.ts';
+import { bySigner, checkAddress, checkAmount, readAmount, readsNothing, rowsOf } from './row.ts';
+import { SEND_FEE_PARAM } from './send.ts';
+
+export const MAX_IBC_MESSAGES = 64;
+/** Long enough for a relayer's restart, and short enough to wait for a refund. */
+export const DEFAULT_TRANSFER_TIMEOUT_MS = 600_000;
+
+/** Carries ibc-go's client, connection and channel messages. They all succeed, or none does. */
+export interface MessageIbc {
+  type: 'utility.MessageIbc';
+  /** 1 to MAX_IBC_MESSAGES, applied in order. Their own `signer` fields are empty. */
+  messages: IbcMessage[];
+  /** 20 bytes. */
+  signer: Uint8Array;
+}
+
+/** Sends tokens to another chain (ICS-20). */
+export interface MessageTransfer {
+  type: 'utility.MessageTransfer';
+  /** 20 bytes. */
+  from: Uint8Array;
+  /** The ID of the channel on this chain. */
+  channel: string;
+  /** `upokt`, or the name of a voucher. */
+  denom: string;
+  /** At least 1. */
+  amount: bigint;
+  /** An address on the other chain. */
+  receiver: string;
+  /** The tokens are refunded unless the other chain receives them before this time, in nanoseconds since 1970. */
+  timeoutNs: bigint;
+  memo: string;
+}
+
+/** Moves a voucher between accounts. It is not a MessageSend, which clients always read as a transfer of uPOKT. */
+export interface MessageVoucherSend {
+  type: 'utility.MessageVoucherSend';
+  /** 20 bytes. */
+  from: Uint8Array;
+  /** 20 bytes. */
+  to: Uint8Array;
+  /** The name of the voucher. */
+  denom: string;
+  /** At least 1. */
+  amount: bigint;
+}
+
+/** The messages that need the feature `ibc`. */
+export type IbcTransactionMessage = MessageIbc | MessageTransfer | MessageVoucherSend;
+
+/** Sets or removes the rate limit of a token on an IBC channel. */
+export interface MessageRateLimit {
+  type: 'utility.MessageRateLimit';
+  /** The ID of the channel on this chain. */
+  channel: string;
+  /** `upokt`, or the name of a voucher. */
+  denom: string;
+  /** The largest net flow in a window. Null for no limit in that direction. */
+  maxInflow: bigint | null;
+  maxOutflow: bigint | null;
+  /** 0, with neither maximum, removes the limit. */
+  windowMs: bigint;
+  signer: Uint8Array;
+}
+
+const row = rowsOf<IbcTransactionMessage | MessageRateLimit>();
 
 /** ibc-go's limit. */
 const MAX_RECEIVER_BYTES = 2_048;
@@ -148,13 +211,20 @@ export const RATE_LIMIT_ROW = row('utility.MessageRateLimit', MessageRateLimitSc
 
 export const IBC_ROWS = [ibc, transfer, voucherSend, RATE_LIMIT_ROW];
 
+export interface PacketJson {
+  sequence: string;
+  source_channel: string;
+  destination_channel: string;
+  transfer: { amount: string; path: string; sender: string; receiver: string; memo: string } | null;
+}
+
 function innerJson(message: IbcMessage) {
   const { typeUrl, value } = packIbcMessage(message);
   return { type_url: typeUrl, value: toHex(value), ...subjectJson(message) };
 }
 
 /** The existing client, connection or channel that a message names, or its packet. */
-function subjectJson(message: IbcMessage): { id?: string; packet?: ReturnType<typeof packetJson> } {
+function subjectJson(message: IbcMessage): { id?: string; packet?: PacketJson } {
   switch (message.$typeName) {
     case 'ibc.core.client.v1.MsgCreateClient':
     case 'ibc.core.channel.v1.MsgChannelOpenInit':
@@ -177,7 +247,7 @@ function subjectJson(message: IbcMessage): { id?: string; packet?: ReturnType<ty
   }
 }
 
-function packetJson({ sequence, sourceChannel, destinationChannel, data }: Packet) {
+function packetJson({ sequence, sourceChannel, destinationChannel, data }: Packet): PacketJson {
   const parsed = parseTransferData(data);
   const transfer = parsed && {
     amount: String(parsed.amount),

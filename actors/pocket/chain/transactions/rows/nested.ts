@@ -2,8 +2,7 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { check } from '../../encoding/canonical.ts';
 import { isInvalidData } from '../../encoding/invalid-data.ts';
 import type { ChainErrorCode } from '../../errors.ts';
-import type { Message } from '../messages.ts';
-import type { MessageRow, Reads } from './row.ts';
+import type { AnyMessage, MessageRow, Reads } from './traits.ts';
 
 /** The largest IBC transfer fits, and so does every transaction that repeats messages of this size. */
 export const MAX_PROPOSED_BYTES = 12_288;
@@ -14,7 +13,7 @@ interface PackedMessage {
 }
 
 /** The rows of the messages that another can carry. None of them can carry that one, so decoding has a fixed depth. */
-export class NestedRows<M extends Message, R extends { type: M['type']; json(message: never): unknown }> {
+export class NestedRows<M extends AnyMessage, R extends { type: M['type']; json(message: never): unknown }> {
   readonly #rows: ReadonlyMap<string, unknown>;
   readonly #code: ChainErrorCode;
   readonly #refusal: string;

@@ -7,14 +7,57 @@ import {
   MessageReferendumSubmitSchema,
   MessageReferendumVoteSchema,
 } from '../../gen/holder_pb.ts';
-import { VOTE_OPTIONS } from '../../state/delegation/vote-option.ts';
+import { VOTE_OPTIONS, type VoteOption } from '../../state/delegation/vote-option.ts';
 import { readOption, writeOption } from '../../state/delegation/vote-option-codec.ts';
 import { REFERENDUM_ADDRESS, referendumKey } from '../../state/referenda/referendum.ts';
-import type { GovernanceMessage } from '../messages/governance-messages.ts';
-import { GOVERNANCE_ROWS } from './governance.ts';
+import { GOVERNANCE_ROWS, type GovernanceMessage } from './governance.ts';
 import { RATE_LIMIT_ROW } from './ibc.ts';
 import { MAX_PROPOSED_BYTES, mapMessages, NestedRows } from './nested.ts';
-import { bySigner, checkAddress, checkAmount, DELEGATOR_WEIGHT, MAX_ID, readAmount, readsNothing, row } from './row.ts';
+import {
+  bySigner,
+  checkAddress,
+  checkAmount,
+  DELEGATOR_WEIGHT,
+  MAX_ID,
+  readAmount,
+  readsNothing,
+  rowsOf,
+} from './row.ts';
+
+/** Opens a vote by stake. */
+export interface MessageReferendumSubmit {
+  type: 'utility.MessageReferendumSubmit';
+  title: string;
+  /** Their signer is the referendum address. Empty for a poll. */
+  messages: GovernanceMessage[];
+  /** The most uPOKT that the signer deposits. The mempool requires a balance that covers it. */
+  maxDeposit: bigint;
+  signer: Uint8Array;
+}
+
+/** Casts or replaces a vote. */
+export interface MessageReferendumVote {
+  type: 'utility.MessageReferendumVote';
+  id: bigint;
+  option: VoteOption;
+  /** The validator whose output address signs. Without it, the signer votes with its delegations. */
+  validator?: Uint8Array;
+  signer: Uint8Array;
+}
+
+/** Runs a referendum that has passed. */
+export interface MessageReferendumExecute {
+  type: 'utility.MessageReferendumExecute';
+  id: bigint;
+  /** As they were submitted, so that the transaction's own bytes decide what it reads. */
+  messages: GovernanceMessage[];
+  /** Anyone. */
+  signer: Uint8Array;
+}
+
+export type ReferendumMessage = MessageReferendumSubmit | MessageReferendumVote | MessageReferendumExecute;
+
+const row = rowsOf<ReferendumMessage>();
 
 /** One fee pays for executing all of them. */
 const MAX_MESSAGES = 16;

@@ -9,8 +9,52 @@ import {
 } from '../../gen/message_pb.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../state/actor.ts';
 import { CLAIM_ROOT_BYTES, type ClaimId, claimIdOf } from '../../state/relays/claim.ts';
-import type { MessageDelegate } from '../messages.ts';
-import { bySigner, checkAddress, checkOnClaim, type Reads, row, sameFields } from './row.ts';
+import { bySigner, checkAddress, checkOnClaim, rowsOf, sameFields } from './row.ts';
+import type { Reads } from './traits.ts';
+
+interface MessageOnGateway<T extends string> {
+  type: T;
+  /** 20 bytes. */
+  application: Uint8Array;
+  /** Any address. */
+  gateway: Uint8Array;
+  /** Operator or output of the application. */
+  signer: Uint8Array;
+}
+/** Lets a gateway sign relays for an application, from the next session on. */
+export type MessageDelegate = MessageOnGateway<'utility.MessageDelegate'>;
+export type MessageUndelegate = MessageOnGateway<'utility.MessageUndelegate'>;
+
+/** Claims the relays that a servicer has served in a session. */
+export interface MessageClaim extends ClaimId {
+  type: 'utility.MessageClaim';
+  /** As in Claim. */
+  root: Uint8Array;
+  /** Operator or output of the servicer. */
+  signer: Uint8Array;
+}
+
+/** Proves the selected relay of a claim. */
+export interface MessageProof extends ClaimId {
+  type: 'utility.MessageProof';
+  /** Shows the servicer's secret for the session. Absent if every relay counts. */
+  vrfProof?: Uint8Array;
+  /** Canonical CountedRelay. */
+  record: Uint8Array;
+  /** From the relay to the root of the claim. */
+  path: TriePath;
+  /** Operator or output of the servicer. */
+  signer: Uint8Array;
+}
+
+/** A compact Merkle path. Set bits in the mask stand for empty subtrees, whose side nodes are left out. */
+interface TriePath {
+  sideNodes: Uint8Array[];
+  bitMask: Uint8Array;
+  numSideNodes: number;
+}
+
+const row = rowsOf<MessageDelegate | MessageUndelegate | MessageClaim | MessageProof>();
 
 type OnGateway = Omit<MessageDelegate, 'type'>;
 

@@ -1,8 +1,22 @@
 import { formatAmount } from '../../encoding/amounts.ts';
 import { toHex } from '../../encoding/hex.ts';
 import { MessageSendSchema } from '../../gen/message_pb.ts';
-import { SEND_FEE_PARAM } from '../messages.ts';
-import { checkAddress, checkAmount, readAmount, row, upokt } from './row.ts';
+import { checkAddress, checkAmount, readAmount, rowsOf, upokt } from './row.ts';
+
+/** Moves uPOKT. */
+export interface MessageSend {
+  type: 'utility.MessageSend';
+  /** 20 bytes. */
+  from: Uint8Array;
+  /** 20 bytes. */
+  to: Uint8Array;
+  /** uPOKT, at least 1. */
+  amount: bigint;
+}
+
+export const SEND_FEE_PARAM = 'message_send_fee';
+
+const row = rowsOf<MessageSend>();
 
 export const SEND_ROW = row('utility.MessageSend', MessageSendSchema, {
   kind: 'send',

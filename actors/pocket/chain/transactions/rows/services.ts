@@ -7,19 +7,60 @@ import {
   MessageRevenueShareSchema,
   MessageServiceSchema,
 } from '../../gen/service_pb.ts';
-import { copyPrices, findPricesProblem } from '../../pricing/price.ts';
+import { copyPrices, findPricesProblem, type Prices } from '../../pricing/price.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../state/actor.ts';
-import { copyShares, findSharesProblem, sharesJson } from '../../state/actor-options.ts';
+import { copyShares, findSharesProblem, type RevenueShare, sharesJson } from '../../state/actor-options.ts';
 import { measurementsJson, pricesJson, reportIdJson } from '../../state/record-json.ts';
-import { findMeasurementsProblem, reportedFields, reportIdOf } from '../../state/relays/report.ts';
+import {
+  findMeasurementsProblem,
+  type Measurements,
+  type ReportId,
+  reportedFields,
+  reportIdOf,
+} from '../../state/relays/report.ts';
 import { isServiceName, SERVICE_NAME_FIX } from '../../state/relays/service.ts';
-import type {
-  MessageReport,
-  MessageReportProof,
-  MessageRevenueShare,
-  MessageService,
-} from '../messages/service-messages.ts';
-import { bySigner, checkAddress, checkOnClaim, type Fields, type Reads, row, sameFields } from './row.ts';
+import { bySigner, checkAddress, checkOnClaim, type Fields, rowsOf, sameFields } from './row.ts';
+import type { Reads } from './traits.ts';
+
+/** Adds a service, or changes one that the signer owns. The prices apply from the next session. */
+export interface MessageService extends Prices {
+  type: 'utility.MessageService';
+  /** Four letters or digits. */
+  id: string;
+  name: string;
+  /** The owner, 20 bytes. */
+  signer: Uint8Array;
+}
+
+/** Replaces the revenue shares of a servicer, from the next session on. */
+export interface MessageRevenueShare {
+  type: 'utility.MessageRevenueShare';
+  /** 20 bytes. */
+  servicer: Uint8Array;
+  shares: RevenueShare[];
+  /** The servicer's output address. */
+  signer: Uint8Array;
+}
+
+/** Reports what a fisherman measured of one servicer in a session. */
+export interface MessageReport extends ReportId, Measurements {
+  type: 'utility.MessageReport';
+  /** Operator or output of the fisherman. */
+  signer: Uint8Array;
+}
+
+/** Proves the selected sample of a report. */
+export interface MessageReportProof extends ReportId {
+  type: 'utility.MessageReportProof';
+  /** Canonical CountedRelay. */
+  record: Uint8Array;
+  /** The sibling digests from the record to the root of the report. */
+  path: Uint8Array[];
+  /** Operator or output of the fisherman. */
+  signer: Uint8Array;
+}
+
+const row = rowsOf<MessageService | MessageRevenueShare | MessageReport | MessageReportProof>();
 
 const service = row('utility.MessageService', MessageServiceSchema, {
   kind: 'relayTerms',

@@ -12,7 +12,6 @@ import {
 } from '../../gen/message_pb.ts';
 import { ACTOR_APP, ACTOR_GATEWAY, ACTOR_TYPE_NAMES, ACTOR_VALIDATOR } from '../../state/actor.ts';
 import { actorOptions, actorOptionsJson, GEO_ZONE_FIX, isGeoZone } from '../../state/actor-options.ts';
-import type { MessageEditStake, MessageStake, MessageUnstake } from '../messages.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../service-url.ts';
 import {
   bySigner,
@@ -20,13 +19,72 @@ import {
   checkAmount,
   checkChain,
   MAX_HEIGHT,
-  type Reads,
-  type RuleRequirement,
   readAmount,
-  row,
+  rowsOf,
   sameFields,
   upokt,
 } from './row.ts';
+import type { Reads, RuleRequirement } from './traits.ts';
+
+/** Stakes a new actor. Its address, the operator address, is derived from the public key. */
+export interface MessageStake {
+  type: 'utility.MessageStake';
+  /** ACTOR_APP … ACTOR_GATEWAY, as in all messages below. */
+  actorType: number;
+  /** The operator's key, 32 bytes. */
+  publicKey: Uint8Array;
+  /** Ids of relay chains, four characters each. */
+  chains: string[];
+  /** uPOKT, at least 1. */
+  amount: bigint;
+  /** As in Actor. */
+  serviceUrl: string;
+  /** Receives the stake after unstaking. 20 bytes. */
+  output: Uint8Array;
+  /** The paying account: the operator or the output address. 20 bytes, as in all messages below. */
+  signer: Uint8Array;
+  /** As in Actor. */
+  geoZone?: string;
+  /** For validators, from protocol version 5 on. */
+  keyProof?: KeyProof;
+}
+
+/** The consent of a validator's key to a stake with one output address, on one network. */
+export interface KeyProof {
+  /** 64 bytes. */
+  signature: Uint8Array;
+  /** The last height at which it is valid. */
+  height: bigint;
+}
+
+/** Raises a stake, and replaces chains, service URL and geo zone. */
+export interface MessageEditStake {
+  type: 'utility.MessageEditStake';
+  actorType: number;
+  /** The actor's address, 20 bytes. */
+  address: Uint8Array;
+  chains: string[];
+  /** The new total stake, not the increase. */
+  amount: bigint;
+  serviceUrl: string;
+  signer: Uint8Array;
+  geoZone?: string;
+}
+
+interface MessageOnActor<T extends string> {
+  type: T;
+  actorType: number;
+  /** The actor's address, 20 bytes. */
+  address: Uint8Array;
+  signer: Uint8Array;
+}
+export type MessageUnstake = MessageOnActor<'utility.MessageUnstake'>;
+export type MessagePause = MessageOnActor<'utility.MessagePause'>;
+export type MessageUnpause = MessageOnActor<'utility.MessageUnpause'>;
+
+export type StakingMessage = MessageStake | MessageEditStake | MessageUnstake | MessagePause | MessageUnpause;
+
+const row = rowsOf<StakingMessage>();
 
 /** Names of the actor types in parameters, by type. */
 const ACTOR_PARAM_NAMES = ['', 'app', 'servicer', 'fisherman', 'validator', 'gateway'] as const;

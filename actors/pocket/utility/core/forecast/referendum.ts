@@ -1,6 +1,6 @@
 import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import { referendumMessageOf } from '../../../chain/transactions/message-kinds.ts';
-import type { MessageReferendumExecute } from '../../../chain/transactions/messages/holder-messages.ts';
+import type { MessageReferendumExecute } from '../../../chain/transactions/messages.ts';
 import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
 import type { DryRunReply } from '../../protocol.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';

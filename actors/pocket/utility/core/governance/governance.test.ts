@@ -13,8 +13,7 @@ import { ACTOR_APP, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import { checkParamValue } from '../../../chain/state/param-value.ts';
 import { DEFAULT_OWNER, V2_PARAMS } from '../../../chain/state/params.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
-import type { GovernanceMessage } from '../../../chain/transactions/messages/governance-messages.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import type { GovernanceMessage, Message } from '../../../chain/transactions/messages.ts';
 import { doubleSign, stakeOf } from '../../testing/chain.ts';
 import {
   changeOf,

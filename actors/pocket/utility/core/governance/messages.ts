@@ -22,7 +22,7 @@ import type {
   MessageChangeParameter,
   MessageFeature,
   MessageUpgrade,
-} from '../../../chain/transactions/messages/governance-messages.ts';
+} from '../../../chain/transactions/messages.ts';
 import type { BlockState } from '../block-state.ts';
 import { ibcContextOf } from '../ibc/context.ts';
 import { setRateLimit } from '../ibc/rate-limits.ts';

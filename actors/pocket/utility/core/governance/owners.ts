@@ -1,14 +1,15 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Params } from '../../../chain/governance/protocol-state.ts';
 import { DEFAULT_OWNER, ownerParamsIn } from '../../../chain/state/params.ts';
-import { governanceOf, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
+import { governanceOf, isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { isReferendumOwner, missingOwnerError, newOwnerGroupOf } from '../../../chain/transactions/new-owner.ts';
+import { isReferendumOwner, missingOwnerError } from '../../../chain/transactions/new-owner.ts';
+import { newOwnerGroupOf } from '../../../chain/transactions/rows/governance.ts';
 import type { GroupOverlay } from '../overlays/group-view.ts';
 
 /** Groups are never removed, so an owner that passes stays one. @throws PARAM_VALUE_INVALID */
 export function requireExistingOwner({ groups }: GroupOverlay, message: Message, version: number): void {
-  const group = newOwnerGroupOf(message);
+  const group = isGovernanceMessage(message) ? newOwnerGroupOf(message) : null;
   if (group === null || isReferendumOwner(group, version)) return;
   if (groups.get(toHex(group)) === undefined) throw missingOwnerError(toHex(group));
 }

@@ -18,7 +18,7 @@ import type {
   MessageGroupPropose,
   MessageGroupUpdate,
   ProposedMessage,
-} from '../../../chain/transactions/messages/group-messages.ts';
+} from '../../../chain/transactions/messages.ts';
 import { payeeId } from '../../../chain/transactions/receipts.ts';
 import type { BlockState } from '../block-state.ts';
 import { checkAuthority } from '../governance/messages.ts';

@@ -3,7 +3,7 @@ import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { Params } from '../../../chain/governance/protocol-state.ts';
 import { isVoteOrExit } from '../../../chain/transactions/message-codecs.ts';
 import { isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
-import type { MemberMessage, ProposedMessage } from '../../../chain/transactions/messages/group-messages.ts';
+import type { MemberMessage, ProposedMessage } from '../../../chain/transactions/messages.ts';
 import type { BlockState } from '../block-state.ts';
 import { isGovernanceByOwner, ownersIn } from '../governance/owners.ts';
 import { canRecover } from '../ibc/clients.ts';

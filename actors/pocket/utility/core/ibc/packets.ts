@@ -31,7 +31,7 @@ import {
 import { heightOf } from '../../../chain/ibc/tendermint/height.ts';
 import { toNs } from '../../../chain/ibc/tendermint/time.ts';
 import { decodeUint64, encodePacket, encodeUint64, RECEIPT } from '../../../chain/ibc/values.ts';
-import type { MessageTransfer } from '../../../chain/transactions/messages/ibc-messages.ts';
+import type { MessageTransfer } from '../../../chain/transactions/messages.ts';
 import { openChannel } from './channels.ts';
 import { activeClient } from './clients.ts';
 import type { IbcContext } from './context.ts';

@@ -12,7 +12,7 @@ import {
 } from '../../../chain/ibc/rate-limit.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { decodeUint64 } from '../../../chain/ibc/values.ts';
-import type { MessageRateLimit } from '../../../chain/transactions/messages/governance-messages.ts';
+import type { MessageRateLimit } from '../../../chain/transactions/messages.ts';
 import { type IbcContext, requireStored } from './context.ts';
 
 /**

@@ -18,8 +18,7 @@ import {
   TRANSFER_PORT,
 } from '../../../chain/ibc/paths.ts';
 import type { IbcHeight } from '../../../chain/ibc/tendermint/height.ts';
-import type { MessageRateLimit } from '../../../chain/transactions/messages/governance-messages.ts';
-import type { IbcTransactionMessage } from '../../../chain/transactions/messages/ibc-messages.ts';
+import type { IbcTransactionMessage, MessageRateLimit } from '../../../chain/transactions/messages.ts';
 import type { LedgerRules } from '../rules.ts';
 import { incomingMovement, type Movement, outgoingMovement } from './tokens.ts';
 

@@ -21,7 +21,7 @@ import { balanceKey, type ChannelEnd, denomKey, escrowKey } from '../../../chain
 import { decodeDenom, decodeTokenAmount, encodeDenom, encodeTokenAmount } from '../../../chain/ibc/values.ts';
 import type { BalanceCause, PacketNote } from '../../../chain/state/balance-changes.ts';
 import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
-import type { MessageTransfer, MessageVoucherSend } from '../../../chain/transactions/messages/ibc-messages.ts';
+import type { MessageTransfer, MessageVoucherSend } from '../../../chain/transactions/messages.ts';
 import { isPool, type LedgerRules } from '../rules.ts';
 import type { IbcContext } from './context.ts';
 import { admitInflow, reserveOutflow, settleOutflow } from './rate-limits.ts';

@@ -3,7 +3,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { type Group, isMember } from '../../../chain/state/groups/group.ts';
 import { groupOf } from '../../../chain/transactions/message-kinds.ts';
-import type { MemberMessage } from '../../../chain/transactions/messages/group-messages.ts';
+import type { MemberMessage } from '../../../chain/transactions/messages.ts';
 import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
 import { type PreparedTransaction, readsOfAll } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';

@@ -4,12 +4,12 @@ import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { integerParam } from '../../../chain/state/param-value.ts';
 import { MAX_OPEN_REFERENDA, type Referendum, requiredDeposit } from '../../../chain/state/referenda/referendum.ts';
 import { encodeMessage, paidRecipientsOf } from '../../../chain/transactions/message-codecs.ts';
-import type { GovernanceMessage } from '../../../chain/transactions/messages/governance-messages.ts';
 import type {
+  GovernanceMessage,
   MessageReferendumExecute,
   MessageReferendumSubmit,
   MessageReferendumVote,
-} from '../../../chain/transactions/messages/holder-messages.ts';
+} from '../../../chain/transactions/messages.ts';
 import { payeeId } from '../../../chain/transactions/receipts.ts';
 import { mapMessages } from '../../../chain/transactions/rows/nested.ts';
 import type { BlockState } from '../block-state.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SHARES_PER_UPOKT } from '../../../chain/state/delegation/shares.ts';
-import type { GovernanceMessage } from '../../../chain/transactions/messages/governance-messages.ts';
+import type { GovernanceMessage } from '../../../chain/transactions/messages.ts';
 import { changeOf, testKey } from '../../testing/fixtures.ts';
 import {
   A,

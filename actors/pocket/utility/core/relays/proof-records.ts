@@ -9,8 +9,7 @@ import { verifyRelaySecret } from '../../../chain/relays/relay-secret.ts';
 import { ACTOR_APP, ACTOR_SERVICER, termAt } from '../../../chain/state/actor.ts';
 import type { ServiceSettings } from '../../../chain/state/relays/service.ts';
 import type { SessionStart } from '../../../chain/state/relays/session-start.ts';
-import type { MessageReportProof } from '../../../chain/transactions/messages/service-messages.ts';
-import type { MessageProof } from '../../../chain/transactions/messages.ts';
+import type { MessageProof, MessageReportProof } from '../../../chain/transactions/messages.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 

@@ -3,7 +3,7 @@ import { hasRule } from '../../../chain/governance/versions.ts';
 import { settlementHeight } from '../../../chain/relays/windows.ts';
 import { ACTOR_FISHERMAN } from '../../../chain/state/actor.ts';
 import { type Report, reportedFields } from '../../../chain/state/relays/report.ts';
-import type { MessageReport, MessageReportProof } from '../../../chain/transactions/messages/service-messages.ts';
+import type { MessageReport, MessageReportProof } from '../../../chain/transactions/messages.ts';
 import { needsReportProof, requireDrawnSample } from '../../../chain/transactions/report-proof.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { requireAuthorizedActor } from '../staking.ts';

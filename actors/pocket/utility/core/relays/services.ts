@@ -6,7 +6,7 @@ import { relayPrice, retarget } from '../../../chain/relays/difficulty.ts';
 import { integerParam } from '../../../chain/state/param-value.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../chain/state/params.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
-import type { MessageService } from '../../../chain/transactions/messages/service-messages.ts';
+import type { MessageService } from '../../../chain/transactions/messages.ts';
 import type { BlockState } from '../block-state.ts';
 import { payIntoPool } from '../staking.ts';
 import type { RelayOverlay } from './relay-overlay.ts';

@@ -47,8 +47,7 @@ import {
 } from '../../../chain/ibc/paths.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { CONNECTION_VERSION, decodePacket } from '../../../chain/ibc/values.ts';
-import type { MessageRateLimit } from '../../../chain/transactions/messages/governance-messages.ts';
-import type { MessageTransfer } from '../../../chain/transactions/messages/ibc-messages.ts';
+import type { MessageRateLimit, MessageTransfer } from '../../../chain/transactions/messages.ts';
 import { ALICE, BOB, type Forgery, IbcChain, ibcGenesis, OWNER, type Snapshot } from './ibc-chain.ts';
 
 export const TRUSTING_MS = 100_000_000n;

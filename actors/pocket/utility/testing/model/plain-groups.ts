@@ -7,7 +7,7 @@ import type {
   MessageGroupCreate,
   MessageGroupUpdate,
   ProposedMessage,
-} from '../../../chain/transactions/messages/group-messages.ts';
+} from '../../../chain/transactions/messages.ts';
 import type { PlainState } from './plain-state.ts';
 
 interface PlainProposal {

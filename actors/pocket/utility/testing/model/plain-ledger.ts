@@ -17,11 +17,11 @@ import {
   isMemberMessage,
   needsIbc,
 } from '../../../chain/transactions/message-kinds.ts';
-import type { MessageService } from '../../../chain/transactions/messages/service-messages.ts';
 import type {
   EvidenceMessage,
   Message,
   MessageDoubleSign,
+  MessageService,
   MessageStake,
 } from '../../../chain/transactions/messages.ts';
 import type { OptionalFields } from '../chain.ts';

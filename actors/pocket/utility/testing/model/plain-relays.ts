@@ -7,8 +7,12 @@ import { assignSeats, rankServicers, sessionId } from '../../../chain/relays/ses
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import { type ClaimId, claimedBytes, claimKey } from '../../../chain/state/relays/claim.ts';
 import { reportedBytes, reportKey } from '../../../chain/state/relays/report.ts';
-import type { MessageReport, MessageReportProof } from '../../../chain/transactions/messages/service-messages.ts';
-import type { MessageClaim, MessageProof } from '../../../chain/transactions/messages.ts';
+import type {
+  MessageClaim,
+  MessageProof,
+  MessageReport,
+  MessageReportProof,
+} from '../../../chain/transactions/messages.ts';
 import {
   isActive,
   numberIn,

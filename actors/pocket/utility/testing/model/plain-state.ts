@@ -1,7 +1,5 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
-import type { GovernanceMessage } from '../../../chain/transactions/messages/governance-messages.ts';
-import type { MessageReport } from '../../../chain/transactions/messages/service-messages.ts';
-import type { MessageClaim } from '../../../chain/transactions/messages.ts';
+import type { GovernanceMessage, MessageClaim, MessageReport } from '../../../chain/transactions/messages.ts';
 import type { TestKey } from '../fixtures.ts';
 import { emptyBook, type Holders } from './holders/book.ts';
 

@@ -1,7 +1,6 @@
 import type { Random } from '../../../../../runtime/random.ts';
 import { max } from '../../../chain/encoding/bigint.ts';
-import type { GovernanceMessage } from '../../../chain/transactions/messages/governance-messages.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import type { GovernanceMessage, Message } from '../../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { actorMessageOf, doubleSign, stakeOf } from '../chain.ts';
 import { changeOf, sendOf, type TestKey } from '../fixtures.ts';
