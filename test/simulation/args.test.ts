@@ -43,7 +43,6 @@ test('invalid arguments are rejected and named', () => {
     ['stray'],
     ['--faults', 'pause'],
     ['--topology', '--faults', 'twins'],
-    ['--topology', '--broadcast'],
   ];
   for (const args of wrong) assert.throws(() => parseSimulationArgs(args), UsageError, args.join(' '));
   assert.throws(() => parseSimulationArgs(['--faults', 'rain']), /"rain"/);

@@ -55,7 +55,6 @@ export function parseSimulationArgs(args: readonly string[]): SimulationArgs | n
     rules,
     faultsMs: values.time === undefined ? null : range('--time', values.time, [0, MAX_TIME_MS])[0],
     election: values.election === undefined ? null : electionNamed(values.election),
-    broadcast: values.broadcast,
     wideArea: wideAreaOf(values.rtt, values.bandwidth),
     blockKb: range('--block-kb', values['block-kb'], [0, MAX_BLOCK_KB])[0],
     protocolVersion: range('--protocol-version', values['protocol-version'], [1, LATEST_VERSION])[0],
@@ -76,8 +75,8 @@ function meshOf(values: Values, rules: BrokenRulesName | null): Shape {
 }
 
 function topologyOf({ nodes, faults: names = 'all', ...values }: Values): Shape {
-  if (values.rules !== undefined || values.broadcast || values['block-kb'] !== '0') {
-    throw new UsageError('--topology cannot be combined with --rules, --broadcast or --block-kb');
+  if (values.rules !== undefined || values['block-kb'] !== '0') {
+    throw new UsageError('--topology cannot be combined with --rules or --block-kb');
   }
   const faults = names === 'all' ? TOPOLOGY_FAULTS : faultsNamed(names);
   for (const fault of faults) oneOf('--faults with --topology', fault, TOPOLOGY_FAULTS);
@@ -105,7 +104,6 @@ function parsed(args: readonly string[]) {
         rules: { type: 'string' },
         time: { type: 'string' },
         election: { type: 'string' },
-        broadcast: { type: 'boolean', default: false },
         topology: { type: 'boolean', default: false },
         rtt: { type: 'string' },
         bandwidth: { type: 'string' },
@@ -187,14 +185,13 @@ export function scenarioOf(
 
 /** The command that reproduces a run. */
 export function commandOf(scenario: Drawn): string {
-  const { seed, nodes, faults, rules, faultsMs, election, broadcast, wideArea, blockKb, protocolVersion } = scenario;
+  const { seed, nodes, faults, rules, faultsMs, election, wideArea, blockKb, protocolVersion } = scenario;
   const all = faults.join() === (scenario.topology ? TOPOLOGY_FAULTS : ALL_FAULTS).join();
   const chosen = all ? 'all' : faults.join(',') || 'none';
   return [
     `npm run sim -- --seed ${seed} --nodes ${nodes} --faults ${chosen} --time ${faultsMs}`,
     scenario.topology && '--topology',
     election && `--election ${election}`,
-    broadcast && '--broadcast',
     wideArea && `--rtt ${wideArea.rttMs.join('..')}`,
     wideArea?.kbitPerSecond && `--bandwidth ${wideArea.kbitPerSecond.join('..')}`,
     blockKb > 0 && `--block-kb ${blockKb}`,
@@ -225,7 +222,6 @@ safety at every step and liveness at the end. A seed gives the same run on every
   --time MS                how long faults are injected, in virtual time (default: chosen by the seed)
   --rules NAME             run with a known bug in the rules; exits with 0 if one of the seeds catches it
   --election NAME          round_robin or sortition (default: chosen by the seed)
-  --broadcast              all validators broadcast every NEWROUND, as releases before 0.4 do
   --rtt MS, --rtt A..B     round trip of the links; each link picks from a range (default: chosen by the fault wan)
   --bandwidth KBIT, A..B   kbit/s in each direction of a link; needs --rtt (default: unlimited)
   --block-kb N             add N kilobytes of transactions to every block, up to ${MAX_BLOCK_KB} (default: 0)

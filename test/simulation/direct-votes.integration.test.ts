@@ -17,24 +17,17 @@ import { World } from './world/world.ts';
 interface Options {
   rttMs: number;
   validators?: number;
-  older?: number;
   protocolVersion?: number;
   intervalMs?: number;
 }
 
 /** A network that has committed two blocks. */
-function network({
-  rttMs,
-  validators = 4,
-  older = 0,
-  protocolVersion = LATEST_VERSION,
-  intervalMs = 1,
-}: Options): World {
+function network({ rttMs, validators = 4, protocolVersion = LATEST_VERSION, intervalMs = 1 }: Options): World {
   const keys = modelKeys(validators);
   const settings = { blockIntervalMs: intervalMs, emptyBlockIntervalMs: intervalMs };
   const world = new World(keys, 3, settings, { version: protocolVersion });
   world.network.spread(1, { rttMs: [rttMs, rttMs], kbitPerSecond: null });
-  world.addValidators((index) => ({ isOlderRelease: index < older })).start();
+  world.addValidators().start();
   advance(world, 2);
   return world;
 }
@@ -68,14 +61,6 @@ for (const [options, delays] of [
 test('votes go to all validators only across a distance', () => {
   const votes = (rttMs: number) => countOf(advance(network({ rttMs }), 3).sent, MESSAGE_VOTE, STEP_PREPARE, 4n);
   assert.deepEqual([votes(30), votes(100)], [3, 12]);
-});
-
-test('validators that send their votes only to the leader take part, and no round fails', () => {
-  for (const older of [1, 2, 3]) {
-    const world = network({ rttMs: 300, older, protocolVersion: 3 });
-    assert.ok(advance(world, 8).sent.every(({ round }) => round === 0));
-    for (const node of world.nodes) assert.ok(world.checker.takesPart(node, 5));
-  }
 });
 
 test('a network that waits for its next block sends NEWROUND only before protocol version 4', () => {

@@ -67,8 +67,6 @@ export interface Scenario {
   readonly real?: boolean;
   /** Drawn from the seed unless given. */
   readonly election?: LeaderElection | null;
-  /** All validators broadcast every NEWROUND. */
-  readonly broadcast?: boolean;
   /** The links of the run. Without it, nodes are near each other unless the fault `wan` happens. */
   readonly wideArea?: WideAreaProfile | null;
   /** Transactions that every block carries in addition, in kilobytes. */
@@ -154,7 +152,7 @@ function simulateMesh(drawn: Drawn, broken: BrokenRules | null): Outcome {
   world.paddingBytes = 1_000 * drawn.blockKb;
   const beganMs = world.nowMs;
   try {
-    const { coalition, counts } = populate(world, seed, faults, broken, drawn.broadcast);
+    const { coalition, counts } = populate(world, seed, faults, broken);
     const wideArea = drawn.wideArea ?? drawWideArea(seed, faults, counts.flood !== undefined);
     if (wideArea) world.network.spread(seed, wideArea);
     const fates = drawBatchFates(seed, faults);
@@ -269,7 +267,7 @@ function mistakeOf({ rules = null }: Scenario): BrokenRules | null {
 }
 
 function draw(scenario: Scenario): Drawn {
-  const { seed, faults = ALL_FAULTS, rules = null, real = false, broadcast = false, election = null } = scenario;
+  const { seed, faults = ALL_FAULTS, rules = null, real = false, election = null } = scenario;
   const [least, most] = typeof scenario.nodes === 'number' ? [scenario.nodes, scenario.nodes] : scenario.nodes;
   const nodes = RandomSource.of(seed, 'nodes').between(least, most + 1);
   const faultsMs = scenario.faultsMs ?? RandomSource.of(seed, 'time').between(3_000, 8_000);
@@ -281,7 +279,6 @@ function draw(scenario: Scenario): Drawn {
     rules,
     faultsMs,
     real,
-    broadcast,
     election,
     wideArea,
     blockKb,

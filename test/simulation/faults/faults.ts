@@ -21,8 +21,6 @@ export const FAULTS = {
   validators: 'validators join and leave',
   idle: 'the empty interval is up to an hour, so blocks depend on transactions',
   upgrade: 'the chain starts at an earlier protocol version, from 2 on, and switches within its first blocks',
-  mixed:
-    'some validators broadcast every NEWROUND, vote only to leaders, and get whole proposals or no previews, as earlier releases do',
   lie: 'byzantine: reports and builds on stale certificates, serves wrong ones, claims false heights and invents their blocks',
   equivocate: 'byzantine: proposes two blocks, votes for everything',
   forge: 'byzantine: sends forged certificates',
@@ -37,7 +35,7 @@ export const FAULTS = {
   join: 'recovery: a further node joins from a snapshot, whose peers are now and then wrong, slow, silent or gone',
   wake: 'recovery: a further, idle network with unequal stakes gets a transfer, and its leader freezes or restarts',
   bursts:
-    'recovery: a further network alternates between idleness and load, with restarts, wrong clocks and earlier releases',
+    'recovery: a further network alternates between idleness and load, with restarts, wrong clocks and leaders without early blocks',
   pause: 'topology: a validator or its sentries freeze',
   outage: 'topology: a validator or its sentries are down, for up to hours',
   signer: 'topology: a signer refuses every message, and is repaired',
@@ -73,7 +71,7 @@ export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {
   none: [],
   network: ['loss', 'delay', 'duplication', 'reordering', 'partition', 'links', 'one-way', 'wan', 'batches'],
   clocks: ['skew', 'drift'],
-  chain: ['validators', 'idle', 'upgrade', 'mixed'],
+  chain: ['validators', 'idle', 'upgrade'],
   machines: ['crash', 'power', 'slow-disk', 'load', 'trouble'],
   recovery: ['life', 'join', 'wake', 'bursts'],
   byzantine: [...(Object.keys(BEHAVIOURS) as BehaviourName[]), 'siege', 'twins'],

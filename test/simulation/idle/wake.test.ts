@@ -65,7 +65,7 @@ test('a small leader stays in its round while the replicas do', () => {
 test('validators without transactions make a block when another one has left the round', () => {
   const { world, nodes } = idleChain([40, 30, 30], 2);
   const small = nodes[1]!;
-  // As in earlier releases, it leaves the round alone.
+  // It is made to leave the round alone.
   small.setMempool(1);
   small.input({ kind: 'trigger' });
   reach(world, small.height + 1, 15_000, nodes);

@@ -3,8 +3,6 @@ import {
   consensusSignBytes,
   MESSAGE_VOTE,
   type SignedView,
-  STEP_COMMIT,
-  STEP_NEWROUND,
   STEP_PREPARE,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { electionInput } from '../../../actors/pocket/chain/consensus/sortition.ts';
@@ -17,7 +15,7 @@ import type { Input, TimerName } from '../../../actors/pocket/consensus/core/inp
 import { isRedundant } from '../../../actors/pocket/consensus/core/messages/forwarding.ts';
 import { isCountedNewRound, isStale } from '../../../actors/pocket/consensus/core/messages/inbox.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import { isLeader, type State } from '../../../actors/pocket/consensus/core/state.ts';
+import type { State } from '../../../actors/pocket/consensus/core/state.ts';
 import { begin, isRequestPending } from '../../../actors/pocket/consensus/core/step.ts';
 import { votersAt } from '../../../actors/pocket/consensus/core/voting/certificates.ts';
 import type { Journal } from '../../../actors/pocket/consensus/io/journal.ts';
@@ -57,13 +55,7 @@ export interface NodeOptions {
   /** How much faster its clock runs: 0.01 is a hundredth. */
   readonly drift?: number;
   readonly manual: boolean;
-  /** Sends every NEWROUND to all validators, as releases before 0.4 do. */
-  readonly broadcastsNewRound?: boolean;
-  /** Sends its votes only to leaders, and counts them only as one, as releases before 0.6 do. Gets whole proposals. */
-  readonly isOlderRelease?: boolean;
-  /** Neither sends nor gets previews, as releases up to 0.7. */
-  readonly lacksPreviews?: boolean;
-  /** As a leader, always waits for the block interval, as releases up to 0.9 do. */
+  /** As a leader, always waits for the block interval, as with `consensus.early_blocks: false`. */
   readonly lacksEarlyBlocks?: boolean;
   /** Opens its journal. Without one, each restart begins from the signer's record. */
   readonly journal?: () => NodeJournal;
@@ -303,9 +295,6 @@ export class SimulatedNode {
       return;
     }
     if (!this.state || isStale(this.state, message)) return;
-    const isForLeader = message.type === MESSAGE_VOTE && message.step !== STEP_COMMIT;
-    if (this.options.isOlderRelease && isForLeader && !isLeader(this.state) && !this.state.forwarding.wanted.size)
-      return;
     const received = equalBytes(message.address, from) ? message : { ...message, via: from };
     if (isRedundant(this.state, received, this.#nowMs())) return;
     if (!this.#world.isAuthentic(votersAt(this.state, message.height), message)) return;
@@ -361,9 +350,7 @@ export class SimulatedNode {
         return;
       case 'send':
       case 'remind':
-        if (this.options.broadcastsNewRound && effect.message.step === STEP_NEWROUND) {
-          this.#do({ kind: 'broadcast', message: effect.message });
-        } else this.#send(effect.to.map((to) => ({ to, message: effect.message })));
+        this.#send(effect.to.map((to) => ({ to, message: effect.message })));
         return;
       case 'broadcast': {
         const others = world.keys.all.filter(({ address }) => !equalBytes(address, this.options.address));

@@ -43,7 +43,6 @@ export interface GossipWorld {
 /** Carries compact proposals and previews through p2p's real core. Peers are named by their indexes. */
 export class CompactLinks {
   readonly outcomes: Record<CompactOutcome, number> = { sent: 0, known: 0, awaited: 0, requested: 0, dropped: 0 };
-  /** Of the nodes whose release has previews. */
   readonly ledgers = new Map<SimulatedNode, PreviewLedger>();
   readonly #world: GossipWorld;
   readonly #random: RandomSource;
@@ -62,10 +61,9 @@ export class CompactLinks {
 
   /** The node's p2p actor starts, without batches and without what it was sending or waiting for. */
   restart(node: SimulatedNode) {
-    if (node.options.isOlderRelease) return;
     this.#cores.get(node)?.stop();
     this.#cores.set(node, this.#createCore(node));
-    if (!node.options.lacksPreviews && !this.ledgers.has(node)) this.ledgers.set(node, new PreviewLedger(node));
+    if (!this.ledgers.has(node)) this.ledgers.set(node, new PreviewLedger(node));
     for (const { receiver } of this.#cores.values()) receiver.onInterrupted(nameOf(node));
   }
 

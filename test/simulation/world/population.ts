@@ -26,16 +26,12 @@ export interface Population {
   readonly counts: FaultCounts;
 }
 
-/**
- * Creates the nodes of a seed. Less than a third of the voting power is Byzantine.
- * @param broadcast all nodes broadcast every NEWROUND
- */
+/** Creates the nodes of a seed. Less than a third of the voting power is Byzantine. */
 export function populate(
   world: World,
   seed: number,
   faults: ReadonlySet<Fault>,
   broken: BrokenRules | null,
-  broadcast: boolean,
 ): Population {
   const { keys } = world;
   const list = keys.all;
@@ -44,9 +40,6 @@ export function populate(
   const clocks = RandomSource.of(seed, 'clocks');
   const honest = rulesWith(keys, broken?.rules(keys) ?? {});
   const roles = byzantineRoles(seed, keys, faults);
-  const releases = RandomSource.of(seed, 'mixed');
-  const olderShare = faults.has('mixed') ? releases.pick([0, 0, 0.3, 0.7]) : 0;
-  const previews = RandomSource.of(seed, 'previews');
   list.forEach(({ address }, index) => {
     // Always drawn, so that removing a fault does not change the other clocks.
     const skewMs = clocks.between(-SKEW_MS, SKEW_MS);
@@ -55,17 +48,12 @@ export function populate(
     const drifts = faults.has('drift');
     if (skewed) addOne(counts, 'skew');
     if (drifts) addOne(counts, 'drift');
-    const isOlder = releases.happens(olderShare);
-    if (isOlder) addOne(counts, 'mixed');
     const role = roles.get(index);
     const common = {
       address,
       liar: role !== undefined,
       skewMs: skewed ? skewMs : 0,
       drift: drifts ? drift : 0,
-      broadcastsNewRound: broadcast || isOlder,
-      isOlderRelease: isOlder,
-      lacksPreviews: faults.has('mixed') && previews.happens(0.25),
     };
     if (role === undefined || role === 'twins') {
       const signer = (broken?.signer ?? safeSigner)(honest);

@@ -251,7 +251,7 @@ export class World implements NodeEnvironment {
     this.mesh.introduce(node);
     this.mempools.onStarted(node);
     this.gossip?.links.restart(node);
-    if (!this.network.wideArea || node.options.isOlderRelease) return;
+    if (!this.network.wideArea) return;
     const isDistant = (other: SimulatedNode): boolean =>
       other !== node && this.network.areConnected(node, other) && this.areDistant(node, other);
     node.input({ kind: 'distant', addresses: this.nodes.filter(isDistant).map(({ options }) => options.address) });
