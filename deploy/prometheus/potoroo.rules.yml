@@ -216,14 +216,6 @@ groups:
           summary: '{{ $labels.instance }} lacks a scheduled upgrade and will stop before block {{ $value | printf "%.0f" }}'
           page: docs/operate/troubleshooting.md#an-upgrade-is-needed
 
-      - alert: PotorooSignerOutdated
-        # The remote signer lacks a protocol version that the node has. That version need not be scheduled yet.
-        expr: potoroo_signer_remote_outdated == 1
-        labels: { severity: warning }
-        annotations:
-          summary: "The remote signer of {{ $labels.instance }} lacks a protocol version: upgrade it"
-          page: docs/operate/troubleshooting.md#an-upgrade-is-needed
-
       - alert: PotorooDatabaseUnsteady
         # The database connection was lost more than five times in ten minutes.
         expr: increase(potoroo_persistence_retries_total[10m]) > 5

@@ -362,22 +362,6 @@ tests:
               summary: outdated lacks a scheduled upgrade and will stop before block 1200000
               page: docs/operate/troubleshooting.md#an-upgrade-is-needed
 
-  - name: an outdated remote signer, until it is upgraded
-    interval: 1m
-    input_series:
-      - series: potoroo_signer_remote_outdated{instance="validator", actor="signer"}
-        values: 1 1 0
-    alert_rule_test:
-      - eval_time: 1m
-        alertname: PotorooSignerOutdated
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: validator, actor: signer }
-            exp_annotations:
-              summary: "The remote signer of validator lacks a protocol version: upgrade it"
-              page: docs/operate/troubleshooting.md#an-upgrade-is-needed
-      - eval_time: 2m
-        alertname: PotorooSignerOutdated
-
   - name: servicers and gateways alert on lasting faults, not on brief or rare ones
     interval: 1m
     input_series:

@@ -13,7 +13,7 @@ const skip = !hasCommit(ROOT, LAST_RELEASE) && `it needs commit ${LAST_RELEASE} 
 
 const captures = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map((match) => match[1]!);
 
-/** Each command, alone and with each of its options. Earlier releases have all of them in the index. */
+/** Each command, alone and with each of its options. */
 function listCommands(index: string, read: (file: string) => string): string[] {
   const listOptions = (text: string): string[] => captures(text, /^(?: {2}|\| `)(?:-\w, )?(--[\w-]+)/gm);
   const [general = '', ...sets] = index.split('## Shared options')[1]?.split(/^### /m) ?? [];

@@ -56,4 +56,10 @@ export const EDITS: readonly Edit[] = [
 export const EXCEPTIONS: readonly Exception[] = [];
 
 /** The commands, options, codes, metrics, keys and fields of the release that no longer exist. */
-export const REMOVED_NAMES: readonly RemovedNames[] = [];
+export const REMOVED_NAMES: readonly RemovedNames[] = [
+  {
+    file: 'docs/reference/metrics.md',
+    names: ['potoroo_signer_remote_outdated gauge'],
+    step: 'Remove the metric `potoroo_signer_remote_outdated`',
+  },
+];

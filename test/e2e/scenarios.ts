@@ -21,9 +21,9 @@ const RELEASE_0_6: Release = { commit: '10af3116', ignoresReservedPorts: true };
 const RELEASE_0_7: Release = { commit: '5cf04651' };
 /** The last release that lacks the latest protocol version, and so must stop at the switch to it. */
 const PREVIOUS_VERSION_RELEASE: Release = { commit: '847d6c34' };
+const RELEASE_0_9: Release = { commit: '2ed9500c' };
 /** Its programs must keep working, and benchmarks compare with it. */
 export const LATEST_RELEASE: Release = { commit: '1d845781' };
-const OLDER_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6];
 const RECENT_PROGRAMS = ['--previous', PREVIOUS_VERSION_RELEASE, '--latest', LATEST_RELEASE];
 
 const INTEGRATION_FILES = ['scripts/test.mjs', '--integration'];
@@ -80,7 +80,7 @@ export const SCENARIOS: readonly Scenario[] = [
     command: ['dist/test/generations/main.js'],
     cpuSeconds: 55,
     short: ['--size', 'short'],
-    full: ['--size', 'full', '--released', RELEASE_0_5],
+    full: ['--size', 'full', '--released', LATEST_RELEASE],
   },
   {
     name: 'page',
@@ -338,23 +338,15 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'A network of an earlier release crosses every later protocol version beside released peers',
     command: ['dist/test/upgrade/main.js'],
     cpuSeconds: 114,
-    short: [
-      PREVIOUS_VERSION_RELEASE,
-      ...RECENT_PROGRAMS,
-      '--client',
-      PREVIOUS_VERSION_RELEASE,
-      '--client',
-      LATEST_RELEASE,
-    ],
-    // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
-    full: [RELEASE_0_1, ...OLDER_PROGRAMS, '--client', RELEASE_0_5, ...RECENT_PROGRAMS],
+    short: [PREVIOUS_VERSION_RELEASE, ...RECENT_PROGRAMS],
+    full: [RELEASE_0_1, ...RECENT_PROGRAMS],
   },
   {
-    name: 'upgrade-0.7',
-    summary: 'The same upgrade from 0.6.0, beside a node of 0.7.0',
-    command: ['dist/test/upgrade/main.js'],
-    cpuSeconds: 114,
-    short: [RELEASE_0_6, ...OLDER_PROGRAMS, '--previous', RELEASE_0_7],
+    name: 'upgrade-homes',
+    summary: 'The homes of the releases that no other scenario upgrades open, and their chains go on',
+    command: ['dist/test/upgrade/stored-homes.js'],
+    cpuSeconds: 120,
+    short: [RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, RELEASE_0_9],
     isFullOnly: true,
   },
   {
@@ -382,22 +374,5 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 21,
     isFullOnly: true,
     needs: [python, programs('java', 'go')],
-  },
-  {
-    name: 'relay-compatibility',
-    summary: 'Gateways and servicers work with those of 0.1.0 and 0.5.0',
-    command: ['dist/test/upgrade/older-relays.js'],
-    cpuSeconds: 21,
-    short: [RELEASE_0_1, RELEASE_0_5],
-    isFullOnly: true,
-  },
-  {
-    name: 'raintree-mixed',
-    summary: 'Seven validators make blocks, two of which run 0.1.0',
-    command: ['dist/test/raintree/main.js', 'mixed'],
-    cpuSeconds: 30,
-    short: [RELEASE_0_1],
-    isFullOnly: true,
-    isAlone: true,
   },
 ];

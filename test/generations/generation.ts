@@ -10,8 +10,6 @@ import type { Network } from './network.ts';
 const ROLES = ['validator-a', 'validator-b', 'validator-c', 'hidden', 'sentry-a', 'sentry-b', 'bridge', 'entry'];
 /** The role that an earlier release has, if there is one. */
 const RELEASED_ROLE = 'validator-b';
-/** The latest version that release 0.5.0 implements. */
-const RELEASED_GENESIS = { protocol_version: 3 };
 /** A newcomer has its first turns after one to two epochs. */
 const GENESIS = { params: { validator_epoch_blocks: '4' } };
 /** The scenario drives the chain. Its few blocks between the steps make nodes join a chain that moves. */
@@ -43,7 +41,7 @@ export function publicNodesOf({ validators, sentries }: Generation): Member[] {
 export async function createFounders(network: Network, released: string | undefined): Promise<Generation> {
   const options = { validators: 4, sentries: true, fullNodes: 2, relays: false, databaseUrl: undefined };
   const genesis = join(network.layout.directory, 'entries.json');
-  writeFileSync(genesis, JSON.stringify({ ...PACE, ...(released === undefined ? GENESIS : RELEASED_GENESIS) }));
+  writeFileSync(genesis, JSON.stringify({ ...PACE, ...GENESIS }));
   const { nodes } = await prepareNetwork(network.layout, { ...options, genesis });
   // These sentries are killed.
   const founders = await assemble(network, (role, index) =>

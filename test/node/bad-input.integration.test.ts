@@ -328,7 +328,7 @@ describe('a peer that sends garbage', { timeout: 120_000 }, () => {
       };
       // The stream may be reset while it is still being opened.
       const trySend = (protocol: string, bytes: Uint8Array): Promise<unknown> => say(protocol, bytes).catch(() => null);
-      const consensus = '/potoroo/consensus/1.0.0';
+      const consensus = '/potoroo/consensus/1.5.0';
       const topic = `potoroo/tx/${network.status.network_id}/1`;
       peer.services.pubsub.subscribe(topic);
       await until('the subscription', () => peer.services.pubsub.getSubscribers(topic)[0]);

@@ -2,13 +2,10 @@ import '../../runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { Stream } from '@libp2p/interface';
-import { decodeCertificate } from '../../actors/pocket/chain/consensus/certificate.ts';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { encodeFragment } from '../../actors/pocket/p2p/core/fragmentation.ts';
-import { FRAME_HELLO, FRAME_MESSAGES, FRAME_VERDICT } from '../../actors/pocket/p2p/core/frame-kinds.ts';
-import { decodeHello, encodeVerdict } from '../../actors/pocket/p2p/core/handshake.ts';
-import { decodeList } from '../../actors/pocket/p2p/core/list.ts';
+import { FRAME_HELLO, FRAME_VERDICT } from '../../actors/pocket/p2p/core/frame-kinds.ts';
+import { encodeVerdict } from '../../actors/pocket/p2p/core/handshake.ts';
 import type { Violation } from '../../actors/pocket/p2p/core/score.ts';
 import { encodeControl } from '../../actors/pocket/p2p/core/tree/frames.ts';
 import { CONSENSUS_PROTOCOL } from '../../actors/pocket/p2p/io/connections/outbound-stream.ts';
@@ -22,43 +19,31 @@ const INDEX = 3;
 const ADDRESS = hexOf(INDEX);
 const FRAMES_PER_WRITE = 500;
 
-/** A validator whose frames a test writes. It records the kinds of the frames that it receives. */
-export interface ScriptedValidator {
+/** A validator whose frames a test writes. */
+interface ScriptedValidator {
   readonly stream: Stream;
-  readonly kinds: number[];
-  /** The hex address in each hello. */
-  readonly hellos: string[];
-  /** The consensus messages that came without fragments. */
-  readonly messages: Uint8Array[];
   stop(): Promise<void>;
 }
 
-/** Connects to a test node as validator 3, with a new peer id and one version of the protocol. */
-export async function connectValidator(node: TestNode, protocol = CONSENSUS_PROTOCOL): Promise<ScriptedValidator> {
+/** Connects to a test node as validator 3, with a new peer id. */
+async function connectValidator(node: TestNode): Promise<ScriptedValidator> {
   const peer = await startUnknownPeer({});
-  const kinds: number[] = [];
-  const hellos: string[] = [];
-  const messages: Uint8Array[] = [];
-  await peer.handle(protocol, (inbound) => {
+  await peer.handle(CONSENSUS_PROTOCOL, (inbound) => {
     const reader = new FrameReader(1_000_000);
     inbound.addEventListener('message', ({ data }) =>
-      reader.push(data.subarray(), ({ kind, payload }) => {
-        kinds.push(kind);
-        if (kind === FRAME_MESSAGES)
-          messages.push(...decodeList(payload, { maxItems: 1_024, maxItemBytes: 1_000_000 }));
+      reader.push(data.subarray(), ({ kind }) => {
         if (kind !== FRAME_HELLO) return;
-        hellos.push(toHex(addressOf(decodeCertificate(decodeHello(payload).certificate).publicKey)));
         inbound.send(encodeFrame(FRAME_VERDICT, encodeVerdict({ accepted: true, code: '', reason: '' })));
       }),
     );
   });
-  const { stream } = await authenticate(peer, node, INDEX, protocol);
+  const { stream } = await authenticate(peer, node, INDEX);
   await until(() => node.known().includes(ADDRESS), 'the handshake');
   const stop = async (): Promise<void> => {
     await peer.stop();
     await until(() => !node.known().includes(ADDRESS), 'the disconnect');
   };
-  return { stream, kinds, hellos, messages, stop };
+  return { stream, stop };
 }
 
 const randomId = (): string => toHex(randomBytes(32));

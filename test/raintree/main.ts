@@ -1,15 +1,11 @@
-/** The scenarios `raintree` and `raintree-mixed`. See README.md. */
+/** The scenario `raintree`. See README.md. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BAD_INPUTS, HEAVY_BAD_INPUTS, sendBadInput } from './faulty-validator.ts';
-import { checkMixedNetwork } from './mixed-network.ts';
 import { SocketMesh } from './sockets.ts';
 import { checkTargets, FAULTS } from './targets.ts';
 
-const USAGE = `usage: npm run test:e2e -- raintree -- [targets] [sockets] [floods]
-       npm run test:e2e -- raintree-mixed -- <built checkout of an earlier release>`;
+const USAGE = 'usage: npm run test:e2e -- raintree -- [targets] [sockets] [floods]';
 const SEEDS_BY_NODES = [
   [27, 100],
   [100, 100],
@@ -27,9 +23,7 @@ const CHECKS: Readonly<Record<string, () => void | Promise<void>>> = {
 };
 
 const args = process.argv.slice(2);
-const releasedBin = resolve(process.env.INIT_CWD ?? '.', args[1] ?? '', 'bin', 'potoroo');
-if (args[0] === 'mixed' && args.length === 2 && existsSync(releasedBin)) await checkMixedNetwork(releasedBin);
-else if (args.length > 0 && args.every((name) => Object.hasOwn(CHECKS, name))) {
+if (args.length > 0 && args.every((name) => Object.hasOwn(CHECKS, name))) {
   for (const name of args) await CHECKS[name]!();
 } else {
   console.error(USAGE);

@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
-import { FRAME_FORWARD_REQUEST, FRAME_HELLO, FRAME_MESSAGES } from '../../actors/pocket/p2p/core/frame-kinds.ts';
-import { encodeControl } from '../../actors/pocket/p2p/core/tree/frames.ts';
 import { addressOfValidator, hexOf, until } from '../../actors/pocket/p2p/testing/network.ts';
-import { BAD_INPUTS, connectValidator, sendBadInput } from './faulty-validator.ts';
+import { BAD_INPUTS, sendBadInput } from './faulty-validator.ts';
 import { SocketMesh } from './sockets.ts';
 
 describe('seven hosts on real sockets', () => {
@@ -59,22 +57,6 @@ describe('a host whose peer', () => {
     mesh = await SocketMesh.startPair();
   });
   after(() => mesh.stop());
-
-  it('has version 1.1 sends it whole messages, and refuses tree frames from it', async (test) => {
-    const leader = mesh.hosts[0]!;
-    const { stream, kinds, stop } = await connectValidator(leader, '/potoroo/consensus/1.1.0');
-    test.after(stop);
-    const messageKinds = () => kinds.filter((kind) => kind !== FRAME_HELLO && kind !== FRAME_FORWARD_REQUEST);
-    assert.equal((await mesh.broadcast(1_000)).reached, 1);
-    await until(() => messageKinds().length === 1, 'the broadcast');
-    leader.network.sender.broadcastByReference(new Uint8Array(2_100), new Uint8Array(2_000));
-    await until(() => messageKinds().length === 2, 'the message with a certificate');
-    assert.deepEqual(messageKinds(), [FRAME_MESSAGES, FRAME_MESSAGES]);
-    assert.equal(await leader.metric('potoroo_p2p_tree_broadcasts_total'), 1);
-    stream.send(encodeControl({ kind: 'have', id: '00'.repeat(32) }));
-    await until(() => stream.status !== 'open', 'the end of the stream');
-    assert.equal(await leader.violations('frame_malformed'), 1);
-  });
 
   for (const input of BAD_INPUTS) it(`sends ${input[0]} penalizes it`, () => sendBadInput(mesh.hosts[1]!, input));
 });

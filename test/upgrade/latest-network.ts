@@ -6,7 +6,7 @@ import { runScenario } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
 import { syncFromGenesis } from './halts.ts';
 import {
-  assertBroadcasts,
+  goBackAndReturn,
   relayAcrossVersions,
   separateRelayRoles,
   startRelayRoles,
@@ -14,7 +14,7 @@ import {
 } from './previous-release.ts';
 import { assertPaid, relayDuring } from './relays.ts';
 import { writeReleasedChain } from './released-chain.ts';
-import { stakeAnotherKey, transferDuring, transferThroughEach } from './released-clients.ts';
+import { stakeAnotherKey, transferDuring } from './released-clients.ts';
 import { awaitProposal, RELEASED_NODE } from './released-validator.ts';
 import { readRewardsWithRelease } from './rewards.ts';
 import { fundWallet, installWebhook, readTextsWithRelease } from './signed-texts.ts';
@@ -35,18 +35,7 @@ await runScenario('upgrade-latest', async (context) => {
   context.defer(() => Promise.all(roles.map((role) => role.end())));
 
   await step('three nodes get the current code, one by one', () => upgradeNodeByNode(network));
-  // This needs no backup, as long as the stored formats and the SQL definitions are those of the release.
-  await step('a node goes back to the release with its home, and returns', async () => {
-    for (const mode of [{ script: bin }, 'shared'] as const) {
-      await network.restartAs(3, mode);
-      await network.reaches(await network.advance(1, { via: 3 }));
-    }
-  });
-  await step('the release validates and broadcasts with the current code', async () => {
-    await transferThroughEach(network);
-    await assertBroadcasts(network);
-    await awaitProposal(network);
-  });
+  await step('two validators of each release commit', () => goBackAndReturn(network, [3], bin));
   await step('the last node gets it too, and keeps its signer and its extension', async () => {
     await network.restartAs(RELEASED_NODE, 'product');
     await awaitProposal(network);

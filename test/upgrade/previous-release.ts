@@ -1,12 +1,14 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PREVIOUS_VERSION } from '../e2e/releases.ts';
-import { usesTree } from '../raintree/tree-metrics.ts';
 import { setConfig, wipeHome } from '../support/edit-config.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
+import type { Mode } from '../support/networks/test-node.ts';
 import { RunningProcess } from '../support/running-command.ts';
 import { countRelays, readSessions, relayBodies, SERVICE } from './relays.ts';
-import { hasProposedAbove, RELEASED_NODE } from './released-validator.ts';
+import { transferThroughEach } from './released-clients.ts';
+import { awaitProposal, hasProposedAbove, RELEASED_NODE } from './released-validator.ts';
+import { usesTree } from './tree-metrics.ts';
 
 /** The node whose servicer, and a second gateway, run a release in processes of their own. */
 const RELAY_NODE = 2;
@@ -45,13 +47,31 @@ export async function upgradeNodeByNode(network: TestNetwork): Promise<void> {
   }
 }
 
-/** Waits until the release stops at the next version, and continues its home, with any extension. */
+/** Waits until the release stops at the next version, and continues its home. */
 export async function upgradeLastNode(network: TestNetwork): Promise<void> {
   const needed = new RegExp(`Block (\\d+) needs protocol version ${PREVIOUS_VERSION + 1}`);
   const log = join(network.home(RELEASED_NODE).logs, 'node.log');
   const height = await network.until('the release stops', () => needed.exec(readFileSync(log, 'utf8'))?.[1]);
-  await network.restartAs(RELEASED_NODE, 'product');
+  await network.restartAs(RELEASED_NODE, 'shared');
   await network.until('a block of the last node', () => hasProposedAbove(network, Number(height)));
+}
+
+/**
+ * Takes these nodes back to the latest release until every validator has proposed a block. That needs no backup, as
+ * long as the stored formats and the SQL definitions are those of the release.
+ */
+export async function goBackAndReturn(network: TestNetwork, numbers: readonly number[], bin: string): Promise<void> {
+  const restartAs = async (mode: Mode): Promise<void> => {
+    for (const number of numbers) {
+      await network.restartAs(number, mode);
+      await network.reaches(await network.advance(1, { via: number }));
+    }
+  };
+  await restartAs({ script: bin });
+  await transferThroughEach(network);
+  await assertBroadcasts(network);
+  for (const number of network.numbers) await awaitProposal(network, number);
+  await restartAs('shared');
 }
 
 /** Sends relays through the gateway of each version until a servicer of the other has some. Returns their number. */

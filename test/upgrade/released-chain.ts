@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
@@ -28,7 +28,7 @@ const GENESIS = {
 
 /** Lets the `localnet` command of a release write a few blocks. Returns that network, stopped, to run in this mode. */
 export async function writeReleasedChain(context: ScenarioContext, bin: string, mode: Mode): Promise<TestNetwork> {
-  const [directory, genesis] = [join(context.directory, 'net'), join(context.directory, 'entries.json')];
+  const [directory, genesis] = [mkdtempSync(join(context.directory, 'net-')), join(context.directory, 'entries.json')];
   writeFileSync(genesis, JSON.stringify(GENESIS));
   const service = `${SERVICE}=${await startBackend(context, serveBodies)}`;
   const options = ['--dir', directory, '--genesis', genesis, '--service', service];

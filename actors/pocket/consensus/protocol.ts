@@ -1,6 +1,5 @@
 import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
 import type { HealthCause } from '../api/health-reason.ts';
-import type { SignerCapabilities } from '../signer/protocol.ts';
 
 export interface ConsensusState {
   /** The height being decided: the last committed height + 1. */
@@ -61,8 +60,6 @@ export const consensusProtocol = defineProtocol('consensus', {
   },
   ask: {
     state: request<object, ConsensusState>('control', 5_000),
-    /** Asks the signer, for actors that have no link to it. */
-    signerCapabilities: request<object, SignerCapabilities>('control', 5_000),
     /** Starts the next view in manual mode. Fails with NOT_MANUAL in automatic mode. */
     trigger: request<object, { height: bigint; round: number }>('control', 5_000),
     setManual: request<{ manual: boolean }, { manual: boolean }>('control', 5_000),

@@ -42,7 +42,7 @@ for (const sync_check of [false, true]) {
   });
 }
 
-test('cache works without a change to track_chain, which scripts for 0.8.0 do not know', async (t) => {
+test('cache works without a change to track_chain', async (t) => {
   const three = await ThreeNodes.start(t, { count: 1 });
   const { call } = await three.gateway({ ...UNTRACKED, cache: true });
   for (let i = 0; i < 3; i++) assert.ok((await call('eth_getBalance', '0x1', hex(100))).json.result);

@@ -16,7 +16,8 @@ export const P2P_ERRORS = {
   LIST_MALFORMED:
     'A peer sent a list of messages or transactions that is empty, is truncated, or has an entry of an invalid size.',
   HELLO_MALFORMED: 'The first frame of a consensus stream is not a handshake.',
-  HELLO_WRONG_VERSION: 'The peer uses another p2p protocol version. Upgrade the older node.',
+  HELLO_WRONG_VERSION:
+    'The peer uses another p2p protocol version, as releases up to 0.7.0 do. Upgrade Potoroo on the older node.',
   HELLO_WRONG_NETWORK: 'The peer belongs to another network.',
   PEER_ID_SHARED:
     'Two nodes have the same node key, as after a home was copied. They keep displacing each other at their peers, which warn both after six such connections in a minute. Stop the copy, move its keys/node.key (p2p.key_file) aside, and start it again.',

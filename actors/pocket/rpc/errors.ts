@@ -31,8 +31,7 @@ export const RPC_ERRORS = {
   STATE_FILE_NOT_FOUND: 'The node has no genesis state file (404). If its genesis file names one, use another node.',
   PAGE_NOT_FOUND: 'The page number is past the last page (404).',
   PAGE_TOO_LARGE: 'The IBC transactions on the page exceed 8 MB (400). A per_page of 30 always fits.',
-  DRY_RUN_UNSUPPORTED:
-    'Claims, reports, proofs, evidence and transactions above 16 KiB have no dry run (400). Nor do nodes before 0.7.0.',
+  DRY_RUN_UNSUPPORTED: 'Claims, reports, proofs, evidence and transactions above 16 KiB have no dry run (400).',
   BODY_TOO_LARGE: 'The body exceeds the limit of the route (413). Send fewer transactions at once.',
   UNSUPPORTED_MEDIA_TYPE:
     'The content type is not application/json (415). Send the header content-type: application/json.',

@@ -310,13 +310,8 @@ test('health warns about an open network with one vote per validator, and gives 
   assert.deepEqual([weighted.warnings, open.reasons], [undefined, weighted.reasons]);
 });
 
-test('health names the window only from version 6 on, so that a new release alone adds no field', async () => {
-  const windowAt = async (version: string) => {
-    const peers = healthyPeers();
-    peers.persistence.params = async () => ({ params: [['protocol_version', version]] });
-    return (await (await start(peers)).get('/v1/health')).body.tx_window_blocks;
-  };
-  assert.deepEqual([await windowAt('5'), await windowAt('6')], [undefined, 100]);
+test('health names an unusual window', async () => {
+  assert.equal((await (await start(healthyPeers())).get('/v1/health')).body.tx_window_blocks, 100);
 });
 
 test('an internal error returns 500 without details', async () => {

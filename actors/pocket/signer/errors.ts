@@ -37,7 +37,7 @@ export const SIGNER_ERRORS = {
   SIGNER_KEY_CHANGED:
     'The remote signer reconnected with a different validator key. If that is intended, restart the node.',
   SIGNER_OUTDATED:
-    'The remote signer is too old for protocol version 6. One of release 0.1.0 also lacks version 2 and IBC checkpoints. Upgrade Potoroo on its machine and restart `potoroo signer serve`.',
+    'The remote signer runs release 0.8.0 or earlier, or signer.remote is not the address of a signer. Upgrade Potoroo on its machine and restart `potoroo signer serve`.',
   SIGNER_LINK_MALFORMED: 'The node and the remote signer run incompatible versions.',
   SIGNER_LINK_NETWORK: 'The node and the remote signer belong to different networks.',
   SIGNER_LINK_REPLACED: 'Another allowed node took over the remote signer.',

@@ -34,10 +34,6 @@ export function remoteSignerMetrics(registry: Registry) {
   const { counter, gauge, histogram } = plainMetricFactory(registry, 'potoroo_signer_remote');
   return {
     connected: gauge('connected', '1 while the remote signer is connected. While it is 0, this validator cannot sign'),
-    outdated: gauge(
-      'outdated',
-      '1 if the remote signer that last connected lacks a protocol version of this node, even one that is not scheduled',
-    ),
     connects: counter('connects', 'Attempts to reach the remote signer, by outcome (connected, failed)', 'outcome'),
     seconds: histogram(
       'seconds',

@@ -25,11 +25,6 @@ export interface SafetyRecord {
   lockedQc: Uint8Array | null;
 }
 
-export interface SignerCapabilities {
-  /** False for a remote signer that cannot vote COMMIT in round 0 of protocol version 6. */
-  hasTwoPhases: boolean;
-}
-
 /** A member of the validator set of a height. */
 export interface Voter {
   /** 20 bytes. */
@@ -58,8 +53,6 @@ export const signerProtocol = defineProtocol('signer', {
   ask: {
     /** The validator's public key (32 bytes) and address (20 bytes). */
     identity: request<object, { publicKey: Uint8Array; address: Uint8Array }>('control', 5_000),
-    /** What the signer can do. For a remote signer, this is known from its last connection. */
-    capabilities: request<object, SignerCapabilities>('control', 5_000),
     /**
      * Signs a consensus message. If this throws, nothing was signed.
      * @throws SIGN_CONFLICT, SIGN_BEHIND, SIGN_LOCKED, SIGN_BELOW_FLOOR if the request breaks a safety rule
@@ -75,7 +68,7 @@ export const signerProtocol = defineProtocol('signer', {
     /**
      * Computes this validator's beacon proof (80 bytes) for a block that it may propose. It is not recorded either, so a
      * leader can request it in advance.
-     * @throws HEADER_MALFORMED; SIGNER_OUTDATED if the remote signer does not know header version 2
+     * @throws HEADER_MALFORMED
      */
     beacon: request<{ height: bigint; previous: Uint8Array }, { proof: Uint8Array }>('high', 5_000),
     /** Returns the safety record, from which consensus restores its lock. */
@@ -107,7 +100,7 @@ export const signerProtocol = defineProtocol('signer', {
     /**
      * Signs the IBC checkpoint of a decided header. `validators` is the next height's set if the header changes it, and
      * otherwise empty. A height has one decided block, so nothing is recorded.
-     * @throws LIGHT_*, QC_*, HEADER_*, SIGNER_VOTERS_* if the header cannot be verified; SIGNER_OUTDATED
+     * @throws LIGHT_*, QC_*, HEADER_*, SIGNER_VOTERS_* if the header cannot be verified
      */
     checkpoint: request<ShownHeader, { signature: Uint8Array }>('bulk', 5_000),
     /** Returns the height from which validator set changes must be sent with `trust`. */

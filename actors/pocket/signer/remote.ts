@@ -24,7 +24,6 @@ export async function startRemote(context: Context<SignerProtocol, SignerStart>)
     tell: {},
     ask: {
       identity: () => client.identity(),
-      capabilities: () => client.capabilities(),
       sign: (request) => client.ask('sign', request),
       prove: (draw) => client.ask('prove', draw),
       beacon: (draw) => client.ask('beacon', draw),

@@ -46,7 +46,6 @@ export interface NodeProbe {
   /** Of a stopped node: why its genesis file does not fit its home. */
   readonly launchProblem?: string | null;
   readonly takeover?: TakeoverCost | null;
-  readonly isSignerOutdated?: boolean;
 }
 
 /** Probes the node of a home through its files, HTTP API and supervisor. Sources that do not respond are left out. */
@@ -83,7 +82,6 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
     actors,
     takeover,
     rssBytes: sumMetric(metrics, 'process_resident_memory_bytes') || null,
-    isSignerOutdated: sumMetric(metrics, 'potoroo_signer_remote_outdated') > 0,
   };
 }
 

@@ -1,4 +1,4 @@
-import { hasReason, parseReason } from '../../../actors/pocket/api/health-reason.ts';
+import { parseReason } from '../../../actors/pocket/api/health-reason.ts';
 import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
 import type { StandbyStatus } from '../../../actors/pocket/api/routes/node.ts';
 import type { RelayStatus } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
@@ -73,9 +73,6 @@ export interface StatusReport extends RelayStatus {
   readonly warnings?: readonly string[];
 }
 
-const OUTDATED_SIGNER =
-  'the remote signer lacks a protocol version of this node. Upgrade it before that version is scheduled (docs/operate/troubleshooting.md#an-upgrade-is-needed)';
-
 const NO_ROLES: RelayStatus = { servicer: null, gateway: null, fisherman: null };
 
 export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_ROLES): StatusReport {
@@ -113,15 +110,8 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     last_death: lastDeath(actors, nowMs),
     ...relays,
     problems,
-    ...warningsOf(view),
+    ...(view.health?.warnings && { warnings: view.health.warnings }),
   };
-}
-
-/** An outdated signer is a problem only once a version that it lacks is scheduled, which can be seconds before it begins. */
-function warningsOf({ health, isSignerOutdated }: NodeProbe): Pick<StatusReport, 'warnings'> {
-  const isProblem = hasReason(health?.reasons ?? [], { code: 'SIGNER_OUTDATED' });
-  const warnings = [...(health?.warnings ?? []), ...(isSignerOutdated && !isProblem ? [OUTDATED_SIGNER] : [])];
-  return warnings.length > 0 ? { warnings } : {};
 }
 
 /** Block 0 has the genesis time. */

@@ -69,14 +69,6 @@ test('a warning is shown, and is no problem', () => {
   assert.deepEqual(verdict(warned), ['voting', 0, 0]);
 });
 
-test('an outdated signer is a warning until health reports it as a problem', () => {
-  const outdated = { isSignerOutdated: true };
-  assert.match(lines(outdated)[3]!, /^warning {2}the remote signer lacks a protocol version/);
-  assert.deepEqual(verdict(outdated), ['voting', 0, 0]);
-  const scheduled = { ...outdated, ...sick('protocol: SIGNER_OUTDATED: the remote signer lacks protocol version 6') };
-  assert.match(lines(scheduled)[3]!, /^problem {2}protocol: SIGNER_OUTDATED/);
-});
-
 test('a pruned node says which blocks it has', () => {
   const retention = { pruned: true, blocks_from: 700 };
   assert.equal(lines({ retention })[3], 'history  blocks from 700 on; earlier ones are pruned');

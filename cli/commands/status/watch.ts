@@ -17,15 +17,14 @@ export async function* watch(layout: HomeLayout): AsyncGenerator<NodeProbe> {
     yield view;
     for await (const event of nodeEvents(readNodeFile(layout)?.rpc_url)) {
       const parsed = liveEvent.safeParse(event).data;
-      // No event reports that the signer has been upgraded.
-      view = parsed?.event === 'node' && !view.isSignerOutdated ? applyEvent(view, parsed) : await probeNode(layout);
+      view = parsed?.event === 'node' ? applyEvent(view, parsed) : await probeNode(layout);
       yield view;
     }
     await sleep(WATCH_MS);
   }
 }
 
-/** Ends when the node stops, goes silent or refuses to subscribe, as older and restricted nodes do. */
+/** Ends when the node stops, goes silent or refuses to subscribe, as a restricted node does. */
 async function* nodeEvents(url: string | null | undefined): AsyncGenerator<unknown> {
   if (!url) return;
   const client = new NodeClient(url, { retries: 0 });

@@ -10,7 +10,6 @@ export const HEALTH_REASONS: Readonly<Record<string, Readonly<Record<string, str
       Object.entries(HALT_CAUSES).map(([reason, { meaning }]) => [reason.replace('*', 'CODE'), meaning]),
     ),
     'protocol: UPGRADE_NEEDED': 'The network has scheduled a version or feature that this release lacks',
-    'protocol: SIGNER_OUTDATED': 'The remote signer lacks a version that is scheduled or in force',
     'clock: AHEAD_BY':
       'The clock is ahead of those of most recent proposers. The others reject its proposals, so each of its turns costs a round and earns nothing',
     'clock: BEHIND_BY': 'The clock is behind. A validator rejects the proposals of the others, and misses blocks',

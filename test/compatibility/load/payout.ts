@@ -1,4 +1,4 @@
-/** A payout program that uses only what 0.8.0 had. It sends all its payments at once, and checks each recipient. */
+/** A payout program that uses only what 1.0.0 had. It sends all its payments at once, and checks each recipient. */
 import assert from 'node:assert/strict';
 import { subscribe } from 'node:diagnostics_channel';
 import { parseArgs } from 'node:util';

@@ -81,7 +81,7 @@ await runScenario('ibc', async (scenario) => {
   const parts = Object.entries(PARTS).filter(([name]) => chosen.includes(name));
   if (parts.length > 0) {
     const world = await startWorld(scenario, validators, hasIbcGo8 ? [10, 8] : [10], released);
-    if (released) await testUpgrade(world, released);
+    if (released) await testUpgrade(world);
     if (chosen.includes('recovery-manual')) shortLived = await prepareRecoveryManual(world);
     for (const [name, run] of parts) await attempt(name, () => run(world));
     await attempt('audit', () => auditWorld(world, checker));

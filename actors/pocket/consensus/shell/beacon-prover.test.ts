@@ -75,8 +75,8 @@ test('a failure in advance is not remembered, and the proposal reports its own',
   signer.fails = 'SIGNER_UNREACHABLE';
   prover.prepare(TERMS, '');
   await wait();
-  signer.fails = 'SIGNER_OUTDATED';
-  await assert.rejects(prove(), { code: 'SIGNER_OUTDATED' });
+  signer.fails = 'HEADER_MALFORMED';
+  await assert.rejects(prove(), { code: 'HEADER_MALFORMED' });
   signer.fails = '';
   assert.equal(await prove(), 3);
 });

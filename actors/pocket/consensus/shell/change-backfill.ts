@@ -16,7 +16,7 @@ const RETRY_MS = { first: 1_000, last: 60_000 };
 /** The codes with which persistence refuses a false change. */
 const FALSE_CHANGE = /^(LIGHT|QC|HEADER|VALIDATORS)_/;
 const GAP_WARNING =
-  'this node lacks changes of the validator set from before its snapshot. It cannot prove its snapshots to new nodes until a peer with a release after 0.5.0 serves them';
+  'this node lacks changes of the validator set from before its snapshot. It cannot prove its snapshots to new nodes until a peer serves them';
 
 interface BackfillOptions extends Pick<Peers, 'persistence' | 'p2p'> {
   readonly clock: Clock;

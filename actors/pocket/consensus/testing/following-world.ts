@@ -6,7 +6,7 @@ import { SyncWorld } from './sync-world.ts';
 /** How a peer announces. Whatever it does here, it responds honestly to requests. */
 export type Announcing =
   | 'honest'
-  /** Announces nothing, like an earlier release. */
+  /** Announces nothing. */
   | 'silent'
   /** Announces, but never pushes. */
   | 'withholds'

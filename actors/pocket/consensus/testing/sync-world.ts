@@ -75,8 +75,8 @@ const UNKNOWN_FIELD = [0xf8, 0x01, 0x01];
 export interface ScriptedPeer {
   readonly address: Uint8Array;
   readonly behaviour: Behaviour;
-  /** Like releases up to 0.5.0, it does not list the validator set changes. */
-  readonly isReleased?: boolean;
+  /** It withholds the list of validator set changes, so the node must search for them. */
+  readonly withholdsList?: boolean;
 }
 
 export interface WorldOptions {
@@ -380,8 +380,8 @@ export class SyncWorld {
     this.requests.set(toHex(ask.from), asked);
     const isMute = peer.behaviour === 'stalls' && ask.kind !== 'fetchMetadata';
     if (isMute || (peer.behaviour === 'moody' && asked % 2 === 0)) return fail(timeoutMs, 'DEADLINE_EXCEEDED');
-    const isUnknown = peer.isReleased && ask.kind === 'fetchHeader' && ask.select === 'changes';
-    const answer: Input | null = isUnknown
+    const isWithheld = peer.withholdsList && ask.kind === 'fetchHeader' && ask.select === 'changes';
+    const answer: Input | null = isWithheld
       ? { kind: 'headers', id, headers: [] }
       : this.#answer(id, ask, peer.behaviour);
     if (!answer) return fail(LATENCY_MS, 'PEER_UNREACHABLE');

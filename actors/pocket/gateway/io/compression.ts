@@ -29,7 +29,7 @@ export class Decompressor {
     }
   }
 
-  /** A backend may compress unasked, and older servicers pass that on. The response must be validated all the same. */
+  /** A backend may compress unasked, and a servicer may pass that on. The response must be validated all the same. */
   async outcome(outcome: RelayOutcome, maxBytes: number): Promise<RelayOutcome> {
     if ('reason' in outcome || outcome.response.body.length === 0) return outcome;
     const { status, headers, body } = outcome.response;

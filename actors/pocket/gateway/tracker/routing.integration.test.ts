@@ -16,7 +16,7 @@ after(() => three.world.stop());
 const refuse = (code: number, message: string) => ({ error: { code, message } });
 
 describe('heights', () => {
-  test('a backend that serves only traces needs no head, as in 0.8.0', async () => {
+  test('a backend that serves only traces needs no head', async () => {
     for (const [i, node] of three.nodes.entries()) {
       node.intercept = ({ method }) =>
         (method === 'debug_traceCall') === (i === 0) ? undefined : refuse(-32_601, 'method not found');

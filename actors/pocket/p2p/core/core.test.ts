@@ -53,8 +53,8 @@ describe('lists', () => {
 describe('the send queue', () => {
   const unpack = (outbox: SendQueue): Uint8Array[] => {
     const all: Uint8Array[] = [];
-    for (let frame = outbox.nextFrame(); frame.length > 0; frame = outbox.nextFrame()) {
-      new FrameReader(10_000_000).push(Buffer.concat(frame), ({ kind, payload }) => {
+    for (let frame = outbox.nextFrame(); frame !== undefined; frame = outbox.nextFrame()) {
+      new FrameReader(10_000_000).push(frame, ({ kind, payload }) => {
         assert.equal(kind, FRAME_MESSAGES);
         all.push(...decodeList(payload, { maxItems: 100_000, maxItemBytes: 10_000_000 }));
       });
@@ -80,30 +80,21 @@ describe('the send queue', () => {
     );
   });
 
-  it('packs messages into frames, and sends an oversized message alone', () => {
+  it('packs messages into frames', () => {
     const outbox = new SendQueue({ maxMessages: 10_000, maxBytes: 100_000_000 });
     for (let n = 0; n < 1_000; n++) outbox.push(new Uint8Array(300).fill(n));
-    outbox.push(new Uint8Array(4_000_000));
-    outbox.push(new Uint8Array(300));
     const sizes: number[] = [];
-    for (let frame = outbox.nextFrame(); frame.length > 0; frame = outbox.nextFrame()) {
-      sizes.push(Buffer.concat(frame).length);
+    for (let frame = outbox.nextFrame(); frame !== undefined; frame = outbox.nextFrame()) {
+      sizes.push(frame.length);
     }
-    assert.equal(sizes.filter((size) => size > FRAME_FILL_BYTES + FRAME_HEADER_BYTES).length, 1);
-    assert.equal(sizes.length, Math.ceil((1_000 * 304) / FRAME_FILL_BYTES) + 2);
+    assert.equal(sizes.filter((size) => size > FRAME_FILL_BYTES + FRAME_HEADER_BYTES).length, 0);
+    assert.equal(sizes.length, Math.ceil((1_000 * 304) / FRAME_FILL_BYTES));
   });
 });
 
 describe('a block in the send queue', () => {
   const block = new Uint8Array(4_000_000);
   const limits = { maxMessages: 4_096, maxBytes: 10_000_000 };
-
-  it('is shared between peers, not copied', () => {
-    const outbox = new SendQueue(limits);
-    outbox.push(block);
-    const [, message] = outbox.nextFrame();
-    assert.equal(message, block);
-  });
 
   it('is not queued again while queued or in flight, unless the connection is interrupted', () => {
     const outbox = new SendQueue(limits);
@@ -129,8 +120,8 @@ describe('a fragmented block', () => {
     const kinds: number[] = [];
     let whole: Uint8Array | undefined;
     const reader = new FrameReader(100_000);
-    for (let frame = outbox.nextFrame(true); frame.length > 0; frame = outbox.nextFrame(true)) {
-      reader.push(Buffer.concat(frame), ({ kind, payload }) => {
+    for (let frame = outbox.nextFrame(); frame !== undefined; frame = outbox.nextFrame()) {
+      reader.push(frame, ({ kind, payload }) => {
         kinds.push(kind);
         if (kind === FRAME_PART) whole = parts.add(payload);
       });

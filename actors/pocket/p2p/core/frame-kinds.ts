@@ -10,9 +10,9 @@ export const FRAME_SYNC = 4;
 export const FRAME_FORWARD_REQUEST = 5;
 /** The single frame in each direction of a peer exchange stream. */
 export const FRAME_PEERS = 6;
-/** A fragment of a large consensus message. Small messages are interleaved. Not sent to version 1.0 peers. */
+/** A fragment of a large consensus message. Small messages are interleaved. */
 export const FRAME_PART = 7;
-/** Tells a member its place in the tree of one message. This and the following kinds need version 1.2. */
+/** Tells a member its place in the tree of one message. */
 export const FRAME_ANNOUNCE = 8;
 /** The hash of a message or certificate, and a fragment of it. */
 export const FRAME_BODY = 9;
@@ -22,7 +22,7 @@ export const FRAME_HAVE = 10;
 export const FRAME_WANT = 11;
 /** A consensus message whose certificate is replaced by its hash. */
 export const FRAME_BRIEF = 12;
-/** A sentry's hello: a plain hello and the certificates that it carries. This and later kinds need version 1.3. */
+/** A sentry's hello: a plain hello and the certificates that it carries. */
 export const FRAME_SENTRY_HELLO = 13;
 /** The hash and size of a consensus message that the sender has for the receiver. */
 export const FRAME_OFFER = 14;

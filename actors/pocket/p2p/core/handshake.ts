@@ -29,7 +29,7 @@ export interface Hello {
 /** The response to a hello. It gives the reason for a refusal, for the log of the refused node. */
 export interface Verdict {
   readonly accepted: boolean;
-  /** Stable code of the refusal. When accepted, it is empty or a warning, which releases before 0.7.0 ignore. */
+  /** Stable code of the refusal. When accepted, it is empty or a warning. */
   readonly code: string;
   readonly reason: string;
 }

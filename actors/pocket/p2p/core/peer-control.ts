@@ -39,10 +39,10 @@ const peerStatusSchema = z.object({
   version: z.string(),
   /** Consensus messages that wait to be sent to it. */
   queue: z.int(),
-  /** The validator addresses whose sentry the peer is. A node of an earlier release does not report them. */
-  carries: z.array(z.string()).default([]),
+  /** The validator addresses whose sentry the peer is. */
+  carries: z.array(z.string()),
   /** True if the peer is listed in `p2p.private_peers`. */
-  private: z.boolean().default(false),
+  private: z.boolean(),
   /** Penalty points for protocol violations. */
   score: z.int(),
   /** Its network ID. Present only if its last handshake was refused for that. */

@@ -12,7 +12,7 @@ import { FRAME_MESSAGES } from './frame-kinds.ts';
  */
 export const FRAME_FILL_BYTES = 64 * 1024;
 
-/** True for a message that needs its own frame: a proposal with a block. */
+/** True for a message that is sent in fragments: a proposal with a block. */
 export function isLarge(message: Uint8Array): boolean {
   return message.length > FRAME_FILL_BYTES;
 }
@@ -80,23 +80,19 @@ export class SendQueue {
     return dropped;
   }
 
-  /**
-   * Returns the next frame as a list of buffers, or an empty list. A frame holds as many messages as fit, or one large
-   * message, which is not copied because it is queued for many peers.
-   * @param inParts whether the peer accepts fragments, between which small messages are sent
-   */
-  nextFrame(inParts = false): Uint8Array[] {
+  /** The next frame: as many small messages as fit, or a fragment of a large one. The two kinds take turns. */
+  nextFrame(): Uint8Array | undefined {
     const isOnTheWay = this.isSendingParts;
     const isSmallNext = this.size > 0 && !isLarge(this.#messages[this.#first]!);
     if (isOnTheWay && !(isSmallNext && this.#wasPart)) return this.#nextPart();
     this.#wasPart = false;
     if (!isOnTheWay) this.#leaving = undefined;
-    if (this.size === 0) return [];
+    if (this.size === 0) return undefined;
     const first = this.#shift();
     if (isLarge(first)) {
       this.#leaving = first;
-      this.#taken = inParts ? 0 : first.length;
-      return inParts ? this.#nextPart() : [headOf(first), first];
+      this.#taken = 0;
+      return this.#nextPart();
     }
     const items = [first];
     let bytes = listBytes(items);
@@ -113,15 +109,15 @@ export class SendQueue {
     const frame = Buffer.allocUnsafe(FRAME_HEADER_BYTES + bytes);
     writeFrameHeader(frame, FRAME_MESSAGES, bytes);
     writeList(items, frame, FRAME_HEADER_BYTES);
-    return [frame];
+    return frame;
   }
 
-  #nextPart(): Uint8Array[] {
+  #nextPart(): Uint8Array {
     invariant(this.#leaving !== undefined, 'a fragment belongs to the message in flight');
     const { frame, next } = encodeFragment(this.#leaving, this.#taken);
     this.#taken = next;
     this.#wasPart = true;
-    return [frame];
+    return frame;
   }
 
   /** The stream broke, so a partly sent message must be sent again. */
@@ -150,12 +146,4 @@ export class SendQueue {
     }
     return message;
   }
-}
-
-/** The bytes that precede the message in a single-message frame. */
-function headOf(message: Uint8Array): Uint8Array {
-  const head = new Uint8Array(FRAME_HEADER_BYTES + LENGTH_BYTES);
-  writeFrameHeader(head, FRAME_MESSAGES, LENGTH_BYTES + message.length);
-  new DataView(head.buffer).setUint32(FRAME_HEADER_BYTES, message.length);
-  return head;
 }

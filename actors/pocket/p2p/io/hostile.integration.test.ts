@@ -94,7 +94,7 @@ async function provoke(t: TestContext, victim: TestNode, bytes: Uint8Array, reas
   await untilViolations(victim, reason, before + 1);
 }
 
-/** A gossip peer of `victim` with the message size limit of earlier releases. */
+/** A gossip peer of `victim` that accepts no message much larger than a batch. */
 async function gossiper(t: TestContext, victim: TestNode) {
   const peer = await startPeer(t, { maxInboundDataLength: 80 * 1024 });
   peer.services.pubsub.subscribe(topic);

@@ -13,7 +13,7 @@ import type { Violation } from '../core/score.ts';
 import { reconstructTree } from '../core/tree/reconstruct.ts';
 import type { PeerInfo, PlannedTree } from '../protocol.ts';
 import type { ConnectionManager } from './connections/connection-manager.ts';
-import { CONSENSUS_PROTOCOLS } from './connections/outbound-stream.ts';
+import { CONSENSUS_PROTOCOL } from './connections/outbound-stream.ts';
 import type { Session } from './connections/session.ts';
 import type { ConsensusSender } from './consensus/mesh-sender.ts';
 import type { ConsensusStreams } from './consensus/streams.ts';
@@ -207,7 +207,7 @@ export class Network {
     return this.#gossip.checkpoints;
   }
 
-  /** Asks only peers that follow the votes, because an earlier release would ban it. @throws as `request` */
+  /** Asks a random peer that follows the votes. @throws as `request` */
   async requestCheckpointVotes(height: bigint): Promise<{ peerId: string; votes: Uint8Array[] }> {
     const connections = this.#gossip.checkpoints.peers.flatMap(
       (peerId) => this.#base.sessions.get(peerId)?.accepted ?? [],
@@ -270,7 +270,7 @@ export class Network {
   async #attach(): Promise<void> {
     const { host } = this.#base;
     this.#connections.start();
-    await host.handle(CONSENSUS_PROTOCOLS, (stream, connection) => this.#consensus.accept(stream, connection), {
+    await host.handle(CONSENSUS_PROTOCOL, (stream, connection) => this.#consensus.accept(stream, connection), {
       maxInboundStreams: MAX_CONSENSUS_STREAMS,
       maxOutboundStreams: MAX_CONSENSUS_STREAMS,
     });

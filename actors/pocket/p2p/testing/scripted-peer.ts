@@ -27,14 +27,14 @@ export function helloFrame(change: Partial<Hello> = {}): Uint8Array {
   return encodeFrame(FRAME_HELLO, encodeHello({ version: P2P_VERSION, networkId: 'test', certificate, ...change }));
 }
 
-export async function openConsensus(from: Libp2p, to: TestNode, protocol = CONSENSUS_PROTOCOL) {
+export async function openConsensus(from: Libp2p, to: TestNode) {
   const connection = await from.dial(multiaddr(to.address));
-  return { connection, stream: await connection.newStream(protocol) };
+  return { connection, stream: await connection.newStream(CONSENSUS_PROTOCOL) };
 }
 
 /** Opens a consensus stream, and sends a hello with the key of this index. */
-export async function authenticate(from: Libp2p, to: TestNode, index: number, protocol = CONSENSUS_PROTOCOL) {
-  const opened = await openConsensus(from, to, protocol);
+export async function authenticate(from: Libp2p, to: TestNode, index: number) {
+  const opened = await openConsensus(from, to);
   opened.stream.send(helloFrame({ certificate: await certificateOf(index, from) }));
   return opened;
 }

@@ -2,7 +2,6 @@ import { DEFAULT_TIMING } from '../../api/client/lifetime.ts';
 import { renderReason } from '../../api/health-reason.ts';
 import type { Health } from '../../api/routes/node.ts';
 import { DEFAULT_TOKEN, renameToken } from '../../chain/encoding/token-name.ts';
-import { hasRule } from '../../chain/governance/versions.ts';
 import type { ConsensusState } from '../../consensus/protocol.ts';
 import { isForeignOutput } from '../../relay/chain/output-monitor.ts';
 import type { DeliveryStatus } from '../../utility/protocol.ts';
@@ -39,14 +38,11 @@ export function createNodeState(context: ApiContext): NodeState {
   const delivery = latestDelivery(context);
   const warnings = cached(clock, WARNINGS_CACHE_MS, () => askWarnings(context));
   const inOwnToken = (text: string): string => renameToken(text, context.token);
-  // The last that is known, because persistence may be too busy to answer.
-  let version = 1;
   const report = cached(clock, HEALTH_CACHE_MS, async () => {
     const [{ otherNetworks, ...health }, found] = await Promise.all([
       askHealth(context, validator, delivery()),
       warnings().catch(() => []),
     ]);
-    version = Number(health.protocol_version ?? version);
     const all = [...otherNetworkWarnings(context.networkId, otherNetworks), ...found.map(inOwnToken)];
     const response: Serializable<Health> = {
       ...health,
@@ -54,7 +50,7 @@ export function createNodeState(context: ApiContext): NodeState {
       network_id: context.networkId,
       address_prefix: context.addressPrefix,
       ...(context.token !== DEFAULT_TOKEN && { token: context.token }),
-      ...(hasRule(version, 'announcedTiming') && unusualTiming(context)),
+      ...unusualTiming(context),
       ...(!context.config.diagnostics && { diagnostics: false }),
       ...(all.length > 0 && { warnings: all }),
     };
@@ -123,7 +119,6 @@ async function askHealth(
   const pending = {
     database: toProbeResult(queries.latest()),
     consensus: probe(clock, HEALTH_TIMEOUT_MS, (patient) => consensus.ask('state', {}, patient)),
-    signer: consensus.ask('signerCapabilities', {}, options).catch(() => undefined),
     p2p: probe(clock, HEALTH_TIMEOUT_MS, (patient) => p2p.ask('peers', {}, patient)),
     // It may be slow during a large block. Only a reported fault counts; the supervisor covers liveness.
     persistence: persistence.ask('health', {}, options).catch(() => ({ fault: null })),
@@ -140,7 +135,6 @@ async function askHealth(
     database,
     validator: address === '' ? null : await validator(address),
     consensus: await pending.consensus,
-    signer: await pending.signer,
     p2p: network,
     persistence: await pending.persistence,
     ...(await pending.params),

@@ -12,14 +12,6 @@ import type { SignerProtocol } from '../protocol.ts';
  * can only lose its connection.
  */
 export const REMOTE_PROTOCOL = '/potoroo/signer/4';
-/** The same messages, from a signer that refuses a COMMIT without a PRECOMMIT phase. */
-export const REMOTE_PROTOCOL_V3 = '/potoroo/signer/3';
-/** Also without `checkpoint`. */
-const REMOTE_PROTOCOL_V2 = '/potoroo/signer/2';
-/** Also without `beacon`. A signer that has only this version cannot read headers of version 2. */
-export const REMOTE_PROTOCOL_V1 = '/potoroo/signer/1';
-/** In order of preference. */
-export const REMOTE_PROTOCOLS = [REMOTE_PROTOCOL, REMOTE_PROTOCOL_V3, REMOTE_PROTOCOL_V2, REMOTE_PROTOCOL_V1];
 export const FRAME_REQUEST = 1;
 export const FRAME_ANSWER = 2;
 /** The largest request holds a header (which contains a QC), the header's commit QC, and a full validator set. */
@@ -27,11 +19,8 @@ export const MAX_REMOTE_BYTES = 3 * MAX_QC_BYTES;
 /** A QC plus a margin for the other header fields, which are small. */
 const MAX_HEADER_BYTES = MAX_QC_BYTES + 16_384;
 
-/**
- * A sentry's certificate is requested with `certify`, which every release of the signer has. The capabilities follow
- * from the protocol of the stream.
- */
-type Requests = Omit<SignerProtocol['ask'], 'certifySentry' | 'capabilities'>;
+/** A sentry's certificate is requested with `certify`. */
+type Requests = Omit<SignerProtocol['ask'], 'certifySentry'>;
 export type Identity = ReplyOf<Requests['identity']>;
 
 /** The methods of the connection: the signer's requests, and the initial handshake. */

@@ -1,4 +1,3 @@
-import type { SignerCapabilities } from '../protocol.ts';
 import '../../../../runtime/util/promise-with-resolvers.ts';
 import type { Libp2p, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
@@ -8,7 +7,6 @@ import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../../..
 import type { Frame } from '../../../../runtime/formats/frame.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { backoffMs } from '../../../../runtime/util/backoff.ts';
-import { decodeHeader } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import {
   decodeResponse,
@@ -18,9 +16,6 @@ import {
   type Identity,
   parseReply,
   REMOTE_PROTOCOL,
-  REMOTE_PROTOCOL_V1,
-  REMOTE_PROTOCOL_V3,
-  REMOTE_PROTOCOLS,
   type RemoteMethod,
   type RemoteMethods,
   type RemoteRequest,
@@ -41,9 +36,6 @@ const REPLACED_WAIT_MS = 15_000;
 const UNREACHED = 'SIGNER_UNREACHABLE';
 /** The most pending requests. Signing, witnessing, certifying and checkpoints each send one at a time. */
 const MAX_OPEN = 64;
-const OUTDATED = SIGNER_ERRORS.SIGNER_OUTDATED;
-const NO_CHECKPOINTS =
-  'The remote signer is too old to sign IBC checkpoints. Upgrade Potoroo on its machine and restart `potoroo signer serve`.';
 
 export interface RemoteClientOptions {
   /** Multiaddr that ends with the signer's peer id. */
@@ -80,8 +72,6 @@ export class RemoteClient {
   #loggedError: string | undefined;
   /** The cause of the current outage, if known. */
   #cause: string | undefined;
-  /** The protocol of the last stream, which shows the age of the signer. */
-  #protocol = REMOTE_PROTOCOL;
   #replaced = false;
   #stopped = false;
   #cancelRetry: () => void = () => undefined;
@@ -108,10 +98,6 @@ export class RemoteClient {
     throw this.#unreachable(this.#cause ?? 'this node has never reached it');
   }
 
-  capabilities(): SignerCapabilities {
-    return { hasTwoPhases: this.#protocol === REMOTE_PROTOCOL };
-  }
-
   /** While the signer is unreachable, returns the last certificate until it expires. @throws as `ask` */
   async certify(body: RemoteMethods['certify']['body']): Promise<RemoteMethods['certify']['reply']> {
     const { remembered, clock } = this.#options;
@@ -126,14 +112,10 @@ export class RemoteClient {
     }
   }
 
-  /** @throws SIGNER_UNREACHABLE, SIGNER_OUTDATED, MAILBOX_FULL, or the signer's own error */
+  /** @throws SIGNER_UNREACHABLE, MAILBOX_FULL, or the signer's own error */
   async ask<K extends RemoteMethod>(ask: K, body: RemoteMethods[K]['body']): Promise<RemoteMethods[K]['reply']> {
     const stream = this.#stream;
     if (stream === undefined) throw this.#unreachable(this.#cause ?? 'there is no connection');
-    if (this.#protocol === REMOTE_PROTOCOL_V1 && needsBeacon({ ask, body } as RemoteRequest))
-      throw new CodedError('SIGNER_OUTDATED', OUTDATED);
-    if (ask === 'checkpoint' && ![REMOTE_PROTOCOL, REMOTE_PROTOCOL_V3].includes(this.#protocol))
-      throw new CodedError('SIGNER_OUTDATED', NO_CHECKPOINTS);
     const { clock, metrics } = this.#options;
     const sinceNs = clock.monotonicNs();
     const reply = await this.#exchange(stream, ask, body);
@@ -197,9 +179,6 @@ export class RemoteClient {
       metrics.connected.set(1);
       metrics.connects.inc({ outcome: 'connected' });
       log.info({ address, validator: toHex(identity.address) }, 'remote signer connected');
-      const isOutdated = this.#protocol !== REMOTE_PROTOCOL;
-      metrics.outdated.set(Number(isOutdated));
-      if (isOutdated) log.warn({ address, code: 'SIGNER_OUTDATED' }, OUTDATED);
     } catch (error) {
       stream?.close('the handshake failed');
       if (this.#stopped) return;
@@ -213,8 +192,7 @@ export class RemoteClient {
     const signal = AbortSignal.timeout(LINK_TIMEOUT_MS);
     const connection = await this.#host.dial(multiaddr(this.#options.address), { signal, force: true });
     try {
-      const stream = await connection.newStream(REMOTE_PROTOCOLS, { signal });
-      this.#protocol = stream.protocol ?? REMOTE_PROTOCOL;
+      const stream = await connection.newStream(REMOTE_PROTOCOL, { signal });
       const link: LinkStream = new LinkStream(stream, this.#options.clock, {
         frame: (frame) => this.#onFrame(frame),
         closed: (reason) => {
@@ -225,7 +203,8 @@ export class RemoteClient {
       return link;
     } catch (error) {
       connection.abort(error as Error);
-      throw error;
+      if ((error as Error).name !== 'UnsupportedProtocolError') throw error;
+      throw new CodedError('SIGNER_OUTDATED', SIGNER_ERRORS.SIGNER_OUTDATED);
     }
   }
 
@@ -314,9 +293,4 @@ export class RemoteClient {
       { address },
     );
   }
-}
-
-/** True for requests that an outdated signer lacks. It would close the connection on an unknown method. */
-function needsBeacon({ ask, body }: RemoteRequest): boolean {
-  return ask === 'beacon' || (ask === 'trust' && decodeHeader(body.header).beacon !== undefined);
 }

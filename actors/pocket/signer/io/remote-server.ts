@@ -11,7 +11,7 @@ import {
   encodeResponse,
   FRAME_ANSWER,
   FRAME_REQUEST,
-  REMOTE_PROTOCOLS,
+  REMOTE_PROTOCOL,
   type RemoteRequest,
 } from '../core/remote-wire.ts';
 import type { SignerHandlers } from '../signer.ts';
@@ -67,7 +67,7 @@ export class RemoteServer {
     const gate = allowOnly(options);
     const host = await createLinkHost({ key: options.key, listen: [options.listen], gate });
     server.#host = host;
-    await host.handle(REMOTE_PROTOCOLS, (stream, connection) => server.#onStream(stream, connection), {
+    await host.handle(REMOTE_PROTOCOL, (stream, connection) => server.#onStream(stream, connection), {
       maxInboundStreams: MAX_STREAMS,
     });
     try {

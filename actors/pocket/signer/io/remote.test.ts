@@ -15,26 +15,17 @@ import { systemRandom } from '../../../../runtime/random.ts';
 import { until } from '../../../../test/support/command.ts';
 import { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { proveBeacon } from '../../chain/blocks/beacon.ts';
-import { encodeHeader } from '../../chain/blocks/block.ts';
 import { decodeCertificate } from '../../chain/consensus/certificate.ts';
 import { consensusSignBytes, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
 import { vrfVerify } from '../../chain/consensus/ecvrf.ts';
 import { electionInput } from '../../chain/consensus/sortition.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { shownHeader, testCheckpoint } from '../../chain/ibc/testing/checkpoints.ts';
-import { TEST_NETWORK, testHeader, testHeaders, testValidators } from '../../chain/testing/fixtures.ts';
+import { TEST_NETWORK, testHeaders, testValidators } from '../../chain/testing/fixtures.ts';
 import { createKey } from '../../keys/keystore.ts';
-import {
-  decodeRequest,
-  encodeResponse,
-  FRAME_ANSWER,
-  REMOTE_PROTOCOL_V1,
-  REMOTE_PROTOCOL_V3,
-} from '../core/remote-wire.ts';
 import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
 import { Signer } from '../signer.ts';
 import { createLinkHost } from './link-host.ts';
-import { LinkStream } from './link-stream.ts';
 import { RemoteClient, type RemoteClientOptions } from './remote-client.ts';
 import { RemoteServer } from './remote-server.ts';
 import { SignerIdentityCache } from './signer-identity-cache.ts';
@@ -83,27 +74,6 @@ async function served(record: string, options: { port?: number; networkId?: stri
   };
   ends.push(stop);
   return { address: server.addresses[0]!, stop };
-}
-
-/** Stands for a signer that has only this version of the link. It answers every request with its identity. */
-async function releasedSigner(protocol: string) {
-  const host = await createLinkHost({ key: serverKey!, listen: ['/ip4/127.0.0.1/tcp/0'], gate: {} });
-  const stop = () => host.stop();
-  ends.push(stop);
-  const identity = { publicKey, address: validators[0]!.address };
-  const asked: string[] = [];
-  await host.handle(protocol, (stream) => {
-    const link: LinkStream = new LinkStream(stream, systemClock, {
-      frame: ({ payload }) => {
-        const { id, ask } = decodeRequest(payload);
-        asked.push(ask);
-        link.send(FRAME_ANSWER, encodeResponse({ id, body: identity }));
-      },
-      closed: () => undefined,
-    });
-  });
-  await host.start();
-  return { address: String(host.getMultiaddrs()[0]), asked, stop };
 }
 
 /** A log that collects warnings and errors. */
@@ -196,47 +166,30 @@ describe('a remote signer', () => {
     const header = testHeaders(1, () => validators)[0]!;
     const vote = await client.ask('checkpoint', shownHeader(header, validators));
     assert.ok(verify(publicKey, testCheckpoint(header, validators).signBytes, vote.signature));
-    assert.deepEqual(client.capabilities(), { hasTwoPhases: true });
     await assert.rejects(client.ask('checkpoint', shownHeader(header, validators.slice(2))), {
       code: 'QC_TOO_FEW_SIGNERS',
     });
   });
 
-  it('of the last release is reported when it connects, until a current one replaces it', async () => {
-    const released = await releasedSigner(REMOTE_PROTOCOL_V3);
+  it('that is too old is refused and logged once, until a current one replaces it', async () => {
+    const old = await createLinkHost({ key: serverKey!, listen: ['/ip4/127.0.0.1/tcp/0'], gate: {} });
+    ends.push(() => old.stop());
+    await old.handle('/potoroo/signer/3', () => undefined);
+    await old.start();
+    const address = String(old.getMultiaddrs()[0]);
     const { log, warnings } = recordWarnings();
     const registry = new Registry();
-    const isOutdated = async () => /^potoroo_signer_remote_outdated 1$/m.test(await registry.metrics());
-    const client = await node(released.address, { log, metrics: remoteSignerMetrics(registry) });
-    assert.equal(warnings[0]?.code, 'SIGNER_OUTDATED');
-    assert.equal(await isOutdated(), true);
-    await client.ask('identity', {});
+    const client = await node(address, { log, metrics: remoteSignerMetrics(registry) });
+    await until('a second attempt', async () => /outcome="failed"\} [2-9]/.test(await registry.metrics()));
+    assert.deepEqual(
+      warnings.map(({ code }) => code),
+      ['SIGNER_OUTDATED'],
+    );
+    await assert.rejects(client.ask('record', {}), { code: 'SIGNER_UNREACHABLE', message: /Upgrade Potoroo/ });
 
-    await released.stop();
-    await served('upgraded', { port: Number(released.address.split('/')[4]) });
-    await persist(() => client.ask('identity', {}));
-    assert.equal(await isOutdated(), false);
-    assert.equal(warnings.filter(({ code }) => code === 'SIGNER_OUTDATED').length, 1);
-  });
-
-  it('that predates the beacon keeps its connection, and the node says that it must be upgraded', async () => {
-    const { address, asked } = await releasedSigner(REMOTE_PROTOCOL_V1);
-    const { log, warnings } = recordWarnings();
-    const client = await node(address, { log });
-    assert.equal(warnings[0]?.code, 'SIGNER_OUTDATED');
-    assert.deepEqual(client.capabilities(), { hasTwoPhases: false });
-    await assert.rejects(client.ask('beacon', { height: 5n, previous: blockHash }), { code: 'SIGNER_OUTDATED' });
-    const header = encodeHeader({
-      ...testHeader(),
-      version: 2,
-      beacon: { proof: new Uint8Array(80), previous: blockHash },
-    });
-    await assert.rejects(client.ask('trust', { header, commitQc: blockHash, validators: [] }), {
-      code: 'SIGNER_OUTDATED',
-    });
-    await assert.rejects(client.ask('checkpoint', shownHeader(testHeader(), validators)), { code: 'SIGNER_OUTDATED' });
-    await client.ask('identity', {});
-    assert.deepEqual(asked, ['hello', 'identity']);
+    await old.stop();
+    await served('upgraded', { port: portOf(address) });
+    await persist(() => client.ask('record', {}));
   });
 
   it('can disconnect and return: requests in between fail as transient, and earlier signatures remain recorded', async () => {

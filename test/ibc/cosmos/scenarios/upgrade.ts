@@ -1,5 +1,5 @@
 import { LATEST_VERSION } from '../../../../actors/pocket/chain/governance/versions.ts';
-import { outputOf } from '../../../support/command.ts';
+import { BIN, outputOf } from '../../../support/command.ts';
 import { step } from '../../../support/step.ts';
 import { WAIT_LIMIT_MS } from '../cli.ts';
 import { outbound, send, watchBalances } from '../leg.ts';
@@ -7,8 +7,7 @@ import type { World } from '../world.ts';
 
 const AMOUNT = 500n;
 
-/** @param released the `potoroo` script that has run the nodes so far */
-export async function testUpgrade({ network, pairs }: World, released: string): Promise<void> {
+export async function testUpgrade({ network, pairs }: World): Promise<void> {
   const { chain } = network;
   const { links, potoroo, cosmos } = pairs[0]!;
   const legs = [potoroo, cosmos].map(({ user }) => outbound(links[0].from(user)));
@@ -28,8 +27,8 @@ export async function testUpgrade({ network, pairs }: World, released: string): 
     // Some rules apply from a version's second block.
     await chain.reaches(await chain.advanceTo(upgrade.activation_height + 1));
   });
-  await step('the released relayer delivers them on the same channel', async () => {
-    await outputOf([process.execPath, released, 'ibc', 'relay', '--once', '--config', links[0].config], {
+  await step('the relayer delivers them on the same channel', async () => {
+    await outputOf([process.execPath, BIN, 'ibc', 'relay', '--once', '--config', links[0].config], {
       timeout: WAIT_LIMIT_MS,
     });
     for (const assertChanges of watched) await assertChanges(-AMOUNT, AMOUNT);

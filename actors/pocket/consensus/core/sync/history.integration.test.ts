@@ -13,8 +13,8 @@ function peersOf(...behaviours: Behaviour[]): ScriptedPeer[] {
   return behaviours.map((behaviour, index) => ({ address: member(141 + index).address, behaviour }));
 }
 
-function released(peers: readonly ScriptedPeer[]): ScriptedPeer[] {
-  return peers.map((peer) => ({ ...peer, isReleased: true }));
+function withoutList(peers: readonly ScriptedPeer[]): ScriptedPeer[] {
+  return peers.map((peer) => ({ ...peer, withholdsList: true }));
 }
 
 function world(options: Partial<WorldOptions>): SyncWorld {
@@ -99,11 +99,11 @@ describe('a node with a retention', () => {
 describe('the validator set changes before a snapshot', () => {
   const cases: Record<string, ScriptedPeer[]> = {
     'an archive': peersOf('honest'),
-    'a released archive': released(peersOf('honest')),
-    'a released pruned node': released(peersOf('pruned')),
+    'an archive that lists none': withoutList(peersOf('honest')),
+    'a pruned node that lists none': withoutList(peersOf('pruned')),
     'a node that has only the snapshot that it restored': peersOf('joined'),
     'a node without snapshots, if the others lack them': peersOf('restored', 'restored', 'plain'),
-    'the one released node that has them': released(peersOf('restored', 'restored', 'restored', 'pruned')),
+    'the one node that has them, but lists none': withoutList(peersOf('restored', 'restored', 'restored', 'pruned')),
   };
   for (const [source, peers] of Object.entries(cases)) {
     it(`are fetched from ${source}, and stored`, () => {

@@ -90,7 +90,7 @@ export interface Anchor {
   changed: { readonly height: bigint; readonly peer: SyncPeer } | null;
   /** True once a peer has listed the changes up to the goal. */
   isListed: boolean;
-  /** The peers that list no further changes. Releases up to 0.5.0 list none. */
+  /** The peers that list no further changes. */
   readonly listed: Set<SyncPeer>;
   /** The peers that lack the change after the trusted header. */
   readonly lacking: Set<SyncPeer>;

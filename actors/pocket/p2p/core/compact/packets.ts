@@ -6,7 +6,7 @@
  *   MISSING  one bit for each run, lowest bit first
  *   FILL     the bytes of the missing runs
  *
- * Version 1.5 adds PREVIEW. It is like COMPACT, but has a height u64 in place of the hash, and stands for a draft block.
+ * PREVIEW is like COMPACT, but has a height u64 in place of the hash, and stands for a draft block.
  *
  * A run is: batch id, first u16, count u16, offset u32, length u32.
  */

@@ -93,9 +93,9 @@ export class EnvelopeDecoder {
 
 const BY_REFERENCE = 1;
 
-/** @param certificate undefined for a plain broadcast. For a NEWROUND, its certificate or null */
-export function encodeBroadcastDetail(certificate: Uint8Array | null | undefined): Uint8Array {
-  return certificate === undefined ? EMPTY : Buffer.concat([Uint8Array.of(BY_REFERENCE), certificate ?? EMPTY]);
+/** The detail of a NEWROUND, with its certificate or null. A plain broadcast has none. */
+export function encodeBroadcastDetail(certificate: Uint8Array | null): Uint8Array {
+  return Buffer.concat([Uint8Array.of(BY_REFERENCE), certificate ?? EMPTY]);
 }
 
 export function decodeBroadcastDetail(detail: Uint8Array): Uint8Array | null | undefined {

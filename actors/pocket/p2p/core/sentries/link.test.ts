@@ -36,7 +36,8 @@ test('envelopes survive their encoding, and other bytes are decoded or refused w
       }
     }),
   );
-  for (const certificate of [undefined, null, Buffer.from([7])]) {
+  assert.equal(decodeBroadcastDetail(envelope('broadcast', {}).detail), undefined);
+  for (const certificate of [null, Buffer.from([7])]) {
     assert.deepEqual(decodeBroadcastDetail(encodeBroadcastDetail(certificate)), certificate);
   }
 });

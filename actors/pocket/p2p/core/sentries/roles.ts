@@ -31,10 +31,9 @@ export interface RoleContext {
 }
 
 /**
- * A sentry holds a certificate that would also let it pose as its validator, which is how it serves releases without
- * sentries. Consensus trusts a directly connected author over any forwarder, so an impostor could silence the honest
- * sentries. Therefore, once any sentry carries a key, a peer that presents that key as its own is treated as one more
- * sentry.
+ * A sentry holds a certificate that would also let it pose as its validator. Consensus trusts a directly connected
+ * author over any forwarder, so an impostor could silence the honest sentries. Therefore, once any sentry carries a
+ * key, a peer that presents that key as its own is treated as one more sentry.
  */
 export function assignRole(peerId: string, { address, carried }: Credentials, context: RoleContext): PeerRole {
   const isContested = context.carriedByPeers.has(address) && !context.carriedHere.has(address);

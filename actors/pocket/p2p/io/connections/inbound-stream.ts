@@ -29,7 +29,6 @@ import type { Violation } from '../../core/score.ts';
 import { MAX_FRAME_MESSAGES } from '../../core/send-queue.ts';
 import type { Credentials } from '../../core/sentries/roles.ts';
 import { isTreeFrame, type TreeFrame, TreeFrameDecoder } from '../../core/tree/frames.ts';
-import { COMPACT_PROTOCOL, CONSENSUS_PROTOCOL, OFFER_PROTOCOL, TREE_PROTOCOL } from './outbound-stream.ts';
 
 /** The hello must be the first frame of the stream. */
 const HELLO_TIMEOUT_MS = 10_000;
@@ -46,7 +45,7 @@ export interface InboundEvents {
   refused(refusal: Refusal): void;
   /** The messages of one frame from an authenticated peer. */
   messages(messages: Uint8Array[], bytes: number): void;
-  /** A frame of version 1.2, or undefined for a fragment that does not complete its body. */
+  /** @param frame undefined for a fragment that does not complete its body. */
   treeFrame(frame: TreeFrame | undefined, bytes: number): void;
   offer(kind: 'offer' | 'pull', offer: Offer, bytes: number): void;
   /** Validators whose messages the peer wants forwarded. */
@@ -65,9 +64,7 @@ export class InboundStream {
   #address: string | undefined;
   /** Reassembles a large message, which small ones may overtake. */
   readonly #parts: MessageReassembler;
-  /** Undefined on a stream of an older version. */
-  readonly #treeFrames: TreeFrameDecoder | undefined;
-  readonly #hasOffers: boolean;
+  readonly #treeFrames: TreeFrameDecoder;
   #refused = false;
   #cancelExpiry: () => void;
 
@@ -76,9 +73,7 @@ export class InboundStream {
     this.#clock = clock;
     this.#maxMessageBytes = maxMessageBytes;
     this.#parts = new MessageReassembler(maxMessageBytes);
-    this.#hasOffers = [CONSENSUS_PROTOCOL, COMPACT_PROTOCOL, OFFER_PROTOCOL].includes(stream.protocol);
-    const hasTrees = this.#hasOffers || stream.protocol === TREE_PROTOCOL;
-    if (hasTrees) this.#treeFrames = new TreeFrameDecoder(maxMessageBytes);
+    this.#treeFrames = new TreeFrameDecoder(maxMessageBytes);
     this.#cancelExpiry = clock.after(HELLO_TIMEOUT_MS, () => this.#stop('handshake_timeout'));
     this.#framed = new FramedStream(stream, MAX_HANDSHAKE_BYTES, clock, {
       frame: (frame) => this.#onFrame(frame),
@@ -102,7 +97,7 @@ export class InboundStream {
       this.#onHello(payload, []);
       return;
     }
-    if (kind === FRAME_SENTRY_HELLO && this.#hasOffers) {
+    if (kind === FRAME_SENTRY_HELLO) {
       const limits = { maxItems: 1 + MAX_CARRIED, maxItemBytes: MAX_HANDSHAKE_BYTES };
       const [hello, ...delegations] = decodeList(payload, limits);
       this.#onHello(hello!, delegations);
@@ -122,7 +117,7 @@ export class InboundStream {
       this.#events.offer(kind === FRAME_OFFER ? 'offer' : 'pull', decodeOffer(payload), payload.length);
       return;
     }
-    if (this.#treeFrames && isTreeFrame(kind)) {
+    if (isTreeFrame(kind)) {
       this.#events.treeFrame(this.#treeFrames.decode(kind, payload), payload.length);
       return;
     }
@@ -138,8 +133,8 @@ export class InboundStream {
   #violationOf(kind: number): Violation | undefined {
     if (this.#address === undefined) return 'hello_malformed';
     const isDirect = kind === FRAME_MESSAGES || kind === FRAME_PART || kind === FRAME_FORWARD_REQUEST;
-    const isOffer = this.#hasOffers && (kind === FRAME_OFFER || kind === FRAME_PULL);
-    if (!isDirect && !isOffer && !(this.#treeFrames && isTreeFrame(kind))) return 'frame_malformed';
+    const isOffer = kind === FRAME_OFFER || kind === FRAME_PULL;
+    if (!isDirect && !isOffer && !isTreeFrame(kind)) return 'frame_malformed';
     return this.#address === '' ? 'message_unproven' : undefined;
   }
 

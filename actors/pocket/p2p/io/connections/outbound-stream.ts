@@ -8,7 +8,7 @@ import type { Random } from '../../../../../runtime/random.ts';
 import { backoffMs } from '../../../../../runtime/util/backoff.ts';
 import { FRAME_FORWARD_REQUEST, FRAME_OFFER, FRAME_PULL, FRAME_VERDICT } from '../../core/frame-kinds.ts';
 import { decodeVerdict, MAX_HANDSHAKE_BYTES, type Verdict } from '../../core/handshake.ts';
-import { encodeOffer, MIN_OFFERED_BYTES, type Offer } from '../../core/offers.ts';
+import { encodeOffer, type Offer } from '../../core/offers.ts';
 import type { Violation } from '../../core/score.ts';
 import { SendQueue, type SendQueueLimits } from '../../core/send-queue.ts';
 import { TreeFrameQueue } from '../../core/tree/frame-queue.ts';
@@ -16,33 +16,21 @@ import type { TreeFrame } from '../../core/tree/frames.ts';
 import type { OnProgress } from '../../core/tree/host.ts';
 import { SLOW_PEER_TIMEOUT_MS } from '../libp2p-host.ts';
 
-export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.5.0';
-/** It has no previews. */
-export const COMPACT_PROTOCOL = '/potoroo/consensus/1.4.0';
-/** It has no compact proposals. */
-export const OFFER_PROTOCOL = '/potoroo/consensus/1.3.0';
-/** It has neither offers nor the hello of a sentry. */
-export const TREE_PROTOCOL = '/potoroo/consensus/1.2.0';
-/** It has neither forwarding requests nor fragments. */
-const FIRST_PROTOCOL = '/potoroo/consensus/1.0.0';
-/** In order of preference. Version 1.1 has no tree frames. */
-export const CONSENSUS_PROTOCOLS = [
-  CONSENSUS_PROTOCOL,
-  COMPACT_PROTOCOL,
-  OFFER_PROTOCOL,
-  TREE_PROTOCOL,
-  '/potoroo/consensus/1.1.0',
-  FIRST_PROTOCOL,
-];
+const CONSENSUS_VERSION = '1.5.0';
+export const CONSENSUS_PROTOCOL = `/potoroo/consensus/${CONSENSUS_VERSION}`;
+/** Every release up to 1.0.0 accepts it, so it tells a peer that is too old from one that is still starting. */
+export const RETIRED_PROTOCOL = '/potoroo/consensus/1.0.0';
 
 /** Offers, and pulls, that wait for a full stream. The oldest are dropped: their views are over. */
 const MAX_QUEUED_OFFERS = 8;
 
 export interface OutboundEvents {
   /** The frame of the current hello, or undefined until the signer has issued a certificate. */
-  hello(hasOffers: boolean): Uint8Array | undefined;
+  hello(): Uint8Array | undefined;
   accepted(): void;
   refused(verdict: Verdict): void;
+  /** The peer lacks CONSENSUS_PROTOCOL. The stream is not opened again. */
+  outdated(): void;
   /** The peer sees a second node with this node's ID. */
   sharesId(): void;
   /** An accepted stream closed. It is reopened automatically. */
@@ -62,8 +50,6 @@ export class OutboundStream {
   readonly #treeFrames = new TreeFrameQueue();
   readonly #offers: Uint8Array[] = [];
   readonly #pulls: Uint8Array[] = [];
-  /** The large messages that were queued for the current stream. */
-  #sent = new WeakSet<Uint8Array>();
   #stream: FramedStream | undefined;
   #accepted = false;
   #closed = false;
@@ -73,7 +59,6 @@ export class OutboundStream {
   #opening = false;
   #flushing = false;
   #isTreeTurn = false;
-  #protocol = '';
   #failures = 0;
   #cancelRetry: () => void = () => undefined;
 
@@ -90,27 +75,9 @@ export class OutboundStream {
     return this.#accepted;
   }
 
-  /** The negotiated protocol version, such as 1.2.0. Empty until the stream is open. */
+  /** The protocol version. Empty while no stream is open. */
   get version(): string {
-    return this.#protocol.slice(this.#protocol.lastIndexOf('/') + 1);
-  }
-
-  /** True if the peer accepts the frames of version 1.2. An older peer would close the stream. */
-  get hasTreeFrames(): boolean {
-    return this.#accepted && (this.hasOffers || this.#protocol === TREE_PROTOCOL);
-  }
-
-  /** True if the peer knows offers and sentries. */
-  get hasOffers(): boolean {
-    return this.hasCompactProposals || this.#protocol === OFFER_PROTOCOL;
-  }
-
-  get hasCompactProposals(): boolean {
-    return this.hasPreviews || this.#protocol === COMPACT_PROTOCOL;
-  }
-
-  get hasPreviews(): boolean {
-    return this.#protocol === CONSENSUS_PROTOCOL;
+    return this.#stream === undefined ? '' : CONSENSUS_VERSION;
   }
 
   get queued(): number {
@@ -129,7 +96,7 @@ export class OutboundStream {
     this.#flush();
   }
 
-  /** Asks the peer to forward these validators' messages, if it supports that. */
+  /** Asks the peer to forward these validators' messages. */
   want(addresses: readonly Uint8Array[]): void {
     this.#wants = addresses;
     this.#flush();
@@ -137,13 +104,7 @@ export class OutboundStream {
 
   /** Queues a message. Messages from one turn of the event loop share frames. */
   push(message: Uint8Array): void {
-    if (message.length >= MIN_OFFERED_BYTES) this.#sent.add(message);
     this.#onQueued(this.#outbox.push(message));
-  }
-
-  /** True if this very object is a large message that the current stream has carried or will carry. */
-  hasSent(message: Uint8Array): boolean {
-    return this.#sent.has(message);
   }
 
   /** Queues an offer. It never overtakes a message, which may be the offered one. */
@@ -155,9 +116,9 @@ export class OutboundStream {
     this.#queueOffer(this.#pulls, encodeFrame(FRAME_PULL, encodeOffer(offer)));
   }
 
-  /** Queues a frame of version 1.2. @returns false if the peer does not accept it now */
+  /** @returns false while the peer has not accepted our hello */
   pushTreeFrame(frame: TreeFrame, onProgress: OnProgress = () => undefined): boolean {
-    if (!this.hasTreeFrames) return false;
+    if (!this.#accepted) return false;
     const queue = this.#treeFrames;
     this.#onQueued(frame.kind === 'body' ? queue.pushBody(frame, onProgress) : queue.pushControl(frame));
     if (frame.kind === 'body' || frame.kind === 'brief') this.#events.sent(0, 1);
@@ -173,7 +134,7 @@ export class OutboundStream {
   }
 
   #queueOffer(queue: Uint8Array[], frame: Uint8Array): void {
-    if (!this.#accepted || !this.hasOffers) return;
+    if (!this.#accepted) return;
     queue.push(frame);
     this.#onQueued(queue.splice(0, queue.length - MAX_QUEUED_OFFERS).length);
   }
@@ -189,12 +150,17 @@ export class OutboundStream {
   }
 
   async #open(): Promise<void> {
-    if (this.#events.hello(true) === undefined) return;
+    if (this.#events.hello() === undefined) return;
     this.#opening = true;
     try {
-      const stream = await this.connection.newStream(CONSENSUS_PROTOCOLS, {
+      const stream = await this.connection.newStream([CONSENSUS_PROTOCOL, RETIRED_PROTOCOL], {
         signal: AbortSignal.timeout(SLOW_PEER_TIMEOUT_MS),
       });
+      if (stream.protocol === RETIRED_PROTOCOL) {
+        stream.abort(new Error('outdated protocol'));
+        this.#events.outdated();
+        return;
+      }
       const framed: FramedStream = new FramedStream(stream, MAX_HANDSHAKE_BYTES, this.#clock, {
         frame: (frame) => this.#onFrame(frame),
         writable: () => this.#flush(),
@@ -206,7 +172,6 @@ export class OutboundStream {
         return;
       }
       this.#stream = framed;
-      this.#protocol = stream.protocol;
       this.#helloDue = true;
       this.#flush();
     } catch {
@@ -239,14 +204,13 @@ export class OutboundStream {
     const stream = this.#stream;
     if (stream === undefined) return;
     if (this.#helloDue && stream.writable) {
-      const hello = this.#events.hello(this.hasOffers);
+      const hello = this.#events.hello();
       this.#helloDue = false;
       if (hello !== undefined) stream.write(hello);
     }
     if (this.#wants !== undefined && this.#accepted && stream.writable) {
-      const list = this.#wants;
+      stream.write(encodeFrame(FRAME_FORWARD_REQUEST, joinByteList(this.#wants)));
       this.#wants = undefined;
-      if (this.#protocol !== FIRST_PROTOCOL) stream.write(encodeFrame(FRAME_FORWARD_REQUEST, joinByteList(list)));
     }
     while (this.#accepted && stream.writable) {
       if (this.#writeAll(stream, this.#pulls)) continue;
@@ -259,11 +223,10 @@ export class OutboundStream {
 
   #writeMessages(stream: FramedStream): boolean {
     const before = this.#outbox.size;
-    const frame = this.#outbox.nextFrame(this.#protocol !== FIRST_PROTOCOL);
-    if (frame.length === 0) return this.#writeAll(stream, this.#offers);
-    const bytes = frame.reduce((sum, { length }) => sum + length, 0);
-    stream.write(...frame);
-    this.#events.sent(bytes, before - this.#outbox.size);
+    const frame = this.#outbox.nextFrame();
+    if (frame === undefined) return this.#writeAll(stream, this.#offers);
+    stream.write(frame);
+    this.#events.sent(frame.length, before - this.#outbox.size);
     return true;
   }
 
@@ -287,7 +250,6 @@ export class OutboundStream {
     if (this.#stream !== stream) return;
     this.#stream = undefined;
     this.#outbox.interrupted();
-    this.#sent = new WeakSet();
     this.#offers.length = 0;
     this.#pulls.length = 0;
     stream.abort('ended by the peer');

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { connectValidator } from '../../../../../test/raintree/faulty-validator.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { decodePacket } from '../../core/compact/packets.ts';
 import {
   addressOfValidator,
   clockWithDelays,
@@ -14,7 +11,6 @@ import {
   untilValidators,
 } from '../../testing/network.ts';
 import { BLOCK_HASH, testDraft, testProposal, testTransactions } from '../../testing/proposals.ts';
-import { COMPACT_PROTOCOL, OFFER_PROTOCOL } from '../connections/outbound-stream.ts';
 
 const TRANSACTIONS = testTransactions(0, 200);
 const PROPOSAL = testProposal(TRANSACTIONS);
@@ -30,14 +26,12 @@ async function gossip(from: TestNode, to: TestNode): Promise<void> {
 }
 
 describe('a proposal of gossiped transactions', { concurrency: true }, () => {
-  it('travels and is repeated by reference, and reaches an earlier release whole', async (t) => {
+  it('travels and is repeated by reference', async (t) => {
     const leader = await startNode(t, { index: 0, discover: false });
     const replica = await startNode(t, { index: 1, discover: false, peers: [leader.address] });
     await gossip(replica, leader);
-    const older = await connectValidator(leader, OFFER_PROTOCOL);
+    await untilValidators(1, leader);
     leader.network.sender.broadcast(PROPOSAL);
-    await until(() => older.messages.some((one) => equalBytes(one, PROPOSAL)), 'the whole proposal');
-    await older.stop();
     await until(() => {
       leader.network.sender.remind([addressOfValidator(1)], PROPOSAL);
       return replica.copiesOf(PROPOSAL).length >= 2;
@@ -45,21 +39,18 @@ describe('a proposal of gossiped transactions', { concurrency: true }, () => {
     assert.ok((await bytesIn(replica)) < PROPOSAL.length / 4);
   });
 
-  it('is previewed, but not to a release that would take that for a malformed packet', async (t) => {
+  it('is previewed', async (t) => {
     const drafts: Uint8Array[] = [];
     const onPreview = (_: bigint, draft: Uint8Array) => drafts.push(draft);
     const leader = await startNode(t, { index: 0, discover: false });
     const replica = await startNode(t, { index: 1, discover: false, peers: [leader.address], onPreview });
     await gossip(replica, leader);
-    const older = await connectValidator(leader, COMPACT_PROTOCOL);
-    await untilValidators(2, leader);
+    await untilValidators(1, leader);
     replica.network.sender.onView(1n, 0, [addressOfValidator(0)]);
     leader.network.preview(1n, testDraft(TRANSACTIONS));
     leader.network.sender.broadcast(PROPOSAL);
-    await Promise.all([arrives(replica), until(() => older.messages.length > 0, 'a packet')]);
-    await older.stop();
+    await arrives(replica);
     assert.deepEqual(drafts, [testDraft(TRANSACTIONS)]);
-    assert.equal(decodePacket(older.messages[0]!, PROPOSAL.length).kind, 'compact');
   });
 
   it('costs a validator without the batch one request, and is not overtaken', async (t) => {

@@ -28,7 +28,7 @@ export interface CompactStreamsEvents {
   sendThroughTree(peers: readonly Session[], message: Uint8Array): boolean;
 }
 
-/** Runs compact proposals on the consensus streams of version 1.4, and previews on those of 1.5. */
+/** Runs compact proposals and previews on the consensus streams. */
 export class CompactStreams {
   readonly proposals: CompactProposals;
   readonly #options: CompactStreamsOptions;
@@ -58,24 +58,25 @@ export class CompactStreams {
     });
   }
 
-  /** @param message must not change afterwards @returns the peers that need it whole */
-  broadcast(peers: readonly Session[], message: Uint8Array): readonly Session[] {
-    const capable = peers.filter(({ link }) => link?.hasCompactProposals).map(({ peerId }) => peerId);
-    if (capable.length === 0) return peers;
+  /** @param message must not change afterwards @returns false if it must be sent whole */
+  broadcast(peers: readonly Session[], message: Uint8Array): boolean {
+    if (peers.length === 0) return false;
     // The block may have transactions of an unfinished batch, which would otherwise be sent twice.
     this.#options.flushGossip();
-    const maxBytes = maxDirectBytes(this.#options.treeMode, capable.length, message.length);
-    const isSent = this.proposals.sender.send(capable, message, maxBytes);
-    return isSent ? peers.filter(({ link }) => !link?.hasCompactProposals) : peers;
+    const peerIds = peers.map(({ peerId }) => peerId);
+    return this.proposals.sender.send(
+      peerIds,
+      message,
+      maxDirectBytes(this.#options.treeMode, peers.length, message.length),
+    );
   }
 
   /** Sends a draft block to the public validators. A sentry would have to pass it on whole. */
   preview(height: bigint, draft: Uint8Array): void {
     const { sessions, treeMode } = this.#options;
-    const capable = sessions.all.filter(({ proven, isSentry, link }) => proven && !isSentry && link?.hasPreviews);
-    if (capable.length === 0) return;
+    const peers = sessions.all.filter(({ proven, isSentry }) => proven && !isSentry).map(({ peerId }) => peerId);
+    if (peers.length === 0) return;
     this.#options.flushGossip();
-    const peers = capable.map(({ peerId }) => peerId);
     const maxBytes = MAX_PREVIEW_SHARE * maxDirectBytes(treeMode, peers.length, draft.length);
     this.proposals.sender.preview(peers, height, draft, maxBytes);
   }

@@ -71,21 +71,17 @@ export class MeshSender implements ConsensusSender {
     this.compact.proposals.stop();
   }
 
-  /** @param served validators that another sentry serves, which are left out if they run a release without sentries */
-  broadcast(message: Uint8Array, served: readonly Uint8Array[] = []): void {
-    const peers = this.#audience(served);
-    if (peers === null) return;
-    const rest = message.length < MIN_COMPACTED_BYTES ? peers : this.compact.broadcast(peers, this.#copyOf(message));
-    if (rest.length === 0 && peers.length > 0) return;
-    if (!this.tree.broadcast(rest, message)) this.#send(rest, message);
+  broadcast(message: Uint8Array): void {
+    const peers = this.#audience();
+    if (message.length >= MIN_COMPACTED_BYTES && this.compact.broadcast(peers, this.#copyOf(message))) return;
+    if (!this.tree.broadcast(peers, message)) this.#send(peers, message);
   }
 
-  /** Broadcasts directly. Peers that support it get the certificate's hash instead of the certificate. */
-  broadcastByReference(message: Uint8Array, certificate: Uint8Array | null, served: readonly Uint8Array[] = []): void {
-    const peers = this.#audience(served);
-    if (peers === null) return;
-    const rest = certificate ? this.tree.sendByReference(peers, message, certificate) : peers;
-    if (rest.length > 0 || peers.length === 0) this.#send(rest, message);
+  /** Broadcasts directly, with the hash of a large certificate in its place. */
+  broadcastByReference(message: Uint8Array, certificate: Uint8Array | null): void {
+    const peers = this.#audience();
+    const isSent = certificate !== null && peers.length > 0 && this.tree.sendByReference(peers, message, certificate);
+    if (!isSent) this.#send(peers, message);
   }
 
   /** Rule F2 of docs/protocol/consensus.md. Messages for unconnected validators are forwarded by other peers. */
@@ -99,9 +95,8 @@ export class MeshSender implements ConsensusSender {
     const routes = this.#findRoutes(to, view);
     if (routes === null) return;
     const message = this.#copyOf(view);
-    const peers = this.#offerTo(this.tree.repeat(routes, message), message);
-    const lacking = peers.filter(({ link }) => !link?.hasSent(message));
-    if (lacking.length > 0 || routes.length === 0) this.#send(lacking, message);
+    if (routes.length === 0) this.#send(routes, message);
+    else this.#offerOrSend(this.tree.repeat(routes, message), message);
   }
 
   /** Rule F1. Forwards a message to peers that cannot reach its author. Others do too, so a large one is offered. */
@@ -109,8 +104,7 @@ export class MeshSender implements ConsensusSender {
     const subscribers = this.#options.forwarding.findSubscribers(author, from);
     if (subscribers.length === 0) return;
     this.#options.metrics.forwarded.inc(subscribers.length);
-    const message = this.#copyOf(view);
-    for (const { link } of this.#offerTo(subscribers, message)) link?.push(message);
+    this.#offerOrSend(subscribers, this.#copyOf(view));
   }
 
   onView(height: bigint, round: number, leaders: readonly Uint8Array[]): void {
@@ -122,13 +116,8 @@ export class MeshSender implements ConsensusSender {
     this.tree.onVerified(certificate);
   }
 
-  /** The peers that get a broadcast. Null if all of them are left to another sentry. */
-  #audience(served: readonly Uint8Array[]): Session[] | null {
-    const peers = this.#options.sessions.all.filter(({ proven }) => proven);
-    if (served.length === 0) return peers;
-    const isServed = new Set(served.map(toHex));
-    const rest = peers.filter(({ link, validators }) => link?.hasOffers || !isServed.has(validators[0]!));
-    return rest.length > 0 ? rest : null;
+  #audience(): Session[] {
+    return this.#options.sessions.all.filter(({ proven }) => proven);
   }
 
   /** The peers that lead to these validators. Null if this node is the sentry of them all. */
@@ -143,12 +132,11 @@ export class MeshSender implements ConsensusSender {
     return [...new Set(routes)];
   }
 
-  /** @returns the peers that can only get the message in full */
-  #offerTo(peers: readonly Session[], message: Uint8Array): readonly Session[] {
-    if (message.length < MIN_OFFERED_BYTES) return peers;
-    const capable = peers.filter(({ link }) => link?.hasOffers).map(({ peerId }) => peerId);
-    if (capable.length > 0) this.offers.offer(capable, message);
-    return peers.filter(({ link }) => !link?.hasOffers);
+  #offerOrSend(peers: readonly Session[], message: Uint8Array): void {
+    if (peers.length === 0) return;
+    const peerIds = peers.map(({ peerId }) => peerId);
+    if (message.length >= MIN_OFFERED_BYTES) this.offers.offer(peerIds, message);
+    else for (const { link } of peers) link?.push(message);
   }
 
   #send(peers: readonly Session[], message: Uint8Array): void {

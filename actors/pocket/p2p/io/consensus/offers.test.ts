@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { describe, it } from 'node:test';
-import { connectValidator } from '../../../../../test/raintree/faulty-validator.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { addressOfValidator, startNode, type TestNode, testMesh, until } from '../../testing/network.ts';
-import { TREE_PROTOCOL } from '../connections/outbound-stream.ts';
 
 const BLOCK_BYTES = 200_000;
 
@@ -49,16 +46,5 @@ describe('the body of a proposal', { concurrency: true }, () => {
       peers.map((peer) => peer.metric('potoroo_p2p_offers_total', { outcome: 'pulled' })),
     );
     assert.ok((await bytesIn(distant)) < (pulls[0]! + pulls[1]! + 0.1) * BLOCK_BYTES);
-  });
-
-  it('crosses the stream to an earlier release once', async (t) => {
-    const leader = await startNode(t, { index: 0 });
-    const { messages, stop } = await connectValidator(leader, TREE_PROTOCOL);
-    const [block, marker] = [randomBytes(20_000), randomBytes(100)];
-    for (let time = 0; time < 3; time++) leader.network.sender.remind([addressOfValidator(3)], block);
-    leader.network.sender.broadcast(marker);
-    await until(() => messages.some((one) => equalBytes(one, marker)), 'the last message');
-    assert.equal(messages.length, 2);
-    await stop();
   });
 });

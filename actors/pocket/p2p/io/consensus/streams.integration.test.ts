@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { multiaddr } from '@multiformats/multiaddr';
+import { pino } from 'pino';
 import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
@@ -12,6 +14,7 @@ import type { Violation } from '../../core/score.ts';
 import { encodeControl } from '../../core/tree/frames.ts';
 import { frozenClock, hexOf, startNode, testGenesis, until, untilViolations } from '../../testing/network.ts';
 import { authenticate, startPeer } from '../../testing/scripted-peer.ts';
+import { RETIRED_PROTOCOL } from '../connections/outbound-stream.ts';
 
 const id = '00'.repeat(32);
 const HAVE = encodeControl({ kind: 'have', id });
@@ -24,6 +27,20 @@ test('a peer whose proven key is no validator cannot send messages, offers or tr
   for (const frame of [frameOf(1), encodeFrame(FRAME_OFFER, encodeOffer({ id, size: 1 })), HAVE]) stream.send(frame);
   await untilViolations(node, 'message_observer', 3);
   assert.deepEqual(node.received, []);
+});
+
+test('a peer that is too old is disconnected each time, and logged once', async (t) => {
+  const warnings: string[] = [];
+  const node = await startNode(t, { log: pino({ level: 'warn' }, { write: (line) => void warnings.push(line) }) });
+  const peer = await startPeer(t);
+  await peer.handle(RETIRED_PROTOCOL, () => undefined);
+  for (let attempt = 0; attempt < 2; attempt++) {
+    const connection = await peer.dial(multiaddr(node.address));
+    await until(() => connection.status !== 'open', 'the disconnect');
+  }
+  assert.equal(await node.metric('potoroo_p2p_handshakes_total', { direction: 'out', outcome: 'refused' }), 2);
+  assert.equal(warnings.length, 1);
+  assert.match(warnings[0]!, new RegExp(`${peer.peerId}.*Upgrade Potoroo.*too old`));
 });
 
 const run = { batch: '00'.repeat(BATCH_ID_BYTES), first: 0, count: 1, offset: 0, length: 1_000_000 };

@@ -42,6 +42,7 @@ const MESSAGE_RATE = { perSecond: 2_000, burst: 10_000 };
 const AUTHORS_PER_SHARE = 16;
 /** Hellos per peer: one per stream and one per renewal. Each costs a signature check. */
 const HELLO_RATE = { perSecond: 2, burst: 20 };
+const OUTDATED = { code: 'HELLO_WRONG_VERSION', reason: P2P_ERRORS.HELLO_WRONG_VERSION };
 const SHARED_ID = { code: 'PEER_ID_SHARED', reason: P2P_ERRORS.PEER_ID_SHARED };
 
 export interface ConsensusStreamsOptions extends Omit<CompactStreamsOptions, 'maxMessageBytes'> {
@@ -173,7 +174,6 @@ export class ConsensusStreams {
   /** Reclassifies all peers after a validator set change, so none has to reconnect. */
   onValidatorSetChanged(): void {
     this.#options.sessions.assignRoles();
-    if (this.#delegations.size > 1) this.presentCertificate();
     this.emitConnected();
   }
 
@@ -212,7 +212,7 @@ export class ConsensusStreams {
   #link(session: Session, connection: Connection): OutboundStream {
     const { clock, random, metrics, offences } = this.#options;
     return new OutboundStream(connection, sendQueueLimits(this.#maxMessageBytes), clock, random, {
-      hello: (hasOffers) => this.#encodeHello(hasOffers),
+      hello: () => this.#encodeHello(),
       accepted: () => {
         metrics.handshakes.inc({ direction: 'out', outcome: 'accepted' });
         this.#events.onAuthenticated(session, connection);
@@ -221,6 +221,11 @@ export class ConsensusStreams {
         this.emitConnected();
       },
       refused: (verdict) => this.#onRefusedByPeer(session, connection, verdict),
+      outdated: () => {
+        metrics.handshakes.inc({ direction: 'out', outcome: 'refused' });
+        offences.logRefusal('refused a peer that is too old', { peerId: session.peerId, ...OUTDATED });
+        this.#events.refused(session, connection, OUTDATED.code);
+      },
       sharesId: () =>
         offences.logRefusal("a peer reports that another node has this node's peer ID", {
           peerId: session.peerId,
@@ -236,22 +241,13 @@ export class ConsensusStreams {
     });
   }
 
-  /**
-   * To a release without sentries, a sentry presents its first validator's certificate as its own. Current validators
-   * come first, in an order on which all their sentries agree.
-   */
-  #encodeHello(hasOffers: boolean): Uint8Array | undefined {
-    const { genesis, certificates, validators } = this.#options;
-    const own = certificates.current;
-    if (own === undefined) return undefined;
-    const delegations = [...this.#delegations.keys()]
-      .sort()
-      .sort((a, b) => Number(validators.isCurrent(b)) - Number(validators.isCurrent(a)))
-      .map((address) => this.#delegations.get(address)!);
-    const certificate = hasOffers ? own : (delegations[0] ?? own);
+  #encodeHello(): Uint8Array | undefined {
+    const { genesis, certificates } = this.#options;
+    const certificate = certificates.current;
+    if (certificate === undefined) return undefined;
     const hello = encodeHello({ version: P2P_VERSION, networkId: genesis.networkId, certificate });
-    return hasOffers && delegations.length > 0
-      ? encodeFrame(FRAME_SENTRY_HELLO, joinByteList([hello, ...delegations]))
+    return this.#delegations.size > 0
+      ? encodeFrame(FRAME_SENTRY_HELLO, joinByteList([hello, ...this.#delegations.values()]))
       : encodeFrame(FRAME_HELLO, hello);
   }
 

@@ -37,7 +37,7 @@ export interface TreeStreamsEvents {
   sendDirectly(sessions: readonly Session[], message: Uint8Array): void;
 }
 
-/** Runs trees and certificate references on the consensus streams of version 1.2. */
+/** Runs trees and certificate references on the consensus streams. */
 export class TreeStreams {
   readonly #options: TreeStreamsOptions;
   readonly #events: TreeStreamsEvents;
@@ -108,7 +108,7 @@ export class TreeStreams {
   broadcast(peers: readonly Session[], view: Uint8Array): boolean {
     const { certificates, treeMode } = this.#options;
     if (!isTreeUsed(treeMode, peers.length, view.length)) return false;
-    const members = new Set(this.#chooseMembers(peers));
+    const members = new Set(peers.filter((session) => this.#isMember(session)));
     if (!isTreeUsed(treeMode, members.size, view.length)) return false;
     // A message from another thread is a view that would retain its whole frame.
     const message = new Uint8Array(view);
@@ -125,7 +125,7 @@ export class TreeStreams {
 
   /** The names of the peers that can be members of a tree. */
   listMembers(): string[] {
-    return this.#chooseMembers(this.#options.sessions.all).map(({ address }) => address!);
+    return this.#options.sessions.all.filter((session) => this.#isMember(session)).map(({ address }) => address!);
   }
 
   /** Announces a repeated message again to the members of its tree. @returns the peers that need it in full */
@@ -135,11 +135,10 @@ export class TreeStreams {
     return peers.filter((session) => !(this.#isMember(session) && broadcast.announce(session.address!)));
   }
 
-  /** Sends a message without its certificate where that is possible. @returns the peers that need it in full */
-  sendByReference(peers: readonly Session[], message: Uint8Array, certificate: Uint8Array): readonly Session[] {
-    if (certificate.length < MIN_REFERENCED_BYTES) return peers;
-    const capable = peers.filter(canUseTree).map(({ peerId }) => peerId);
-    return this.#references.send(capable, message, certificate) ? peers.filter((one) => !canUseTree(one)) : peers;
+  /** Sends a message without its certificate. @returns false if it must be sent in full */
+  sendByReference(peers: readonly Session[], message: Uint8Array, certificate: Uint8Array): boolean {
+    const peerIds = peers.map(({ peerId }) => peerId);
+    return certificate.length >= MIN_REFERENCED_BYTES && this.#references.send(peerIds, message, certificate);
   }
 
   receive({ peerId, address, isValidator }: Session, frame: TreeFrame): void {
@@ -166,27 +165,16 @@ export class TreeStreams {
     this.#tree.receive(address, frame);
   }
 
-  /** Version 1.2 knows a sentry by its validator's address, so such peers cannot share a tree with one. */
-  #chooseMembers(peers: readonly Session[]): Session[] {
-    const capable = peers.filter((session) => this.#isMember(session));
-    const hasSentry = this.#options.sessions.carriedHere.size > 0 || capable.some(({ isSentry }) => isSentry);
-    return hasSentry ? capable.filter(({ link }) => link?.hasOffers) : capable;
-  }
-
   /** A tree names nodes by their addresses, so two nodes with one key are not members. They get messages directly. */
   #isMember(session: Session): boolean {
     const { sessions, validators, certificates } = this.#options;
     const { address = '' } = session;
     const isCurrent = session.validators.some((one) => validators.isCurrent(one));
-    if (!canUseTree(session) || !isCurrent || address === certificates.address) return false;
+    if (!session.proven || !isCurrent || address === certificates.address) return false;
     return sessions.ofHexAddress(address).length === 1;
   }
 
   #linkTo(address: string): OutboundStream | undefined {
-    return this.#options.sessions.ofHexAddress(address).findLast(canUseTree)?.link;
+    return this.#options.sessions.ofHexAddress(address).findLast(({ proven }) => proven)?.link;
   }
-}
-
-function canUseTree({ proven, link }: Session): boolean {
-  return proven && link?.hasTreeFrames === true;
 }

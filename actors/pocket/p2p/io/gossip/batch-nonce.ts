@@ -10,9 +10,8 @@ const PLACEHOLDER = '#'.repeat(16);
 const UNREACHABLE_HEIGHT = 2n ** 48n;
 
 /**
- * Makes a batch unique, so that gossipsub does not drop it as seen. Every release identifies a batch by its hash and
- * reads each entry as a transaction, so the nonce is a first entry in the form of an unsigned transfer. Releases up to
- * 0.5.0 refuse it with TX_TOO_FAR, which costs no signature check and is not penalized.
+ * Makes a batch unique, so that gossipsub, which identifies it by its hash, does not drop it as seen. The nonce is a
+ * first entry in the form of an unsigned transfer.
  */
 export class BatchNonce {
   readonly #template: Buffer;

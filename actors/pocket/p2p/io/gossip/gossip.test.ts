@@ -1,31 +1,17 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { TopicValidatorResult } from '@libp2p/gossipsub';
-import { multiaddr } from '@multiformats/multiaddr';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { toArrays } from '../../../../../wasm/slices.ts';
 import { EARLY_BLOCKS } from '../../../chain/consensus/early-blocks.ts';
-import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
+import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { PlainTransferReader } from '../../../chain/transactions/plain-transfer.ts';
-import { Admission } from '../../../utility/core/mempool/admission.ts';
-import { Mempool } from '../../../utility/core/mempool/mempool.ts';
-import { isAlwaysInvalid } from '../../../utility/core/result-codes.ts';
-import { ledgerRules, rulesAt } from '../../../utility/core/rules.ts';
-import { hashedBatch } from '../../../utility/testing/ledger.ts';
 import { AMPLE_TRANSACTIONS, BATCH_DELAY_MS } from '../../core/gossip/batcher.ts';
 import {
   addressOfValidator,
   clockWithDelays,
   startNode,
   type TestNode,
-  testGenesis,
   until,
   untilValidators,
 } from '../../testing/network.ts';
-import { startPeer } from '../../testing/scripted-peer.ts';
-import { BatchNonce } from './batch-nonce.ts';
-import { gossipTopic } from './topics.ts';
 
 const TRANSACTION = Uint8Array.of(1, 2, 3);
 const BATCH = joinByteList([TRANSACTION]);
@@ -110,35 +96,4 @@ test('a full node sends a batch to its block source and one more validator, a re
   full.network.gossip(joinByteList([Uint8Array.of(9)]), true);
   await until(() => holders(9).length === 3, 'the repeat');
   assert.deepEqual([holders(7).length, holders(8).length], [0, 2]);
-});
-
-test('a peer that republishes only the transactions, as release 0.5.0 does, can forward them', async (t) => {
-  const [origin] = (await line(t, [10])) as [TestNode];
-  const released = await startPeer(t, { msgIdFn: ({ data }) => sha256(data) });
-  const { pubsub } = released.services;
-  const topic = gossipTopic('test');
-  const { promise: received, resolve } = Promise.withResolvers<Uint8Array>();
-  pubsub.topicValidators.set(topic, (_, { data }) => {
-    resolve(data);
-    return TopicValidatorResult.Ignore;
-  });
-  pubsub.subscribe(topic);
-  await released.dial(multiaddr(origin.address));
-  origin.network.gossip(BATCH);
-  assert.equal(toArrays(splitByteList(await received)).length, 2);
-  await until(() => pubsub.getSubscribers(topic).length === 1, 'the subscription');
-  assert.equal((await pubsub.publish(topic, BATCH)).recipients.length, 1);
-});
-
-test('a node that takes the nonce for a transaction can defer it, and refuses it without a penalty', () => {
-  const genesis = testGenesis(1);
-  const rules = rulesAt(ledgerRules(genesis, { relaysFrom: null }), genesis.params, 1n);
-  const [nonce] = toArrays(splitByteList(new BatchNonce(genesis.networkId).addTo(BATCH)));
-  const batch = hashedBatch([nonce!], genesis.networkId);
-  const limits = { max_transactions: 9, max_bytes: 9_999, max_per_sender: 9 };
-  const admission = new Admission(batch, 'gossip', new Mempool(limits, genesis.networkId));
-  admission.precheck(rules, 1n);
-  assert.ok(new PlainTransferReader(nonce!, genesis.networkId).read(0, nonce!.length));
-  assert.match(admission.reply.refusals[0]!.message, /^TX_TOO_FAR/);
-  assert.ok(!isAlwaysInvalid(admission.codes[0]!));
 });

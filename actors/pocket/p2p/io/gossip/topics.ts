@@ -2,7 +2,7 @@ export function gossipTopic(networkId: string): string {
   return `potoroo/tx/${networkId}/1`;
 }
 
-/** For transactions above MAX_TRANSACTION_BYTES. Releases without IBC, which penalize those, do not subscribe. */
+/** For transactions above MAX_TRANSACTION_BYTES. */
 export function ibcGossipTopic(networkId: string): string {
   return `potoroo/tx-ibc/${networkId}/1`;
 }

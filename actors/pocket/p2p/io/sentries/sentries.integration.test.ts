@@ -6,10 +6,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
-import { connectValidator } from '../../../../../test/raintree/faulty-validator.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { FRAME_MESSAGES, FRAME_SENTRY_HELLO } from '../../core/frame-kinds.ts';
+import { FRAME_SENTRY_HELLO } from '../../core/frame-kinds.ts';
 import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
 import {
   addressOfValidator,
@@ -24,7 +23,6 @@ import {
   untilViolations,
 } from '../../testing/network.ts';
 import { certificateOf, openConsensus, startPeer } from '../../testing/scripted-peer.ts';
-import { TREE_PROTOCOL } from '../connections/outbound-stream.ts';
 
 /** The first index of a key that is not in the genesis file. */
 let nextFullNode = 10;
@@ -229,42 +227,6 @@ describe('sentries', { concurrency: 3 }, () => {
     // The misconfigured sentry has nothing to publish.
     assert.deepEqual(hidden.network.addresses, []);
     assert.ok(!JSON.stringify(unaware.network.peers()).includes(hidden.network.peerId));
-  });
-
-  it('stand in for the validator towards a release without sentries, which gets one copy of a broadcast', async (t) => {
-    const sentries = await Promise.all([startSentry(t, [1]), startSentry(t, [1])]);
-    const hidden = await startHidden(t, 1, sentries);
-    await until(() => problemsOf(hidden).every((problem) => problem.startsWith('SENTRY_ISOLATED')), 'the links');
-    const older = await Promise.all(sentries.map((sentry) => connectValidator(sentry, TREE_PROTOCOL)));
-    await until(() => problemsOf(hidden).length === 0, 'the routes');
-    for (const { hellos } of older) assert.deepEqual(hellos, [hexOf(1)]);
-
-    const vote = randomBytes(200);
-    older[0]!.stream.send(encodeFrame(FRAME_MESSAGES, joinByteList([vote])));
-    await arrives(hidden, vote);
-    const [proposal, direct] = [randomBytes(200), randomBytes(200)];
-    hidden.network.sender.broadcast(proposal);
-    hidden.network.sender.send([addressOfValidator(3)], direct);
-    await until(() => older.every(({ messages }) => messages.some((one) => equalBytes(one, direct))), 'the message');
-    assert.equal(older.flatMap(({ messages }) => messages).filter((one) => equalBytes(one, proposal)).length, 1);
-    await Promise.all(older.map(({ stop }) => stop()));
-  });
-
-  it('serve an earlier release that reaches only the less connected one, under the key that is a validator', async (t) => {
-    const open = await Promise.all([0, 2].map((index) => start(t, { index, discover: false })));
-    const best = await startSentry(t, [1], { peers: open.map(({ address }) => address), discover: false });
-    const other = await startSentry(t, [1, 9], { discover: false });
-    const unstaked = await startHidden(t, 9, [other]);
-    await until(() => problemsOf(unstaked).length === 0, 'the first link');
-    const hidden = await startHidden(t, 1, [best, other]);
-    await until(() => problemsOf(hidden).join() === `SENTRY_ISOLATED ${other.address}`, 'the links');
-    const older = await connectValidator(other, TREE_PROTOCOL);
-    await untilValidators(3, hidden);
-    assert.deepEqual(older.hellos, [hexOf(1)]);
-    const proposal = randomBytes(200);
-    hidden.network.sender.broadcast(proposal);
-    await until(() => older.messages.some((one) => equalBytes(one, proposal)), 'the broadcast');
-    await older.stop();
   });
 
   it('carry the messages of a public validator that is also their private peer', async (t) => {

@@ -6,9 +6,6 @@ import type { PersistentPeer } from '../connections/dialer.ts';
 import type { ConsensusSender } from '../consensus/mesh-sender.ts';
 import { Uplink, type UplinkOptions } from './uplink.ts';
 
-/** A sentry that has been silent for this much longer than another one may be frozen. */
-const SILENT_MS = 500;
-
 export interface SentryClientEvents {
   message(route: Uint8Array, message: Uint8Array): void;
   /** The validators that the sentries reach may have changed. */
@@ -83,11 +80,11 @@ export class SentryClient implements ConsensusSender {
   }
 
   broadcast(message: Uint8Array): void {
-    this.#broadcast(message, undefined);
+    this.#push(envelope('broadcast', { message }));
   }
 
   broadcastByReference(message: Uint8Array, certificate: Uint8Array | null): void {
-    this.#broadcast(message, certificate);
+    this.#push(envelope('broadcast', { detail: encodeBroadcastDetail(certificate), message }));
   }
 
   send(addresses: readonly Uint8Array[], message: Uint8Array): void {
@@ -118,16 +115,6 @@ export class SentryClient implements ConsensusSender {
     return [...this.#uplinks.values()].filter(({ isCarrying }) => isCarrying);
   }
 
-  #broadcast(view: Uint8Array, certificate: Uint8Array | null | undefined): void {
-    const [message, detail] = [copy(view), encodeBroadcastDetail(certificate)];
-    const served = new Set<string>();
-    for (const uplink of inOrderOfPreference(this.#findRecipients())) {
-      const addresses = uplink.reachable.filter((address) => served.has(address)).map(fromHex);
-      uplink.push(envelope('broadcast', { addresses, detail, message }));
-      for (const address of uplink.reachable) served.add(address);
-    }
-  }
-
   #push({ kind, addresses, detail, message }: Envelope): void {
     const item = { kind, addresses: addresses.map(copy), detail: copy(detail), message: copy(message) };
     for (const uplink of this.#findRecipients()) uplink.push(item);
@@ -143,15 +130,4 @@ export class SentryClient implements ConsensusSender {
 /** A value from another thread is a view that would retain its whole frame. */
 function copy(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes);
-}
-
-/**
- * A release without sentries takes each of them for the validator, and would drop its DECIDE after too many copies of
- * the earlier steps. It gets broadcasts from one sentry only: the first in this order that reaches it. Sentries that
- * are evidently alive come first, the best connected one before the others.
- */
-function inOrderOfPreference(uplinks: Uplink[]): Uplink[] {
-  const latestMs = Math.max(...uplinks.map(({ receivedAtMs }) => receivedAtMs));
-  const isSilent = ({ receivedAtMs }: Uplink): number => Number(latestMs - receivedAtMs > SILENT_MS);
-  return uplinks.sort((a, b) => isSilent(a) - isSilent(b) || b.reachable.length - a.reachable.length);
 }

@@ -82,10 +82,10 @@ export class SentryLink {
   #flush(): void {
     while (this.#stream.writable) {
       if (this.#sending.size === 0) this.#refill();
-      const frame = this.#sending.nextFrame(true);
-      if (frame.length === 0) return;
-      this.#metrics.moved('sentry', 'out', frame[0]!.length, 0);
-      this.#stream.write(...frame);
+      const frame = this.#sending.nextFrame();
+      if (frame === undefined) return;
+      this.#metrics.moved('sentry', 'out', frame.length, 0);
+      this.#stream.write(frame);
     }
   }
 

@@ -126,8 +126,8 @@ export class SentryServer {
     switch (kind) {
       case 'broadcast': {
         const certificate = decodeBroadcastDetail(detail);
-        if (certificate === undefined) mesh.broadcast(message, addresses);
-        else mesh.broadcastByReference(message, certificate, addresses);
+        if (certificate === undefined) mesh.broadcast(message);
+        else mesh.broadcastByReference(message, certificate);
         this.#deliverTo(others, author, message);
         break;
       }

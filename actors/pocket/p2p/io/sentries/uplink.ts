@@ -19,7 +19,7 @@ const REOPEN_REFUSED_MS = 5_000;
 const MAX_ROUTES = 2_048;
 const MAX_REASON_BYTES = 256;
 
-const OUTDATED = 'it runs a release without sentries, or has p2p.sentries itself';
+const IS_HIDDEN = 'it has p2p.sentries itself';
 
 export interface UplinkOptions extends SentryLinkOptions {
   readonly signer: Peer<SignerProtocol>;
@@ -54,8 +54,6 @@ export class Uplink {
   /** Those of them with a long round trip from the sentry. */
   distant: readonly string[] = [];
   wanted: readonly string[] = [];
-  /** When the sentry last sent anything, on the monotonic clock. */
-  receivedAtMs = 0;
 
   constructor(connection: Connection, options: UplinkOptions, events: UplinkEvents) {
     this.connection = connection;
@@ -93,7 +91,7 @@ export class Uplink {
       if (this.#isStopped) stream.abort(new Error('sentry link closed'));
       else this.#attach(stream);
     } catch (error) {
-      if ((error as Error).name === 'UnsupportedProtocolError') this.#onRefused(OUTDATED);
+      if ((error as Error).name === 'UnsupportedProtocolError') this.#onRefused(IS_HIDDEN);
       this.#reopenLater();
     }
   }
@@ -125,7 +123,6 @@ export class Uplink {
   }
 
   #onEnvelope({ kind, addresses, detail, message }: Envelope): void {
-    this.receivedAtMs = this.#options.clock.monotonicMs();
     if (kind === 'message' && addresses[0]) this.#events.message(this.#routeFrom(addresses[0]), message);
     if (kind === 'refusal') this.#onRefused(printable(detail.subarray(0, MAX_REASON_BYTES)));
     if (kind !== 'reachable' && kind !== 'wanted' && kind !== 'distant') return;

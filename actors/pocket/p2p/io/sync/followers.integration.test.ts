@@ -39,7 +39,7 @@ describe('32 followers at a round trip of 300 ms', () => {
     assert.equal(await server.node.metric('potoroo_p2p_followers'), 32);
   });
 
-  it('are not refused when all poll and fetch at once, as earlier releases do', async () => {
+  it('are not refused when all poll and fetch at once', async () => {
     const { server, followers } = net;
     for (const { node } of followers) node.network.followBlocks(false, null);
     await until(async () => (await server.node.metric('potoroo_p2p_followers')) === 0, 'the end of the subscriptions');

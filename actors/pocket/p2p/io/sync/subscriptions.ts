@@ -19,8 +19,6 @@ import { ANNOUNCE_PAUSE_MS, BLOCKS_PROTOCOL, TIPS_PROTOCOL } from './announcer.t
 const RATE = { perSecond: 1_250 / ANNOUNCE_PAUSE_MS, burst: 200 };
 /** A pushed block comes with its commit QC and a few bytes of encoding. */
 const PUSH_OVERHEAD_BYTES = MAX_QC_BYTES + 64;
-/** A peer of an earlier release does not announce. It reconnects when it is upgraded, so retries can be rare. */
-const UNSUPPORTED_RETRY_MS = 600_000;
 
 export interface SubscriptionsOptions {
   readonly maxBlockBytes: number;
@@ -98,8 +96,8 @@ export class Subscriptions {
       const stream = await connection.newStream(protocol, { signal: AbortSignal.timeout(SLOW_PEER_TIMEOUT_MS) });
       if (subscription.isEnded) stream.abort(new Error('unsubscribed'));
       else this.#read(subscription, stream, connection.remotePeer.toString());
-    } catch (error) {
-      this.#retry(subscription, (error as Error).name === 'UnsupportedProtocolError');
+    } catch {
+      this.#retry(subscription);
     }
   }
 
@@ -132,10 +130,10 @@ export class Subscriptions {
     if (stream.remoteWriteStatus === 'closed') framed.abort('ended by the peer');
   }
 
-  #retry(subscription: Subscription, isUnsupported = false): void {
+  #retry(subscription: Subscription): void {
     if (subscription.isEnded) return;
     const { clock, random } = this.#options;
-    const delayMs = isUnsupported ? UNSUPPORTED_RETRY_MS : backoffMs(subscription.failures++, random.fraction());
+    const delayMs = backoffMs(subscription.failures++, random.fraction());
     subscription.cancel = clock.after(delayMs, () => void this.#open(subscription));
   }
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { parseReason, renderReason } from '../../../api/health-reason.ts';
 import { getAdvice, listProblems } from './advice.ts';
 
-/** Reasons as release 0.9.0 words them, by the section and the first words of their advice. */
+/** Reasons as release 1.0.0 words them, by the section and the first words of their advice. */
 const RELEASED: readonly (readonly [section: string, todo: string, ...reasons: string[]])[] = [
   [
     'the-disk-is-full',
@@ -89,11 +89,6 @@ const RELEASED: readonly (readonly [section: string, todo: string, ...reasons: s
     'an-upgrade-is-needed',
     'install a release',
     'protocol: UPGRADE_NEEDED: this node lacks protocol version 9 and will stop before block 600',
-  ],
-  [
-    'an-upgrade-is-needed',
-    'install this release',
-    'protocol: SIGNER_OUTDATED: the remote signer lacks protocol version 6',
   ],
   ['the-clock-is-wrong', 'synchronize', 'clock: AHEAD_BY 30.0 s', 'clock: BEHIND_BY 7.5 s'],
   ['transactions-are-not-committed', 'the node keeps', 'transactions: PENDING 90 for over 60 s: blocks are full'],

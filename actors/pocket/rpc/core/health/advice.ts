@@ -68,10 +68,6 @@ export const ADVICE: Readonly<Record<string, Fix>> = {
     'the-validator-is-unstaking',
   ),
   'protocol: UPGRADE_NEEDED': fix('install a release that supports it, and restart the node', 'an-upgrade-is-needed'),
-  'protocol: SIGNER_OUTDATED': fix(
-    "install this release on the signer's machine, and restart the signer",
-    'an-upgrade-is-needed',
-  ),
   'clock: *': fix('synchronize the clock of this machine with NTP', 'the-clock-is-wrong'),
   'transactions: PENDING': fix(
     'the node keeps offering them; if blocks have room, add a peer that is closer to the validators',

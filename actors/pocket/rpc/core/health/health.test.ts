@@ -163,24 +163,6 @@ test('an upgrade that the node lacks is reported early, and the node stays ready
   assert.deepEqual(statusWith({ params }), { ready: true, degraded: false, reasons: [] });
 });
 
-test('an outdated signer is reported from the moment that version 6 is scheduled', () => {
-  const reasonsAt = (version: number, height: number, change: Partial<ProbeResults> = {}) => {
-    const values = { protocol_version: `${version}`, upgrade_version: '6', upgrade_height: `${height}` };
-    const { ready, reasons } = statusWith({
-      params: new Map(Object.entries(values)),
-      signer: { hasTwoPhases: false },
-      ...change,
-    });
-    assert.ok(ready);
-    return reasons.join();
-  };
-  assert.equal(reasonsAt(5, 0), '');
-  assert.match(reasonsAt(5, 600), /^protocol: SIGNER_OUTDATED.*version 6, which begins at block 600$/);
-  assert.match(reasonsAt(6, 0), /^protocol: SIGNER_OUTDATED.*version 6$/);
-  assert.equal(reasonsAt(5, 600, { skipUpgrades: [600] }), '');
-  assert.equal(reasonsAt(5, 600, { signer: { hasTwoPhases: true } }), '');
-});
-
 test('a stopped actor is listed once with its exit code; only telemetry is optional', () => {
   for (const name of NAMES.filter((one) => one !== 'rpc')) {
     const dead: ActorHealth = { name, phase: 'waiting', reason: 'ACTOR_STALLED', restarts: 2 };

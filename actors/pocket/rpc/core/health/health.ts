@@ -3,13 +3,7 @@ import type { HealthCause, HealthReason } from '../../../api/health-reason.ts';
 import type { Health, StandbyStatus } from '../../../api/routes/node.ts';
 import { describeUnsupported } from '../../../chain/activation/halt.ts';
 import { hashParams } from '../../../chain/governance/params-hash.ts';
-import {
-  findUnsupported,
-  type Params,
-  pendingUpgrade,
-  protocolVersion,
-} from '../../../chain/governance/protocol-state.ts';
-import { hasRule, RULES_SINCE } from '../../../chain/governance/versions.ts';
+import { findUnsupported, type Params, protocolVersion } from '../../../chain/governance/protocol-state.ts';
 import type { SyncStatus } from '../../../consensus/protocol.ts';
 import type { DeliveryStatus, PendingCause } from '../../../utility/protocol.ts';
 import type { Serializable } from '../json.ts';
@@ -68,8 +62,6 @@ export interface ProbeResults extends ActorProbes {
   readonly validator: OwnValidator | null;
   /** The parameters at the tip; null if persistence did not respond. */
   readonly params: Params | null;
-  /** Absent if the signer did not respond. */
-  readonly signer?: { readonly hasTwoPhases: boolean } | undefined;
   readonly stateBytes?: number | undefined;
   readonly skipUpgrades?: readonly number[] | undefined;
   readonly standbys: readonly StandbyStatus[];
@@ -99,7 +91,7 @@ const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
 
 /** Computes node health from the probes and the supervisor's status. */
 export function computeHealth(results: ProbeResults): NodeHealth {
-  const { validator, params, signer, stateBytes, skipUpgrades, standbys, delivery, ...probes } = results;
+  const { validator, params, stateBytes, skipUpgrades, standbys, delivery, ...probes } = results;
   const consensus = answered(probes.consensus) ?? SILENT;
   const { syncing } = consensus;
   const outages = [...findActorFaults(probes), ...findStalls(consensus)];
@@ -166,10 +158,9 @@ function findStalls({
 
 /** The problems with which a node stays ready. */
 function findOtherProblems(results: ProbeResults, consensus: ConsensusReport): HealthReason[] {
-  const { validator, params, signer, skipUpgrades, standbys, p2p } = results;
+  const { validator, params, skipUpgrades, standbys, p2p } = results;
   const { syncing, clockErrorMs = 0 } = consensus;
   const unsupported = params && findUnsupported(params, skipUpgrades);
-  const outdated = params && signer?.hasTwoPhases === false ? describeOutdatedSigner(params, skipUpgrades) : null;
   const unusable = standbys.filter(({ state, lag_seconds }) => state === 'diverged' || lag_seconds >= STANDBY_GRACE_S);
   return [
     // The node still follows the chain, and votes as long as one of its sentries works.
@@ -185,7 +176,6 @@ function findOtherProblems(results: ProbeResults, consensus: ConsensusReport): H
       'protocol',
       unsupported !== null && { code: 'UPGRADE_NEEDED', detail: describeUnsupported(unsupported) },
     ),
-    ...reasonOf('protocol', outdated !== null && { code: 'SIGNER_OUTDATED', detail: outdated }),
     ...reasonOf(
       'standby',
       joinCauses(unusable.map(({ state, address }) => ({ code: state.toUpperCase(), detail: address }))),
@@ -207,15 +197,6 @@ function joinCauses([first, ...others]: readonly HealthCause[]): HealthCause | n
     code: first.code,
     detail: [first.detail, ...others.map(({ code, detail }) => `${code} ${detail}`)].join(', '),
   };
-}
-
-/** Null while no version that needs a newer signer is in force or scheduled. */
-function describeOutdatedSigner(params: Params, skipUpgrades: readonly number[] = []): string | null {
-  const lack = `the remote signer lacks protocol version ${RULES_SINCE.twoPhases}`;
-  if (hasRule(protocolVersion(params), 'twoPhases')) return lack;
-  const upgrade = pendingUpgrade(params);
-  if (upgrade === null || skipUpgrades.includes(Number(upgrade.height))) return null;
-  return hasRule(upgrade.version, 'twoPhases') ? `${lack}, which begins at block ${upgrade.height}` : null;
 }
 
 function describeClockError(errorMs: number): HealthCause {
