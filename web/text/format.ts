@@ -1,4 +1,5 @@
 import { hasOneMeaning } from '../../actors/pocket/api/text/amounts.ts';
+import { formatBytes as formatSize } from '../../actors/pocket/api/text/sizes.ts';
 import { replaceInvisible } from '../../runtime/logging/printable.ts';
 
 /** Formats numbers and times for display. Digits follow the user's locale, and units are in the page's language. */
@@ -77,12 +78,8 @@ export function formatPoktWith(format: Intl.NumberFormat, upokt: string | number
   return size % 1_000_000n === 0n ? `${text}${mark}${zero}` : `${text}${zero}`;
 }
 
-const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
-
-export function formatBytes(value: number): string {
-  const power = value < 1_000 ? 0 : Math.min(Math.floor(Math.log10(value) / 3), BYTE_UNITS.length - 1);
-  const scaled = value / 1_000 ** power;
-  return `${formatDecimal(scaled, power === 0 || scaled >= 100 ? 0 : 1)} ${BYTE_UNITS[power]}`;
+export function formatBytes(bytes: number): string {
+  return formatSize(bytes, (value, digits) => formatDecimal(value, value >= 100 ? 0 : digits));
 }
 
 const [SECOND, MINUTE, HOUR, DAY] = [1_000, 60_000, 3_600_000, 86_400_000] as const;

@@ -1,12 +1,11 @@
 import { connect } from 'node:net';
-import { systemClock } from '../../../runtime/clock.ts';
+import { sleep, systemClock } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { withShortSocketPath } from '../../../runtime/io/files/socket-directory.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { backoffMs } from '../../../runtime/util/backoff.ts';
 import { headerOf } from '../chain/block.ts';
 import { CborReader } from '../chain/cbor-reader.ts';
-import { sleep } from '../peering/wait.ts';
 import type { Point } from '../storage/protocol.ts';
 import { positionOf } from './core/header.ts';
 import { type ChainSyncMessage, localChainSync, readBlock } from './core/protocols/chain-sync.ts';

@@ -1,8 +1,8 @@
+import { formatBytes } from '../../../actors/pocket/api/text/sizes.ts';
 import type { BackupSource, BackupSummary, OnBytes } from '../../../actors/pocket/persistence/io/backup/backup.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
-import { formatBytes } from '../../terminal/numbers.ts';
 import { note, print, printJson, progressNotes, usageError } from '../../terminal/terminal.ts';
 
 const BACKUP_ARGUMENT = 'the directory or file that `potoroo db backup` wrote, or - for standard input';

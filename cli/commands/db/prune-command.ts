@@ -1,3 +1,4 @@
+import { formatBytes } from '../../../actors/pocket/api/text/sizes.ts';
 import { MAX_KEEP_BLOCKS } from '../../../actors/pocket/persistence/config.ts';
 import { type Hold, MIN_KEEP_BLOCKS } from '../../../actors/pocket/persistence/core/retention.ts';
 import type { PruneResult } from '../../../actors/pocket/persistence/io/pruning/prune.ts';
@@ -5,7 +6,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import type { HomeChain } from '../../chain/home-chain.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
-import { formatBytes, wholeNumber } from '../../terminal/numbers.ts';
+import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface Flags extends CommonFlags {

@@ -1,8 +1,8 @@
+import { formatBytes } from '../../../actors/pocket/api/text/sizes.ts';
 import type { DatabaseStats } from '../../../actors/pocket/persistence/io/pruning/stats.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
-import { formatBytes } from '../../terminal/numbers.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
 export function statsCommand(): Command {

@@ -1,7 +1,6 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
+import { type Clock, sleep } from '../../../../../runtime/clock.ts';
 import type { ChangeNotifier } from '../../../peering/change-notifier.ts';
 import { chainError } from '../../../peering/peer-errors.ts';
-import { sleep } from '../../../peering/wait.ts';
 import type { Point, Tip } from '../../../storage/protocol.ts';
 import type { Candidate } from '../../core/candidate.ts';
 import { readOfferedHeader } from '../../core/header.ts';

@@ -1,6 +1,5 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
+import { type Clock, sleep } from '../../../../../runtime/clock.ts';
 import { protocolViolation } from '../../../peering/peer-errors.ts';
-import { sleep } from '../../../peering/wait.ts';
 import type { KeepAliveMessage } from '../../core/protocols/keep-alive.ts';
 import type { Channel } from '../mux/channel.ts';
 
