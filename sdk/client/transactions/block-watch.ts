@@ -1,4 +1,4 @@
-import { abortedError, type Signal, sleep } from '../../../actors/pocket/api/client/abort.ts';
+import { onAbort, type Signal, sleep } from '../../../actors/pocket/api/client/abort.ts';
 import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { MAX_PAUSE_MS } from '../../../actors/pocket/api/client/core/failover.ts';
 import { isBusy, isOutage, MAX_TIMER_MS, retryAfterMs } from '../../../actors/pocket/api/client/errors.ts';
@@ -63,20 +63,18 @@ export class BlockWatch {
     const maxMs = Math.min(MAX_TIMER_MS, Math.max(POLL_MS, pause.maxMs));
     if (searchedTo === null || !this.isShared) return void (await sleep(Math.min(maxMs, pauseMsAfter(error)), signal));
     return new Promise((resolve, reject) => {
-      if (signal?.aborted) throw abortedError(signal);
+      const stopWatching = onAbort(signal, (aborted) => {
+        reject(aborted);
+        wake();
+      });
       const wake = (committed?: CommittedTx): void => {
         clearTimeout(timer);
-        signal?.removeEventListener('abort', onAbort);
+        stopWatching();
         this.#remove(waiter);
         resolve(committed);
       };
-      const onAbort = (): void => {
-        reject(abortedError(signal!));
-        wake();
-      };
       const waiter = { hash, height: Number(searchedTo), untilHeight: Number(untilHeight ?? Infinity), wake };
       const timer = setTimeout(wake, maxMs);
-      signal?.addEventListener('abort', onAbort);
       this.#waiters.add(waiter);
       if (this.#polling === undefined) void this.#run();
     });
@@ -125,7 +123,7 @@ export class BlockWatch {
     });
   }
 
-  /** Empty after a failure. It takes no signal, because Node.js warns of more than ten listeners. */
+  /** Empty after a failure. */
   async #readPage(height: number, page: number): Promise<CommittedTx[]> {
     const request = { height, page, per_page: PAGE_SIZE, sort: 'asc' } as const;
     return (await this.#node.call(listBlockTxs, request, { retries: 1 }).catch(() => null))?.transactions ?? [];

@@ -12,44 +12,71 @@ export function abortedError(signal: Signal): CodedError {
   return new CodedError('ABORTED', 'The call was aborted.', {}, { cause: signal.reason });
 }
 
+interface Watch {
+  readonly callbacks: Set<() => void>;
+  readonly listener: () => void;
+}
+
+const watches = new WeakMap<Signal, Watch>();
+
+/**
+ * Calls back when the signal is aborted, unless the returned function was called before. All callbacks of a signal share
+ * one listener, because Node.js walks the list of listeners for each new one.
+ * @throws ABORTED if the signal is already aborted
+ */
+export function onAbort(signal: Signal | undefined, callback: (error: CodedError) => void): () => void {
+  if (signal === undefined) return () => {};
+  if (signal.aborted) throw abortedError(signal);
+  const { callbacks, listener } = watches.get(signal) ?? addWatch(signal);
+  const own = (): void => callback(abortedError(signal));
+  callbacks.add(own);
+  return () => {
+    if (!callbacks.delete(own) || callbacks.size > 0) return;
+    // Node.js keeps a signal of `AbortSignal.timeout` or `.any` alive while it has a listener.
+    signal.removeEventListener('abort', listener);
+    watches.delete(signal);
+  };
+}
+
+function addWatch(signal: Signal): Watch {
+  const callbacks = new Set<() => void>();
+  const listener = (): void => {
+    for (const callback of callbacks) callback();
+  };
+  signal.addEventListener('abort', listener);
+  watches.set(signal, { callbacks, listener });
+  return { callbacks, listener };
+}
+
 /** @throws ABORTED */
 export function sleep(ms: number, signal: Signal | undefined): Promise<void> {
   return new Promise((resolve, reject) => {
-    if (signal?.aborted) throw abortedError(signal);
-    const onAbort = (): void => {
+    const stopWatching = onAbort(signal, (error) => {
+      stopWatching();
       clearTimeout(timer);
-      reject(abortedError(signal!));
-    };
+      reject(error);
+    });
     const timer = setTimeout(() => {
-      signal?.removeEventListener('abort', onAbort);
+      stopWatching();
       resolve();
     }, ms);
-    signal?.addEventListener('abort', onAbort, { once: true });
   });
 }
 
 /** Waits for work that goes on if the signal is aborted. @throws ABORTED */
 export function untilAborted<T>(work: Promise<T>, signal: Signal | undefined): Promise<T> {
-  return new Promise((resolve, reject) => {
-    if (signal?.aborted) throw abortedError(signal);
-    const onAbort = (): void => reject(abortedError(signal!));
-    signal?.addEventListener('abort', onAbort);
-    work.finally(() => signal?.removeEventListener('abort', onAbort)).then(resolve, reject);
-  });
+  return new Promise((resolve, reject) => void work.finally(onAbort(signal, reject)).then(resolve, reject));
 }
 
 /** Ends one HTTP exchange when its time is up, or when the caller's signal is aborted. */
 export class Deadline {
   readonly #controller = new AbortController();
-  readonly #outer: Signal | undefined;
-  readonly #onAbort = (): void => this.#controller.abort(abortedError(this.#outer!));
+  readonly #stopWatching: () => void;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** @throws ABORTED */
   constructor(outer: Signal | undefined) {
-    if (outer?.aborted) throw abortedError(outer);
-    this.#outer = outer;
-    outer?.addEventListener('abort', this.#onAbort);
+    this.#stopWatching = onAbort(outer, (error) => this.#controller.abort(error));
   }
 
   /** Its `reason` is the coded error to throw. */
@@ -74,6 +101,6 @@ export class Deadline {
 
   release(): void {
     this.pause();
-    this.#outer?.removeEventListener('abort', this.#onAbort);
+    this.#stopWatching();
   }
 }

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { abortedError, type Signal } from './abort.ts';
+import { onAbort, type Signal } from './abort.ts';
 import { isOutage } from './errors.ts';
 
 /** Frees a slot. Only the first call counts. @param error what the work has thrown, if anything */
@@ -11,6 +11,21 @@ interface Waiter {
   readonly end: (error?: CodedError) => void;
 }
 
+/** Waiters in their order. */
+class Line extends Set<Waiter> {
+  /** It is reused because a new iterator scans past every deleted entry. */
+  #cursor: Iterator<Waiter, undefined> | undefined;
+  #first: Waiter | undefined;
+
+  get first(): Waiter | undefined {
+    if (this.#first !== undefined && this.has(this.#first)) return this.#first;
+    this.#cursor ??= this.values();
+    this.#first = this.#cursor.next().value;
+    if (this.#first === undefined) this.#cursor = undefined;
+    return this.#first;
+  }
+}
+
 /**
  * Limits the work that a client has in progress. The rest waits, with one entry for each call that the program has made.
  * Invariant: a wait ends. Work that has a slot has timeouts, and the waiters give up once all of it fails.
@@ -18,7 +33,7 @@ interface Waiter {
 export class Slots {
   readonly #patienceMs: number;
   /** Ordinary and urgent work. The two lines take turns, so a long one delays the other little. */
-  readonly #lines = [new Set<Waiter>(), new Set<Waiter>()] as const;
+  readonly #lines = [new Line(), new Line()] as const;
   #turn: 0 | 1 = 0;
   #free: number;
   #servedMs = Number.NEGATIVE_INFINITY;
@@ -48,19 +63,17 @@ export class Slots {
     }
   }
 
-  #wait(line: Set<Waiter>, signal: Signal | undefined): Promise<void> {
+  #wait(line: Line, signal: Signal | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
-      if (signal?.aborted) throw abortedError(signal);
-      const onAbort = (): void => end(abortedError(signal!));
+      const stopWatching = onAbort(signal, (error) => end(error));
       const end = (error?: CodedError): void => {
         line.delete(waiter);
-        signal?.removeEventListener('abort', onAbort);
+        stopWatching();
         if (error) reject(error);
         else resolve();
       };
       const waiter = { sinceMs: performance.now(), end };
       line.add(waiter);
-      signal?.addEventListener('abort', onAbort);
     });
   }
 
@@ -68,7 +81,7 @@ export class Slots {
     if (error instanceof CodedError && (isOutage(error) || error.code.startsWith('NODE_'))) this.#dismissOverdue(error);
     else this.#servedMs = performance.now();
     this.#turn = this.#turn === 0 ? 1 : 0;
-    const [next] = this.#lines[this.#turn].size > 0 ? this.#lines[this.#turn] : this.#lines[1 - this.#turn]!;
+    const next = this.#lines[this.#turn].first ?? this.#lines[1 - this.#turn]!.first;
     if (next === undefined) this.#free++;
     else next.end();
   }
@@ -77,9 +90,10 @@ export class Slots {
   #dismissOverdue({ code, message, data }: CodedError): void {
     const limitMs = performance.now() - this.#patienceMs;
     for (const line of this.#lines) {
-      for (const { sinceMs, end } of line) {
-        if (Math.max(sinceMs, this.#servedMs) > limitMs) break;
-        end(new CodedError(code, `This request was not sent, because earlier ones failed: ${message}`, data));
+      while (line.first && Math.max(line.first.sinceMs, this.#servedMs) <= limitMs) {
+        line.first.end(
+          new CodedError(code, `This request was not sent, because earlier ones failed: ${message}`, data),
+        );
       }
     }
   }
