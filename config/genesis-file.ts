@@ -1,7 +1,7 @@
 import type { FullGenesis, Genesis } from '../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis, parseGenesisWithoutAccounts } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 import { CodedError, toErrorRecord } from '../runtime/errors.ts';
-import { parseJson } from '../runtime/formats/text.ts';
+import { checkNesting, parseJson } from '../runtime/formats/text.ts';
 import { readText, type UserFile } from '../runtime/io/files/file.ts';
 import { type PinnedText, pinText } from '../runtime/io/files/pinned-text.ts';
 
@@ -48,11 +48,13 @@ export function parseGenesisFile(text: string, name: string): FullGenesis {
 }
 
 function parseNamed<T>(parse: (text: string) => T, text: string, name: string): T {
+  const source = { name, code: 'GENESIS_INVALID' };
+  checkNesting(text, source);
   try {
     return parse(text);
   } catch (error) {
     // Reports the line of a syntax error. If the JSON is well formed, one of its entries is invalid.
-    parseJson(text, { name, code: 'GENESIS_INVALID' });
+    parseJson(text, source);
     if (!(error instanceof CodedError)) throw error;
     throw new CodedError(error.code, error.message.replace(/^genesis: /, `${name}: `), { ...error.data, file: name });
   }

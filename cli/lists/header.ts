@@ -1,8 +1,9 @@
 import { parseUnit, tokenName, type Unit } from '../../actors/pocket/api/text/amounts.ts';
 import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
 import type { CodedError } from '../../runtime/errors.ts';
+import { HAS_ZERO_BYTE } from '../../runtime/formats/text.ts';
 import { quoted } from '../terminal/columns.ts';
-import { findTable, guessTitles, invalidPayments, type Row, type Table, toHalfWidth } from './table.ts';
+import { findTable, guessTitles, invalidPayments, type Row, splitLines, type Table, toHalfWidth } from './table.ts';
 
 /** Finds the header of a list, and its columns. */
 
@@ -19,23 +20,28 @@ type Column = keyof typeof COLUMNS | 'amount';
 /** What an exchange may call the memo, in a title that has a space between its words. `Percentage` is none. */
 const LIKE_MEMO = /memo|referen|tag(?!e)|\bref\b|(?:payment|deposit) ?id\b/i;
 
+export const UNREADABLE = 'a character cannot be read. Save the file as UTF-8, or pass --encoding';
+
 export const CONTAINS_ADDRESS = /\b(?:(?:0x)?[0-9a-f]{40}|[a-z]{2,16}1[0-9a-z]{38})\b/i;
 /** A mistyped address still has a longer word than any label. */
 export const RESEMBLES_ADDRESS = /\w{20}/;
 
 /** @throws PAYMENTS_INVALID */
-export function findPaymentTable(text: string): Table {
-  const table = findTable(text, isHeader);
-  if (table === null || !isHeader(table.header.cells)) throw missingHeader(text);
+export function findPaymentTable(text: string, maxLines: number): Table {
+  const lines = splitLines(text, maxLines);
+  const table = findTable(lines, isHeader);
+  if (table === null || !isHeader(table.header.cells)) throw missingHeader(lines);
   const { title, separator } = table;
   const stray = title.findIndex((line) => CONTAINS_ADDRESS.test(line) && line.split(separator).filter(Boolean)[1]);
   if (stray >= 0) throw invalidPayments(`line ${stray + 1}: an address is above the header. Move or remove the row`);
   return table;
 }
 
-function missingHeader(text: string): CodedError {
+function missingHeader(lines: readonly string[]): CodedError {
+  if (lines[0]!.includes('\0')) return invalidPayments(`line 1 ${HAS_ZERO_BYTE}`);
   // A file that was passed by mistake may hold a key, which must not be quoted.
-  const titles = guessTitles(text, (line) => RESEMBLES_ADDRESS.test(line) || containsMnemonic(line));
+  const titles = guessTitles(lines, (line) => RESEMBLES_ADDRESS.test(line) || containsMnemonic(line));
+  if (titles.some((title) => title.includes('\ufffd'))) return invalidPayments(`in the header, ${UNREADABLE}`);
   const list = titles.map(quoted).join(', ');
   const shown = list.length > MAX_TITLES_LENGTH ? `${list.slice(0, MAX_TITLES_LENGTH)}…` : list;
   const problem =
@@ -48,9 +54,11 @@ export function ignoredColumnsOf({ header }: Table): string[] {
 }
 
 /** The positions of the ignored columns whose titles suggest a memo. */
-export function findMemoLikeColumns({ cells }: Row): number[] {
+export function findMemoLikeColumns({ cells }: Row): Set<number> {
   const wordsOf = (title: string): string => toHalfWidth(title).replace(/[_-]|(?<=[a-z])(?=[A-Z])/g, ' ');
-  return cells.flatMap((cell, index) => (columnOf(cell) === undefined && LIKE_MEMO.test(wordsOf(cell)) ? index : []));
+  return new Set(
+    cells.flatMap((cell, index) => (columnOf(cell) === undefined && LIKE_MEMO.test(wordsOf(cell)) ? index : [])),
+  );
 }
 
 /** Only punctuation is dropped: an unknown character may be part of a unit. */

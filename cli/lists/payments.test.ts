@@ -27,6 +27,9 @@ test('a list is the same however a spreadsheet has saved it', () => {
     read(`to;amount (POKT);memo\n${A};1234,5pokt\nbob;7 µPOKT;café, 1`),
     read(`\ufeff${PLAIN.replaceAll('\n', '\r\n')}`),
     read(PLAIN.replaceAll('\n', '\r')),
+    read(PLAIN.replaceAll('\n', '\r\r\n')),
+    read(PLAIN + ',,\r\n'.repeat(200_000)),
+    read(`\ufeff${PLAIN}`, 'windows-1252'),
     read(Buffer.from(PLAIN, 'latin1'), 'windows-1252'),
     read(Buffer.from(`\ufeffMemo\tTo\tµPOKT\n\t${A}\t1,234,500,000\ncafé, 1\t0x${B}\t7.00`, 'utf16le')),
     read(
@@ -70,6 +73,12 @@ test('a bad row is refused with its line', () => {
     [`${A},1\nto,amount\n${B},2`, /^line 1: an address is above the header/],
     [`to,amount,POKT\n${A},1,2`, /^line 1: both "amount" and "POKT"/],
     [Buffer.from(PLAIN, 'latin1'), /^line 3: .*--encoding/],
+    // The first memo is "模" in GBK, which is also valid UTF-8.
+    [Buffer.from(`to,POKT,memo\n${A},1,\xc4\xa3\n${B},1,\xd6\xd0`, 'latin1'), /^line 2: .*--encoding/],
+    [Buffer.from(`to,µPOKT\n${A},1`, 'latin1'), /^in the header, a character cannot be read/],
+    [Buffer.from(PLAIN, 'utf16le'), /^line 1 has a zero byte, as in UTF-16 without a byte order mark/],
+    [`to,POKT\n${'1\n'.repeat(100_000)}`, /^line 100001: the file can have at most 100000 lines/],
+    [`to,POKT\n${A},1${','.repeat(65_536)}`, /^line 2: a line can have at most 65536 characters/],
     [`to,amount ($)\n${A},1`, /no header/],
     [
       `Liste, Mai\nAdresse;"Betrag (POKT)";Name\n${A};1;x`,

@@ -15,6 +15,7 @@ import {
   ignoredColumnsOf,
   normalizeTitle,
   RESEMBLES_ADDRESS,
+  UNREADABLE,
   unitOfTitle,
 } from './header.ts';
 import { refuseSplitAmount } from './split-amount.ts';
@@ -22,6 +23,8 @@ import { invalidPayments, type Row, type Table, toHalfWidth } from './table.ts';
 
 /** The journal, which is rewritten for each round, then stays within a few megabytes. */
 export const MAX_PAYMENTS = 10_000;
+/** Room for empty rows, and for cells of several lines. */
+const MAX_LINES = 10 * MAX_PAYMENTS;
 /** A mistake in a whole column would otherwise fill the screen. */
 const MAX_PROBLEMS = 10;
 
@@ -57,7 +60,7 @@ export function parsePayments(
   text: string,
   notation: Notation,
 ): { payments: ListedPayment[]; ignoredColumns: string[] } {
-  const table = findPaymentTable(text);
+  const table = findPaymentTable(text, MAX_LINES);
   const { rows } = table;
   if (rows.length === 0 || rows.length > MAX_PAYMENTS)
     throw invalidPayments(`the file has ${rows.length} payments. It must have 1 to ${MAX_PAYMENTS}`);
@@ -91,7 +94,10 @@ export function totalOf(payments: readonly Payment[]): bigint {
   return payments.reduce((sum, { amount }) => sum + amount, 0n);
 }
 
-function rowParser({ header, rows, separator }: Table, notation: Notation): (row: Row) => ListedPayment {
+function rowParser(
+  { header, rows, separator, hasUnreadableText }: Table,
+  notation: Notation,
+): (row: Row) => ListedPayment {
   const { decimalMark } = notation;
   const amountColumn = findColumn(header, 'amount');
   const columns = [amountColumn, ...(['address', 'memo', 'unit'] as const).map((name) => findColumn(header, name))];
@@ -116,11 +122,10 @@ function rowParser({ header, rows, separator }: Table, notation: Notation): (row
     if (cells.some((cell) => cell.includes('\n') && CONTAINS_ADDRESS.test(cell)))
       throw invalidPayments('a quoted cell seems to contain other rows. Check its double quotes');
     if (maySplit) refuseSplitAmount(row, amountColumn, { unit: titleUnit, decimalMark });
+    if (hasUnreadableText && /\P{ASCII}/u.test(written + ownUnit + memo)) throw invalidPayments(UNREADABLE);
     const unit = unitOfRow(ownUnit, amount, titleUnit);
-    if ((amount + memo).includes('\ufffd'))
-      throw invalidPayments('a character cannot be read. Save the file as UTF-8, or pass --encoding');
     checkMemo(memo);
-    const ignoredMemo = memoLike.find((column) => cells[column] && cells[column] !== memo);
+    const ignoredMemo = cells.findIndex((cell, column) => memoLike.has(column) && cell !== '' && cell !== memo);
     return {
       line,
       to,
@@ -128,7 +133,7 @@ function rowParser({ header, rows, separator }: Table, notation: Notation): (row
       memo,
       recipient,
       typedHex: normalizeHex(address) === to ? address : undefined,
-      ignoredMemoTitle: ignoredMemo === undefined ? undefined : header.cells[ignoredMemo],
+      ignoredMemoTitle: header.cells[ignoredMemo],
     };
   };
 }

@@ -1,13 +1,17 @@
 import { closeSync, openSync } from 'node:fs';
 import { type CastingFunction, CsvError, parse } from 'csv-parse/sync';
 import { CodedError } from '../../runtime/errors.ts';
-import { decodeText } from '../../runtime/formats/text.ts';
+import { decodeUnchecked } from '../../runtime/formats/text.ts';
 import { readBytes, type UserFile } from '../../runtime/io/files/file.ts';
 
 /** Splits a CSV file into rows, whatever its encoding, separator and line ending. */
 
 const SEPARATORS = [',', ';', '\t', '|'];
-const LINE_END = /\r*\n|\r/;
+/** A program that translates line ends twice writes CR CR LF. */
+const LINE_END = /\r{0,2}\n|\r/;
+const BLANK = new Set([...SEPARATORS, ' ', '\r', '\n']);
+/** Twice the longest cell of a spreadsheet, and four times its columns. */
+const MAX_LINE_CHARACTERS = 65_536;
 /** The header is searched in this many lines. */
 const MAX_TITLE_LINES = 50;
 
@@ -26,6 +30,8 @@ export interface Table {
   readonly header: Row;
   /** Without empty ones. */
   readonly rows: readonly Row[];
+  /** Some bytes could not be decoded. The encoding is then unknown, and only ASCII can be trusted. */
+  readonly hasUnreadableText: boolean;
 }
 
 export function invalidPayments(message: string): CodedError {
@@ -42,34 +48,42 @@ export function readTableText(file: UserFile, encoding?: string): string {
   }
 }
 
-/** In a file of unknown encoding, U+FFFD replaces every byte outside ASCII. @throws PAYMENTS_INVALID */
+/** A column that is ignored, such as one of names, may be in any encoding. @throws PAYMENTS_INVALID */
 export function decodeTable(bytes: Buffer, encoding?: string): string {
   if (/^(?:504b0304|d0cf11e0)/.test(bytes.toString('hex', 0, 4)))
     throw invalidPayments('the file is a workbook. Save the sheet as CSV');
-  if (encoding !== undefined) return new TextDecoder(encoding).decode(bytes);
-  try {
-    return decodeText(bytes, { name: 'the file', code: 'PAYMENTS_INVALID' });
-  } catch {
-    return bytes.toString('latin1').replace(/[\x80-\xff]/g, '\ufffd');
-  }
+  return decodeUnchecked(bytes, encoding);
+}
+
+/** Splits the text within its limits, without the empty rows at its end. @throws PAYMENTS_INVALID */
+export function splitLines(text: string, maxLines: number): string[] {
+  let end = text.length;
+  while (end > 0 && BLANK.has(text[end - 1]!)) end--;
+  while (end < text.length && !'\r\n'.includes(text[end]!)) end++;
+  const lines = text.slice(0, end).split(LINE_END, maxLines + 1);
+  if (lines.length > maxLines)
+    throw invalidPayments(`line ${lines.length}: the file can have at most ${maxLines} lines`);
+  const long = lines.findIndex((line) => line.length > MAX_LINE_CHARACTERS);
+  if (long >= 0) throw invalidPayments(`line ${long + 1}: a line can have at most ${MAX_LINE_CHARACTERS} characters`);
+  return lines;
 }
 
 /** The header decides the separator. Null if there is none. @throws PAYMENTS_INVALID */
-export function findTable(text: string, isHeader: (cells: readonly string[]) => boolean): Table | null {
-  const lines = text.split(LINE_END);
+export function findTable(lines: readonly string[], isHeader: (cells: readonly string[]) => boolean): Table | null {
   for (const [index, line] of lines.slice(0, MAX_TITLE_LINES).entries()) {
     const separator = SEPARATORS.find((one) => isHeader(line.split(one)));
     if (separator === undefined) continue;
     const [header, ...rows] = splitRows(lines.slice(index).join('\n'), separator, index);
-    return { separator, title: lines.slice(0, index), header: header!, rows };
+    const hasUnreadableText = lines.some((one) => one.includes('\ufffd'));
+    return { separator, title: lines.slice(0, index), header: header!, rows, hasUnreadableText };
   }
   return null;
 }
 
 /** What was probably meant as the header: the first of the widest lines above the data. Empty if none has two cells. */
-export function guessTitles(text: string, isData: (line: string) => boolean): string[] {
+export function guessTitles(lines: readonly string[], isData: (line: string) => boolean): string[] {
   let titles: string[] = [];
-  for (const line of text.split(LINE_END, MAX_TITLE_LINES)) {
+  for (const line of lines.slice(0, MAX_TITLE_LINES)) {
     if (isData(line)) break;
     for (const separator of SEPARATORS) {
       const cells = line.split(separator).flatMap((cell) => cell.replaceAll('"', '').trim() || []);

@@ -1,5 +1,17 @@
-import { isMap, isNode, isScalar, LineCounter, parseDocument, type SchemaOptions } from 'yaml';
+import {
+  type Document,
+  isNode,
+  isScalar,
+  isSeq,
+  Lexer,
+  LineCounter,
+  Parser,
+  parseDocument,
+  type SchemaOptions,
+  visit,
+} from 'yaml';
 import { CodedError } from '../errors.ts';
+import { MAX_DEPTH } from './json-limits.ts';
 import { lineOf, type ParsedText, parseJson, type Source } from './text.ts';
 
 export interface ParsedYaml extends ParsedText {
@@ -10,6 +22,17 @@ export interface ParsedYaml extends ParsedText {
 /** The faults that punctuation in an unquoted value causes. */
 const NEEDS_QUOTES = ['block as implicit key', 'bad scalar start', 'tag resolve failed', 'unexpected token'];
 const QUOTES_FIX = '. If a value has a colon or begins with punctuation, put it in quotes';
+/** Each takes up to 1 kB while it is parsed. The entries of 1,000 founders have about 70,000. */
+const MAX_TOKENS = 250_000;
+/** The library searches all anchors and aliases for each alias. */
+const MAX_ALIASES = 5_000;
+
+interface Entry {
+  readonly key: unknown;
+  readonly value: unknown;
+}
+
+type Invalid = (offset: number, cause: string) => CodedError;
 
 /**
  * Parses JSON or YAML that a user wrote. Text that starts with a brace or bracket is JSON, unless the file's name ends
@@ -26,19 +49,21 @@ export function parseJsonOrYaml(text: string, source: Source): ParsedText {
  * @throws as `parseJsonOrYaml`
  */
 export function parseYamlStrings(text: string, source: Source): ParsedYaml {
-  return parseYaml(text.replace(/\r*\n|\r/g, '\n'), source, { schema: 'failsafe' });
+  return parseYaml(text.replace(/\r{0,2}\n|\r/g, '\n'), source, { schema: 'failsafe' });
 }
 
 function parseYaml(text: string, { name, code }: Source, options: SchemaOptions = {}): ParsedYaml {
   const lineCounter = new LineCounter();
-  const invalid = (offset: number, cause: string): CodedError => {
+  const invalid: Invalid = (offset, cause) => {
     const { line, col: column } = lineCounter.linePos(offset);
     const message = `${name}: line ${line}, column ${column} is not valid YAML: ${cause}`;
     return new CodedError(code, message, { file: name, line, column });
   };
+  checkLimits(text, lineCounter, invalid);
   const document = parseDocument(text, {
     ...options,
-    lineCounter,
+    // The library would compare each key with every other one.
+    uniqueKeys: false,
     merge: true,
     prettyErrors: false,
     logLevel: 'error',
@@ -49,6 +74,7 @@ function parseYaml(text: string, { name, code }: Source, options: SchemaOptions 
     const cause = fault.code.toLowerCase().replaceAll('_', ' ');
     throw invalid(fault.pos[0], NEEDS_QUOTES.includes(cause) ? cause + QUOTES_FIX : cause);
   }
+  const keys = indexKeys(document, invalid);
   let value: unknown;
   try {
     value = document.toJS();
@@ -56,21 +82,60 @@ function parseYaml(text: string, { name, code }: Source, options: SchemaOptions 
   } catch {
     throw invalid(0, `an alias is undefined, circular or expanded too often${QUOTES_FIX}`);
   }
-  /** In a map it is the key, because a nested value begins on a later line. */
-  const nodeAt = (path: readonly PropertyKey[]): unknown => {
-    const parent = document.getIn(path.slice(0, -1), true);
-    if (!isMap(parent)) return document.getIn(path, true);
-    return parent.items.find(({ key }) => isScalar(key) && key.value === path.at(-1))?.key;
+  /** The entries along the path, as far as they exist. A list's item is its own key. */
+  const entriesAt = (path: readonly PropertyKey[]): Entry[] => {
+    let node: unknown = document.contents;
+    return path.map((step) => {
+      const item = isSeq(node) ? node.items[Number(step)] : undefined;
+      const entry = keys.get(node)?.get(step) ?? { key: item, value: item };
+      node = entry.value;
+      return entry;
+    });
   };
   return {
     value,
     isShortened(path) {
-      const node = document.getIn(path, true);
+      const node = entriesAt(path).at(-1)?.value;
       return isScalar(node) && node.type === 'PLAIN' && Boolean(node.comment ?? node.anchor ?? node.tag);
     },
     lineOf(path) {
-      const node = path.map((_, i) => nodeAt(path.slice(0, i + 1))).findLast(isNode);
+      // It is the line of the key, because a nested value begins on a later one.
+      const node = entriesAt(path)
+        .map(({ key }) => key)
+        .findLast(isNode);
       return lineCounter.linePos(node?.range?.[0] ?? 0).line;
     },
   };
+}
+
+/** Counts tokens, aliases and levels before a document is built, and records the lines. */
+function checkLimits(text: string, lineCounter: LineCounter, invalid: Invalid): void {
+  const parser = new Parser(lineCounter.addNewLine);
+  lineCounter.addNewLine(0);
+  let [tokens, aliases] = [0, 0];
+  for (const token of new Lexer().lex(text)) {
+    Array.from(parser.next(token));
+    if (parser.stack.length > MAX_DEPTH)
+      throw invalid(parser.offset, `it is nested more than ${MAX_DEPTH} levels deep`);
+    if (++tokens > MAX_TOKENS) throw invalid(parser.offset, `it has more than ${MAX_TOKENS} tokens`);
+    if (token.startsWith('*') && ++aliases > MAX_ALIASES)
+      throw invalid(parser.offset, `it has more than ${MAX_ALIASES} aliases`);
+  }
+}
+
+/** The entries of each map by their keys. A duplicate key is refused. */
+function indexKeys(document: Document, invalid: Invalid): Map<unknown, Map<unknown, Entry>> {
+  const maps = new Map<unknown, Map<unknown, Entry>>();
+  visit(document, {
+    Map(_, map) {
+      const entries = new Map<unknown, Entry>();
+      for (const entry of map.items) {
+        if (!isScalar(entry.key)) continue;
+        if (entries.has(entry.key.value)) throw invalid(entry.key.range![0], 'duplicate key');
+        entries.set(entry.key.value, entry);
+      }
+      maps.set(map, entries);
+    },
+  });
+  return maps;
 }

@@ -63,6 +63,21 @@ test('a password is the same however its file was saved', () => {
   });
 });
 
+test('a file that is refused for a new key still gives the password that 1.0.0 took from it', () => {
+  const unmarked = Buffer.from('pässword\r\n', 'utf16le');
+  const files: [Buffer, string][] = [
+    [unmarked, 'pässword'],
+    [Buffer.from(unmarked).swap16(), 'pässword'],
+    [Buffer.from('pässword \nnotes\0'), 'pässword'],
+    [Buffer.from('\ufeffa\ufffd\n', 'utf16le'), 'a\ufffd'],
+    [Buffer.from('5\x80\n', 'latin1'), '5\x80'],
+  ];
+  for (const [file, password] of files) {
+    assert.throws(() => parseNewPassword(file, 'secret'), { code: 'KEY_PASSWORD_UNREADABLE' });
+    assert.ok(parsePasswordCandidates(file, 'secret').includes(password), password);
+  }
+});
+
 test('a key from 0.1.0 opens with the password file that it was created with', async () => {
   // That version used the first line verbatim.
   const file = Buffer.from('\ufeffsecret \r\n');

@@ -1,4 +1,8 @@
 import { decodeText } from '../../../runtime/formats/text.ts';
+import { attempt } from '../../../runtime/util/attempt.ts';
+
+/** Up to version 1.0.0, a key could be created from a password file in any of these, without a byte order mark. */
+const FORMER_ENCODINGS = ['windows-1252', 'utf-16le', 'utf-16be', 'utf-8'];
 
 /**
  * Reads the password for a new key: the first line, without the trailing white space that editors and shells add.
@@ -9,21 +13,19 @@ export function parseNewPassword(bytes: Uint8Array, name: string): string {
 }
 
 /**
- * Returns the passwords that the file may hold for an existing key, most likely first. Version 0.1.0 used the first
- * line verbatim, including a byte order mark and invalid UTF-8. Its keys must still open with the same file.
+ * Returns the passwords with which any release may have created a key from this file, most likely first. A wrong one
+ * only fails to decrypt. Version 0.1.0 used the first line verbatim, including a byte order mark and invalid UTF-8.
  */
 export function parsePasswordCandidates(bytes: Uint8Array, name: string): string[] {
-  const former = firstLine(new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes));
-  return [...new Set([readable(bytes, name), former])];
+  const password = attempt(() => parseNewPassword(bytes, name));
+  const readings = password === undefined ? formerReadings(bytes) : [password];
+  return [...new Set([...readings, firstLine(Buffer.from(bytes).toString())])];
 }
 
-/** Text that is not Unicode is assumed to use the Western European code page. A wrong guess only fails to decrypt. */
-function readable(bytes: Uint8Array, name: string): string {
-  try {
-    return parseNewPassword(bytes, name);
-  } catch {
-    return firstLine(new TextDecoder('windows-1252').decode(bytes)).trimEnd();
-  }
+function formerReadings(bytes: Uint8Array): string[] {
+  const texts = FORMER_ENCODINGS.map((encoding) => new TextDecoder(encoding).decode(bytes));
+  // Node.js 20.19 reads windows-1252 as Latin-1.
+  return [...texts, Buffer.from(bytes).toString('latin1')].map((text) => firstLine(text).trimEnd());
 }
 
 function firstLine(text: string): string {

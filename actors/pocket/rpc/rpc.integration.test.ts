@@ -110,6 +110,8 @@ test('invalid bodies get a status and a code, and the node keeps running', async
   refused(await node.post(SINGLE, { raw_hex_bytes: 'ab', surprise: 1 }), 400, 'INVALID_REQUEST');
   refused(await node.post(BATCH, { raw_hex_bytes: [] }), 400, 'INVALID_REQUEST');
   refused(await node.post(BATCH, { raw_hex_bytes: Array(1001).fill('ab') }), 400, 'INVALID_REQUEST');
+  refused(await node.post(BATCH, `{"raw_hex_bytes":${'['.repeat(10_000)}${']'.repeat(10_000)}}`), 400, 'BODY_NOT_JSON');
+  refused(await node.post(BATCH, { raw_hex_bytes: [Array(50_000).fill({})] }), 400, 'INVALID_REQUEST');
   // The low byte of U+0130 is the digit 0.
   for (const bad of ['x', '', 'abc', 'abxx', 'ab ', '0xab', 'a\u0130', 'a\u00e9'])
     refused(await node.post(BATCH, { raw_hex_bytes: ['ab', bad] }), 400, 'HEX_INVALID');

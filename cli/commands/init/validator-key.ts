@@ -2,6 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { createKey, type KeyInfo, loadKey, readKeyInfo, readPasswords } from '../../../actors/pocket/keys/keystore.ts';
+import { newPasswordFromFile } from '../../terminal/password.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 /** How the validator key is protected. The node reads the password file at each start. */
@@ -30,7 +31,7 @@ export async function ensureValidatorKey(
   if (!existsSync(path)) {
     // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
     mkdirSync(home, { recursive: true });
-    const kept = 'passwordFile' in protection ? { password: passwords[0]! } : protection;
+    const kept = 'passwordFile' in protection ? { password: newPasswordFromFile(protection.passwordFile) } : protection;
     return createKey(keys, { name: 'validator', ...kept });
   }
   // Detect a wrong password now, not at the first start.

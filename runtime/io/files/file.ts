@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { CodedError } from '../../errors.ts';
-import { decodeText, type Source } from '../../formats/text.ts';
+import { checkNesting, decodeText, type Source } from '../../formats/text.ts';
 
 const CHUNK_BYTES = 65_536;
 
@@ -19,9 +19,10 @@ export function readText(file: UserFile): string {
   }
 }
 
-/** Reads the file and applies `parse`. Errors that have the file's error code are extended with the file name. */
+/** Reads a JSON file and applies `parse`. Errors that have the file's error code are extended with the file name. */
 export function readParsed<T>(file: UserFile, parse: (text: string) => T): T {
   const text = readText(file);
+  checkNesting(text, file);
   try {
     return parse(text);
   } catch (error) {

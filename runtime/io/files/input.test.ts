@@ -10,12 +10,15 @@ const source = { name: 'a.json', code: 'A_INVALID' };
 
 test('text decodes identically from every encoding that editors and shells write', () => {
   const text = '{"name": "Kängurū 🦘"}\r\n';
-  for (const marked of [text, `\ufeff${text}`]) {
-    const little = Buffer.from(marked, 'utf16le');
-    for (const bytes of [Buffer.from(marked), little, Buffer.from(little).swap16()]) {
-      assert.equal(decodeText(bytes, source), text);
-    }
+  const little = Buffer.from(`\ufeff${text}`, 'utf16le');
+  for (const bytes of [Buffer.from(text), Buffer.from(`\ufeff${text}`), little, Buffer.from(little).swap16()]) {
+    assert.equal(decodeText(bytes, source), text);
   }
+  for (const bytes of [little.subarray(2), Buffer.from(little.subarray(2)).swap16()]) {
+    assert.throws(() => decodeText(bytes, source), { code: 'A_INVALID', message: /UTF-16 without a byte order mark/ });
+  }
+  assert.throws(() => decodeText(little.subarray(0, -1), source), { code: 'A_INVALID' });
+  assert.equal(decodeText(Buffer.from('"\ufffd"'), source), '"\ufffd"');
   assert.equal(decodeText(new Uint8Array(), source), '');
   assert.throws(() => decodeText(Buffer.from('{\n  "é": 1}', 'latin1'), source), {
     code: 'A_INVALID',
@@ -44,6 +47,9 @@ test('invalid JSON is reported by line, column and cause, and is not quoted', ()
     ['{"a": "secret\t"}', 'line 1, column 7 has a control character'],
     ['{"a": 1, "b": {"a": 2, "a": 3}}', 'line 1, column 24 repeats the key "a"'],
     ['{"a": 01}', 'line 1, column 8 needs a comma'],
+    ['['.repeat(10_000) + ']'.repeat(10_000), 'line 1, column 101 is nested more than 100 levels deep'],
+    [`["\\\\",\n${'{"a":'.repeat(10_000)}`, 'line 2, column 496 is nested'],
+    ['[},'.repeat(10_000), 'line 1, column 2 needs a value'],
   ];
   for (const [text, start] of cases) {
     assert.throws(
@@ -57,6 +63,8 @@ test('invalid JSON is reported by line, column and cause, and is not quoted', ()
       text,
     );
   }
+  const brackets = Array(200).fill([`"${'['.repeat(200)}`]);
+  assert.deepEqual(parseJson(JSON.stringify(brackets), source), brackets);
   assert.deepEqual(parseJson('{"a": [{"b": 1}, {"b": 1}]}', source), { a: [{ b: 1 }, { b: 1 }] });
 });
 

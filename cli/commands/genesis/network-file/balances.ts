@@ -19,9 +19,7 @@ interface Context extends Notation {
 export function readBalances(file: string, context: Context): Map<string, bigint> {
   try {
     const text = readTableText({ name: file, code: 'NETWORK_FILE_INVALID', maxBytes: MAX_FILE_BYTES });
-    if (text.trimEnd().split(/\r*\n|\r/, MAX_LINES + 1).length > MAX_LINES)
-      throw invalidLine(file, MAX_LINES + 1, `the file can have at most ${MAX_LINES} lines`);
-    const table = findPaymentTable(text);
+    const table = findPaymentTable(text, MAX_LINES);
     const ignored = ignoredColumnsOf(table);
     if (ignored.length > 0) note(`${file}: these columns are ignored: ${ignored.join(', ')}`);
     if (table.rows.length === 0)
