@@ -11,7 +11,7 @@ import { pay } from './commands.ts';
 const STAKE_UPOKT = 15_000_000_000n;
 
 export function importClient(root: string): Promise<typeof Sdk> {
-  return import(pathToFileURL(join(root, 'dist', 'threads', 'client.js')).href);
+  return import(pathToFileURL(join(root, 'dist', 'client', 'index.js')).href);
 }
 
 /** Sends one transfer after the other with the client of a checkout, which drives the chain, until `work` has ended. */

@@ -32,7 +32,7 @@ export const RPC_ERRORS = {
   PAGE_NOT_FOUND: 'The page number is past the last page (404).',
   PAGE_TOO_LARGE: 'The IBC transactions on the page exceed 8 MB (400). A per_page of 30 always fits.',
   DRY_RUN_UNSUPPORTED: 'Claims, reports, proofs, evidence and transactions above 16 KiB have no dry run (400).',
-  BODY_TOO_LARGE: 'The body exceeds the limit of the route (413). Send fewer transactions at once.',
+  BODY_TOO_LARGE: 'The body exceeds the limit of the route (413). Send less at once, such as a smaller batch.',
   UNSUPPORTED_MEDIA_TYPE:
     'The content type is not application/json (415). Send the header content-type: application/json.',
   ORIGIN_FORBIDDEN:

@@ -312,10 +312,6 @@ test('health warns about an open network with one vote per validator, and gives 
   assert.deepEqual([weighted.warnings, open.reasons], [undefined, weighted.reasons]);
 });
 
-test('health names an unusual window', async () => {
-  assert.equal((await (await start(healthyPeers())).get('/v1/health')).body.tx_window_blocks, 100);
-});
-
 test('an internal error returns 500 without details', async () => {
   const peers = healthyPeers();
   peers.utility.submit = () => Promise.reject(new TypeError('secret detail'));

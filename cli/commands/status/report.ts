@@ -66,10 +66,12 @@ export interface StatusReport extends RelayStatus {
   readonly uptime_s: number | null;
   readonly memory_bytes: number | null;
   readonly restarts: number;
+  /** Present if the supervisor did not answer, so that `restarts` is 0 for lack of data. */
+  readonly restarts_unknown?: true;
   readonly last_death: { readonly actor: string; readonly code: string; readonly ago_s: number } | null;
   /** The problems of the node and of the relay roles. */
   readonly problems: readonly Problem[];
-  /** Risks in the configuration of the network, and an outdated signer. They do not affect the exit code. */
+  /** Risks in the configuration of the network. They do not affect the exit code. */
   readonly warnings?: readonly string[];
 }
 
@@ -107,6 +109,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     uptime_s: view.startedMs === null ? null : Math.round((nowMs - view.startedMs) / 1_000),
     memory_bytes: view.rssBytes,
     restarts: actors.reduce((sum, { restarts }) => sum + restarts, 0),
+    ...(view.pid !== null && actors.length === 0 && { restarts_unknown: true }),
     last_death: lastDeath(actors, nowMs),
     ...relays,
     problems,
@@ -219,7 +222,15 @@ function agoText(ageSeconds: number | null): string {
     : `; the last block is ${ageSeconds === 0 ? 'less than 1 s' : formatDuration(ageSeconds * 1_000)} old`;
 }
 
-function processText({ pid, host, uptime_s, memory_bytes, restarts, last_death }: StatusReport): string {
+function processText({
+  pid,
+  host,
+  uptime_s,
+  memory_bytes,
+  restarts,
+  restarts_unknown,
+  last_death,
+}: StatusReport): string {
   const up = uptime_s === null ? '' : `, up for ${formatDuration(uptime_s * 1_000)}`;
   const memory = memory_bytes === null ? '' : `, ${formatMegabytes(memory_bytes)}`;
   const last =
@@ -227,5 +238,6 @@ function processText({ pid, host, uptime_s, memory_bytes, restarts, last_death }
       ? ''
       : `, the last ${formatDuration(last_death.ago_s * 1_000)} ago: ${last_death.actor} (${last_death.code})`;
   const where = host === null ? '' : ` in another container or on another machine (${host})`;
+  if (restarts_unknown) return `${pid}${where}${up}${memory}`;
   return `${pid}${where}${up}${memory}; ${restarts === 0 ? 'no' : restarts} actor ${restarts === 1 ? 'restart' : 'restarts'}${last}`;
 }

@@ -27,7 +27,7 @@ const HEALTHY: NodeProbe = {
   silence: '',
   sync: { target: 812, rate_blocks_per_s: 1, eta_s: 0 },
   retention: { pruned: false, blocks_from: 0 },
-  actors: [],
+  actors: [{ name: 'rpc', restarts: 0, lastDeath: null }],
   rssBytes: 302e6,
 };
 const lines = (change: Partial<NodeProbe>) => formatStatusReport(buildStatusReport({ ...HEALTHY, ...change }, NOW_MS));
@@ -44,6 +44,10 @@ test('a healthy validator is shown in four lines', () => {
     'process  4711, up for 2.0 h, 302 MB; no actor restarts',
     'problem  none',
   ]);
+});
+
+test('restarts are not shown if the supervisor did not answer', () => {
+  assert.equal(lines({ actors: [] })[2], 'process  4711, up for 2.0 h, 302 MB');
 });
 
 test('before the genesis time, a node waits for the launch', () => {

@@ -50,6 +50,7 @@ export const HEALTH = {
   sync_state: 'pacemaker',
   network_id: 'test',
   address_prefix: 'test',
+  tx_window_blocks: 100,
 };
 
 export interface TestNode {

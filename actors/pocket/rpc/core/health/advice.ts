@@ -22,7 +22,10 @@ const fix = (todo: string, section: string): Fix => ({ todo, section });
 const DISK_FULL = fix('free space on the database disk; the node resumes automatically', 'the-disk-is-full');
 const DATABASE_DOWN = fix('check that PostgreSQL is running and accepts writes', 'the-database-is-unavailable');
 const ACTOR_DOWN = fix('wait a few seconds, then run `potoroo actor report`', 'an-actor-keeps-restarting');
-const ACTOR_BUSY = fix('wait a few seconds; the actor is busy or restarting', 'an-actor-does-not-respond');
+const ACTOR_BUSY = fix(
+  'wait a few seconds; the actor is busy or restarting, or the process is suspended',
+  'an-actor-does-not-respond',
+);
 
 /** The fixes by `part: CODE`. A star stands for any part or code that has no row of its own. */
 export const ADVICE: Readonly<Record<string, Fix>> = {
