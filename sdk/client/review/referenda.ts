@@ -1,5 +1,6 @@
 /** Anyone chooses the order in which referenda are executed, so a later one does not override an earlier one. */
 
+import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { Referendum } from '../queries/types.ts';
 import type { Hazard, ReviewState } from './types.ts';
@@ -35,8 +36,19 @@ export function findRivals(
 }
 
 function subjectsOf(message: Message): string[] {
-  if (message.type === 'utility.MessageChangeParameter') return [message.name];
-  if (message.type === 'utility.MessageFeature') return [`the feature ${message.name}`];
-  if (message.type === 'utility.MessageUpgrade') return ['the upgrade'];
-  return message.type === 'utility.MessageOwners' ? ['acl_owner'] : [];
+  if (!isGovernanceMessage(message)) return [];
+  switch (message.type) {
+    case 'utility.MessageChangeParameter':
+      return [message.name];
+    case 'utility.MessageOwners':
+      return ['acl_owner'];
+    case 'utility.MessageFeature':
+      return [`the feature ${message.name}`];
+    case 'utility.MessageUpgrade':
+      return ['the upgrade'];
+    case 'utility.MessageRateLimit':
+      return [`the rate limit of ${message.denom} on ${message.channel}`];
+    case 'utility.MessageDaoTreasury':
+      return [];
+  }
 }
