@@ -12,7 +12,7 @@ import { findAddressHazards } from '../../../sdk/client/review/addresses.ts';
 import { messagesDecidedBy } from '../../../sdk/client/review/decided-messages.ts';
 import { findHazards } from '../../../sdk/client/review/find-hazards.ts';
 import { describeUnsupported } from '../../../sdk/client/review/governance.ts';
-import { describeLargeValidators, isAboutPower } from '../../../sdk/client/review/powers.ts';
+import { addsValidator, describeLargeValidators } from '../../../sdk/client/review/powers.ts';
 import { readAccounts, readReviewState } from '../../../sdk/client/review/read-state.ts';
 import type { Hazard, ReviewState, SignerKnowledge } from '../../../sdk/client/review/types.ts';
 import { signerAddress } from '../../../sdk/client/transactions/sign.ts';
@@ -42,7 +42,7 @@ export async function readHazards(
     ...known,
     ...(await readKnowledge(decided, flags)),
     typedAddresses: [...(flags.typedAddresses ?? []), ...(known.typedAddresses ?? [])],
-    runningValidators: decided.filter(isStakingMessage).some(isAboutPower) ? await readRunning(client, flags) : [],
+    runningValidators: decided.some(addsValidator) ? await readRunning(client, flags) : [],
   });
   const hazards = findHazards(messages, state);
   const governance = state.chain?.governance;

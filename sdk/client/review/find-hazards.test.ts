@@ -5,7 +5,7 @@ import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts'
 import { DEFAULT_PARAMS, laterParams } from '../../../actors/pocket/chain/state/params.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { testKeys } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import type { Actor, Referendum } from '../queries/types.ts';
+import type { Actor, Delegation, Referendum } from '../queries/types.ts';
 import * as messages from '../transactions/messages.ts';
 import { findHazards } from './find-hazards.ts';
 import type { ReviewedChain, ReviewState } from './types.ts';
@@ -91,6 +91,22 @@ test('a newcomer is a hazard exactly if the others lack a quorum, in this epoch 
   );
 });
 
+test("a newcomer's share counts the delegations that leave in its batch", () => {
+  const validator = VALIDATORS[0]!.hex;
+  const actors = [
+    validatorOf(validator, { stakedAmount: 10n, totalStake: 40n, delegatedTokens: 30n, votingPower: 40n }),
+  ];
+  const state = stateOf({ actors, delegations: [{ delegator: signer, validator, value: 30n } as Delegation] });
+  const terms = { publicKey: NEWCOMER.publicKey, serviceUrl: 'a.example.org:1', signer, output: signer };
+  const stake = messages.stake({ actorType: 'validator', amount: 10n, ...terms });
+  const after = (amount: bigint | 'all') =>
+    codesOf(
+      messages.batch({ signer, messages: [messages.undelegateStake({ signer, validator, amount }), stake] }),
+      state,
+    );
+  assert.deepEqual([after(19n), after(20n), after('all')], [[], ['VALIDATOR_COULD_HALT'], ['VALIDATOR_COULD_HALT']]);
+});
+
 test('a delegation is a hazard if it can only lose', () => {
   const validator = VALIDATORS[0]!.hex;
   const delegate = (fields: Partial<Actor>) =>
@@ -146,6 +162,19 @@ test('a referendum conflicts with a newer one that was executed, and an older on
       .map((status) => `${id} ${status}`),
   );
   assert.deepEqual(conflicts, ['1 passed', '3 executed']);
+});
+
+test('referenda conflict over the rate limit of one token and channel', () => {
+  const remove = (channel: string) => [
+    messages.removeRateLimit({ channel, denom: 'upokt', signer: messages.REFERENDUM_ADDRESS }),
+  ];
+  const execution = messages.executeReferendum({ signer, referendum: { id: 1n, messages: remove('channel-0') } });
+  const after = (channel: string) =>
+    codesOf(
+      execution,
+      stateOf({ referenda: [{ id: 2n, status: 'executed', messages: remove(channel) } as unknown as Referendum] }),
+    );
+  assert.deepEqual([after('channel-0'), after('channel-1')], [['REFERENDUM_CONFLICT'], []]);
 });
 
 test('a referendum that the node cannot try is a hazard, and a payment is not', () => {

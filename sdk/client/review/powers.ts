@@ -4,15 +4,13 @@
  */
 
 import { EPOCH_ABSENT_AFTER_BLOCKS } from '../../../actors/pocket/chain/consensus/epoch-schedule.ts';
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { ACTOR_VALIDATOR } from '../../../actors/pocket/chain/state/actor.ts';
-import { isStakingMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { powerChangesOf, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { Message, PowerChange } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { Actor } from '../queries/types.ts';
 import { messagesDecidedBy } from './decided-messages.ts';
-import { delegateOf, findActor } from './stakes.ts';
+import { findActor } from './stakes.ts';
 import type { Hazard, ReviewedChain, ReviewState } from './types.ts';
 
 /** Delegations count from the end of the epoch, so an active validator has two stakes. */
@@ -25,15 +23,23 @@ interface Seat {
 type Seats = Map<string, Seat>;
 const EPOCHS = ['thisEpoch', 'nextEpoch'] as const;
 
-export function isAboutPower(message: Message): boolean {
-  return isStakingMessage(message) ? message.actorType === ACTOR_VALIDATOR : delegateOf(message) !== null;
+/** True if it makes a validator active. */
+export function addsValidator(message: Message): boolean {
+  return powerChangesOf(message).some(({ kind }) => kind === 'stake' || kind === 'resume');
+}
+
+/** True if it gives some validator more votes. Only then does the review look at the powers. */
+export function addsVotes(message: Message): boolean {
+  return powerChangesOf(message).some((change) =>
+    change.kind === 'delegation' ? change.to !== null : change.kind !== 'leave' && change.kind !== 'rules',
+  );
 }
 
 export function findHaltHazards(
   messages: readonly Message[],
   { chain, runningValidators = [] }: ReviewState,
 ): Hazard[] {
-  if (chain === undefined || !messages.some(isAboutPower)) return [];
+  if (chain === undefined || !messages.some(addsValidator)) return [];
   const seats = [...seatsAfter(messages, chain)];
   const unseen = seats.filter(([address, { status }]) => status === 'new' && !runningValidators.includes(address));
   if (unseen.length === 0) return [];
@@ -51,9 +57,9 @@ export function findHaltHazards(
 
 /** A caution for each validator that gains stake, and then has a third of it. While it runs, that does no harm. */
 export function describeLargeValidators(messages: readonly Message[], { chain }: ReviewState): string[] {
-  const changes = messages.flatMap(messagesDecidedBy).filter(isAboutPower);
-  if (chain === undefined || changes.length === 0 || !isWeightedByStake(chain)) return [];
-  const [before, after] = [seatsAfter([], chain), seatsAfter(changes, chain)];
+  const decided = messages.flatMap(messagesDecidedBy);
+  if (chain === undefined || !decided.some(addsVotes) || !isWeightedByStake(chain)) return [];
+  const [before, after] = [seatsAfter([], chain), seatsAfter(decided, chain)];
   const total = [...after.values()].reduce((sum, { nextEpoch }) => sum + nextEpoch, 0n);
   return [...after]
     .filter(([address, { nextEpoch }]) => nextEpoch > (before.get(address)?.nextEpoch ?? 0n) && 3n * nextEpoch >= total)
@@ -78,7 +84,14 @@ function seatsAfter(messages: readonly Message[], chain: ReviewedChain): Seats {
       seatOf(one, one.missedBlocks < EPOCH_ABSENT_AFTER_BLOCKS ? 'signing' : 'absent'),
     ]),
   );
-  for (const message of messages.filter(isAboutPower)) applyChange(message, chain, seats);
+  // The signers' delegations by delegator and validator, which decide what `all` means.
+  const positions = new Map(chain.delegations.map((one) => [one.delegator + one.validator, one.value]));
+  for (const message of messages) {
+    for (const change of powerChangesOf(message)) {
+      if (change.kind === 'delegation') moveDelegation(change, toHex(signerOf(message)!), positions, seats);
+      else if (change.kind !== 'rules') changeSeat(change, chain.actors, seats);
+    }
+  }
   return seats;
 }
 
@@ -89,34 +102,52 @@ function seatOf(
   return { thisEpoch: totalStake, nextEpoch: stakedAmount + delegatedTokens, status };
 }
 
-function applyChange(message: Message, { actors, delegations }: ReviewedChain, seats: Seats): void {
-  const add = (validator: Uint8Array, later: bigint, now = 0n): void => {
-    const seat = seats.get(toHex(validator));
-    if (seat === undefined) return;
-    seats.set(toHex(validator), {
-      ...seat,
-      thisEpoch: seat.thisEpoch + now,
-      nextEpoch: max(0n, seat.nextEpoch + later),
-    });
+function moveDelegation(
+  { from, to, amount }: Extract<PowerChange, { kind: 'delegation' }>,
+  delegator: string,
+  positions: Map<string, bigint>,
+  seats: Seats,
+): void {
+  const held = (validator: Uint8Array): bigint => positions.get(delegator + toHex(validator)) ?? 0n;
+  const add = (validator: Uint8Array, tokens: bigint): void => {
+    positions.set(delegator + toHex(validator), held(validator) + tokens);
+    addStake(seats, toHex(validator), 0n, tokens);
   };
-  if (message.type === 'utility.MessageStakeDelegate') add(message.validator, message.amount);
-  else if (message.type === 'utility.MessageStakeRedelegate') {
-    const [delegator, validator] = [toHex(message.signer), toHex(message.validator)];
-    const position = delegations.find((one) => one.delegator === delegator && one.validator === validator);
-    const amount = message.amount === 'all' ? (position?.value ?? 0n) : message.amount;
-    add(message.validator, -amount);
-    add(message.destination, amount);
-  } else if (message.type === 'utility.MessageStake') {
-    const address = toHex(addressOf(message.publicKey));
-    if (!seats.has(address))
-      seats.set(address, { thisEpoch: message.amount, nextEpoch: message.amount, status: 'new' });
-  } else if (isStakingMessage(message)) {
-    const actor = findActor(actors, 'validator', toHex(message.address));
-    if (actor === undefined) return;
-    if (message.type === 'utility.MessageEditStake') {
-      const added = max(0n, message.amount - actor.stakedAmount);
-      add(message.address, added, added);
-    } else if (message.type !== 'utility.MessageUnpause') seats.delete(actor.address);
-    else if (!seats.has(actor.address)) seats.set(actor.address, seatOf(actor, 'new'));
+  const moved = amount === 'all' ? held(from!) : amount;
+  if (from !== null) add(from, -moved);
+  if (to !== null) add(to, moved);
+}
+
+function changeSeat(
+  change: Extract<PowerChange, { validator: Uint8Array }>,
+  actors: readonly Actor[],
+  seats: Seats,
+): void {
+  const address = toHex(change.validator);
+  const actor = findActor(actors, 'validator', address);
+  switch (change.kind) {
+    case 'stake':
+      if (!seats.has(address))
+        seats.set(address, { thisEpoch: change.amount, nextEpoch: change.amount, status: 'new' });
+      break;
+    case 'raise': {
+      const added = actor ? max(0n, change.amount - actor.stakedAmount) : 0n;
+      addStake(seats, address, added, added);
+      break;
+    }
+    case 'leave':
+      seats.delete(address);
+      break;
+    case 'resume':
+      if (actor && !seats.has(address)) seats.set(address, seatOf(actor, 'new'));
+      break;
+    default:
+      change satisfies never;
   }
+}
+
+function addStake(seats: Seats, address: string, now: bigint, later: bigint): void {
+  const seat = seats.get(address);
+  if (seat === undefined) return;
+  seats.set(address, { ...seat, thisEpoch: seat.thisEpoch + now, nextEpoch: max(0n, seat.nextEpoch + later) });
 }

@@ -8,7 +8,7 @@ import { hasGroupPrefix } from '../../../actors/pocket/api/text/recipient.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
 import { MAX_POSITIONS } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
-import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { powerChangesOf, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { QueryClient } from '../queries/query-client.ts';
@@ -17,7 +17,7 @@ import { readPositions } from '../transactions/leaving.ts';
 import { RecentChain } from '../transactions/recent-chain.ts';
 import { addressUsesOf, typedInHex } from './addresses.ts';
 import { messagesDecidedBy } from './decided-messages.ts';
-import { isAboutPower } from './powers.ts';
+import { addsVotes } from './powers.ts';
 import { balanceAfterOf } from './stakes.ts';
 import type { ReviewedChain, ReviewedGovernance, ReviewState, SignerKnowledge } from './types.ts';
 
@@ -38,7 +38,7 @@ export async function readReviewState(
   const params = await RecentChain.of(node).params(options);
   const [{ token }, accounts, edited, delegations, referenda, governance] = await Promise.all([
     node.notation(options),
-    readAccounts(node, addresses, known, decided.some(isAboutPower), options),
+    readAccounts(node, addresses, known, decided.some(addsVotes), options),
     readEdited(node, decided, options),
     readDelegations(node, decided, balanceAfterOf(known), params, options),
     decided.some(({ type }) => type === 'utility.MessageReferendumExecute') ? readReferenda(node, options) : [],
@@ -91,13 +91,13 @@ async function readGroups(node: QueryClient, addresses: string[], options: Reque
 /** The actors other than validators whose stakes are edited. */
 async function readEdited(node: QueryClient, messages: readonly Message[], options: RequestOptions): Promise<Actor[]> {
   const edited = messages.flatMap((one) => {
-    if (one.type !== 'utility.MessageEditStake' || isAboutPower(one)) return [];
+    if (one.type !== 'utility.MessageEditStake' || addsVotes(one)) return [];
     return node.actor(ACTOR_TYPE_NAMES[one.actorType] as ActorType, one.address, options);
   });
   return (await Promise.all(edited)).filter((actor) => actor !== null);
 }
 
-/** They matter only if they move, or if the balance may not cover two fees for each. */
+/** They matter only if all of one moves, or if the balance may not cover two fees for each. */
 async function readDelegations(
   node: QueryClient,
   messages: readonly Message[],
@@ -108,10 +108,14 @@ async function readDelegations(
   const mostFees = 2n * BigInt(MAX_POSITIONS) * BigInt(params.get('message_stake_delegation_fee') ?? 0);
   const holders = [
     ...(balance !== undefined && balance < mostFees ? messages.slice(0, 1) : []),
-    ...messages.filter(({ type }) => type === 'utility.MessageStakeRedelegate'),
+    ...(messages.some(addsVotes) ? messages.filter(movesAll) : []),
   ].flatMap((message) => signerOf(message) ?? []);
   const addresses = new Set(holders.map((holder) => toHex(holder)));
   return (await Promise.all([...addresses].map((address) => readPositions(node, address, options)))).flat();
+}
+
+function movesAll(message: Message): boolean {
+  return powerChangesOf(message).some((change) => change.kind === 'delegation' && change.amount === 'all');
 }
 
 /** The referenda that can still be executed, or have been. */

@@ -3,7 +3,12 @@
 import { EPOCH_ABSENT_AFTER_BLOCKS } from '../../../actors/pocket/chain/consensus/epoch-schedule.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
-import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import {
+  isVoteOrExit,
+  kindOf,
+  powerChangesOf,
+  signerOf,
+} from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { Actor } from '../queries/types.ts';
 import { feesToLeave } from '../transactions/leaving.ts';
@@ -12,24 +17,21 @@ import type { Hazard, ReviewState } from './types.ts';
 /** In basis points. */
 const WHOLE_COMMISSION = 10_000;
 
-/** A batch counts by the messages inside it. */
-const STEPS_TO_LEAVE: readonly Message['type'][] = [
-  'utility.MessageStakeUndelegate',
-  'utility.MessageStakeWithdraw',
-  'utility.MessageBatch',
-];
-
 export function findStakeHazards(messages: readonly Message[], state: ReviewState): Hazard[] {
   return [
-    ...messages.flatMap((message) => [...findForeignOutput(message, state), ...findBadValidator(message, state)]),
+    ...messages.flatMap((message) => [
+      ...findForeignOutput(message, state),
+      ...delegatesOf(message).flatMap((address) => findBadValidator(address, state)),
+    ]),
     ...findStranding(messages, state),
   ];
 }
 
-/** The validator that a message delegates to, in hex. */
-export function delegateOf(message: Message): string | null {
-  if (message.type === 'utility.MessageStakeDelegate') return toHex(message.validator);
-  return message.type === 'utility.MessageStakeRedelegate' ? toHex(message.destination) : null;
+/** The validators that a message delegates to, in hex. */
+function delegatesOf(message: Message): string[] {
+  return powerChangesOf(message).flatMap((change) =>
+    change.kind === 'delegation' && change.to ? toHex(change.to) : [],
+  );
 }
 
 export function findActor(actors: readonly Actor[] | undefined, type: string, address: string): Actor | undefined {
@@ -52,9 +54,7 @@ function findForeignOutput(message: Message, { chain, ownAddresses = [] }: Revie
   return belongsTo(actor.outputAddr, message.signer, remedy);
 }
 
-function findBadValidator(message: Message, { chain, namedValidators = [] }: ReviewState): Hazard[] {
-  const address = delegateOf(message);
-  if (address === null) return [];
+function findBadValidator(address: string, { chain, namedValidators = [] }: ReviewState): Hazard[] {
   const hazards: Hazard[] = [];
   if (namedValidators.includes(address)) {
     const problem = `that name is the one of validator ${address}, but anyone can take any name`;
@@ -86,12 +86,17 @@ function findStranding(messages: readonly Message[], state: ReviewState): Hazard
   const [first] = messages;
   const balance = balanceAfterOf(state);
   if (chain === undefined || balance === undefined || first === undefined) return [];
-  if (messages.every(({ type }) => STEPS_TO_LEAVE.includes(type))) return [];
+  if (messages.every(isStepToLeave)) return [];
   const fees = feesToLeave(toHex(signerOf(first) ?? new Uint8Array()), chain.delegations, chain.params, messages);
   if (balance >= fees) return [];
   const unit = `u${chain.token}`;
   const problem = `this leaves ${balance} ${unit}, and the fees to undelegate and withdraw are ${fees} ${unit}. The account must be funded before it can leave`;
   return [{ code: 'DELEGATOR_STRANDED', problem, remedy: 'Keep that much in the balance' }];
+}
+
+/** A batch counts by the messages inside it. */
+function isStepToLeave(message: Message): boolean {
+  return kindOf(message) === 'batch' || (kindOf(message) === 'delegation' && isVoteOrExit(message));
 }
 
 export function balanceAfterOf({ balanceAfter, forecast }: ReviewState): bigint | undefined {

@@ -1,6 +1,6 @@
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { powerChangesOf, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Delegation } from '../queries/types.ts';
@@ -41,19 +41,12 @@ export function countStepsToLeave(positions: readonly Position[], planned: reado
     positions.map((one) => [one.validator, one.shares > 0n && one.validatorStatus !== 'retired' ? BONDED : UNBONDING]),
   );
   for (const message of planned) {
-    switch (message.type) {
-      case 'utility.MessageStakeDelegate':
-        steps.set(toHex(message.validator), BONDED);
-        break;
-      case 'utility.MessageStakeUndelegate':
-      case 'utility.MessageStakeRedelegate':
-        if (message.amount === 'all') steps.set(toHex(message.validator), UNBONDING);
-        if (message.type === 'utility.MessageStakeRedelegate') steps.set(toHex(message.destination), BONDED);
-        break;
-      case 'utility.MessageStakeWithdraw':
-        if (toHex(message.delegator) === toHex(message.signer) && steps.get(toHex(message.validator)) === UNBONDING)
-          steps.delete(toHex(message.validator));
+    for (const change of powerChangesOf(message).filter((one) => one.kind === 'delegation')) {
+      if (change.amount === 'all') steps.set(toHex(change.from!), UNBONDING);
+      if (change.to !== null) steps.set(toHex(change.to), BONDED);
     }
+    if (message.type !== 'utility.MessageStakeWithdraw' || toHex(message.delegator) !== toHex(message.signer)) continue;
+    if (steps.get(toHex(message.validator)) === UNBONDING) steps.delete(toHex(message.validator));
   }
   return [...steps.values()].reduce((sum, count) => sum + count, 0n);
 }

@@ -5,7 +5,7 @@ import { EVIDENCE_ROWS } from './rows/evidence.ts';
 import { GROUP_ROWS, PROPOSABLE_ROWS } from './rows/groups.ts';
 import { CLAIM_ROWS } from './rows/relays.ts';
 import { REPORT_ROWS } from './rows/services.ts';
-import type { MessageKind, MessageRow, Reads, Requirement } from './rows/traits.ts';
+import type { Growth, MessageKind, MessageRow, PowerChange, Reads, Requirement } from './rows/traits.ts';
 
 type RowOfKind = { [K in MessageKind]: { kind: K; type: MessagesByKind[K]['type'] } }[MessageKind];
 
@@ -24,8 +24,9 @@ export type TypedMessageJson = {
 
 const ROWS_BY_TYPE: ReadonlyMap<Row['type'], Row> = new Map(ROWS.map((row) => [row.type, row]));
 
-export function messageTypes(): Message['type'][] {
-  return [...ROWS_BY_TYPE.keys()];
+/** @param hasTraits selects some of them */
+export function messageTypes(hasTraits: (row: Row) => boolean = () => true): Message['type'][] {
+  return ROWS.filter(hasTraits).map(({ type }) => type);
 }
 
 /** Canonical bytes of a message, without its type. */
@@ -113,6 +114,19 @@ export function messagesRunBy(message: Message): Message[] {
 /** The uPOKT that a message takes from its signer beside the fee, as far as its bytes tell. */
 export function spentBy(message: Message): bigint {
   return rowOf(message).spends?.(message) ?? 0n;
+}
+
+/** What the message itself does to the voting powers, apart from the messages inside it. */
+export function powerChangesOf(message: Message): PowerChange[] {
+  return rowOf(message).powerChanges(message);
+}
+
+export function growthOf(message: Message): Growth {
+  return rowOf(message).growth;
+}
+
+export function canFreeState(message: Message): boolean {
+  return rowOf(message).canFreeState;
 }
 
 /** True for a message with which a delegator votes or leaves. */

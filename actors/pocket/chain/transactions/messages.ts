@@ -22,7 +22,7 @@ export type * from './rows/relays.ts';
 export type * from './rows/send.ts';
 export type * from './rows/services.ts';
 export type * from './rows/staking.ts';
-export type { MessageKind } from './rows/traits.ts';
+export type { MessageKind, PowerChange } from './rows/traits.ts';
 
 /** The accused validator, and the height of its offence. */
 export interface Offence {

@@ -4,7 +4,7 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import type { Bond } from '../../chain/state/bond.ts';
 import type { Position, UnbondingEntry } from '../../chain/state/delegation/delegator.ts';
 import { shareValue } from '../../chain/state/delegation/shares.ts';
-import { carriedBy, messagesRunBy } from '../../chain/transactions/message-codecs.ts';
+import { carriedBy, messagesRunBy, powerChangesOf, signerOf } from '../../chain/transactions/message-codecs.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
 import type { Serializable } from './json.ts';
 import { hasRun } from './payments.ts';
@@ -44,12 +44,13 @@ export function exitsOf(transaction: IndexedTransaction): Exit[] {
   if (!hasRun(outer, transaction)) return [];
   return messagesRunBy(outer)
     .filter((one) => carriedBy(one).length === 0)
-    .flatMap((one, message) => {
-      const isRedelegation = one.type === 'utility.MessageStakeRedelegate';
-      if (!isRedelegation && one.type !== 'utility.MessageStakeUndelegate') return [];
-      const parties = { delegator: toHex(one.signer), validator: toHex(one.validator) };
-      return { height, index, message, ...parties, amount: one.amount, isRedelegation };
-    });
+    .flatMap((one, message) =>
+      powerChangesOf(one).flatMap((change) => {
+        if (change.kind !== 'delegation' || change.from === null) return [];
+        const parties = { delegator: toHex(signerOf(one)!), validator: toHex(change.from) };
+        return { height, index, message, ...parties, amount: change.amount, isRedelegation: change.to !== null };
+      }),
+    );
 }
 
 /** A block can withdraw only the entries that were released before it, so all others are still there. */

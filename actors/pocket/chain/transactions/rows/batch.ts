@@ -5,7 +5,7 @@ import { type DelegationMessage, STAKE_DELEGATION_ROWS } from './delegation.ts';
 import { mapMessages, NestedRows } from './nested.ts';
 import { type MessageReferendumVote, VOTE_ROW } from './referenda.ts';
 import { DELEGATION_ROWS, type MessageDelegate, type MessageUndelegate } from './relays.ts';
-import { bySigner, checkAddress, rowsOf } from './row.ts';
+import { bySigner, checkAddress, keepsPowers, rowsOf } from './row.ts';
 import { type MessageSend, SEND_ROW } from './send.ts';
 import { type MessageRevenueShare, REVENUE_SHARE_ROW } from './services.ts';
 import { STAKING_ROWS, type StakingMessage } from './staking.ts';
@@ -49,6 +49,11 @@ export const BATCH_ROW = row('utility.MessageBatch', MessageBatchSchema, {
   carries: ({ messages }) => messages,
   runsCarried: true,
   weight: () => 0,
+  powerChanges: keepsPowers,
+  growth: 'none',
+  canFreeState: false,
+  isSelfFunded: false,
+  hasReceiptIds: true,
   json: ({ messages, signer }) => ({ messages: messages.map(nested.json), signer: toHex(signer) }),
   wire: ({ signer, messages }) => ({ signer, messages: messages.map(nested.pack) }),
   read: ({ signer, messages }) => ({ signer, messages: mapMessages(messages, nested.unpack) }),

@@ -10,7 +10,7 @@ import {
 import { findVoteProblem, readCheckpointVote } from '../../ibc/checkpoint-vote.ts';
 import type { CheckpointVote } from '../../ibc/vote-types.ts';
 import { type Evidence, findEvidenceProblem, type Statement } from '../evidence.ts';
-import { rowsOf } from './row.ts';
+import { keepsPowers, rowsOf } from './row.ts';
 
 /** Proves that a validator signed two conflicting messages. It has no signature and no fee. */
 export interface MessageDoubleSign extends Evidence {
@@ -27,14 +27,23 @@ export type EvidenceMessage = MessageDoubleSign | MessageFalseCheckpoint;
 
 const row = rowsOf<EvidenceMessage>();
 
-const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckpointSchema, {
+const evidence = {
   kind: 'evidence',
   signer: () => null,
+  fee: () => null,
+  weight: () => 10,
+  // A slash does change powers. But if evidence could be held, an offender would escape by stopping another validator.
+  powerChanges: keepsPowers,
+  growth: 'none',
+  canFreeState: false,
+  isSelfFunded: false,
+} as const;
+
+const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckpointSchema, {
+  ...evidence,
   reads: ({ vote }) => ({ bonds: [vote.address] }),
   requires: 'ibc',
-  fee: () => null,
   recipient: ({ vote }) => vote.address,
-  weight: () => 10,
   json: ({ vote }) => voteJson(vote),
   wire: ({ vote }) => ({ vote }),
   read({ vote }) {
@@ -48,13 +57,10 @@ const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckp
 });
 
 const doubleSign = row('utility.MessageDoubleSign', MessageDoubleSignSchema, {
-  kind: 'evidence',
+  ...evidence,
   requires: 'nothing',
-  signer: () => null,
   reads: ({ address }) => ({ bonds: [address] }),
-  fee: () => null,
   recipient: ({ address }) => address,
-  weight: () => 10,
   json: evidenceJson,
   wire: ({ first, second, address }) => ({ first, second, address }),
   read: ({ first, second, address }) => ({ first: readStatement(first), second: readStatement(second), address }),

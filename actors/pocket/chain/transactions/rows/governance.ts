@@ -1,3 +1,4 @@
+import { VOTING_PARAMS } from '../../consensus/voting-rules.ts';
 import { HEX_ADDRESS } from '../../encoding/address-text.ts';
 import { formatAmount } from '../../encoding/amounts.ts';
 import { check } from '../../encoding/canonical.ts';
@@ -14,7 +15,17 @@ import { isGroupAddress } from '../../state/groups/group.ts';
 import { MAX_PARAM_CHARACTERS } from '../../state/param-value.ts';
 import { isOwnerParam } from '../../state/params.ts';
 import type { MessageRateLimit } from './ibc.ts';
-import { bySigner, checkAddress, checkAmount, MAX_HEIGHT, readAmount, readsNothing, rowsOf, upokt } from './row.ts';
+import {
+  bySigner,
+  checkAddress,
+  checkAmount,
+  keepsPowers,
+  MAX_HEIGHT,
+  readAmount,
+  readsNothing,
+  rowsOf,
+  upokt,
+} from './row.ts';
 import type { Reads } from './traits.ts';
 
 /** Sets a parameter. Its owner signs. */
@@ -76,15 +87,21 @@ const row = rowsOf<GovernanceMessage>();
 
 const MAX_VERSION = 65_535;
 
-const requires = { rule: 'governance', what: 'Governance' } as const;
+const governance = {
+  kind: 'governance',
+  requires: { rule: 'governance', what: 'Governance' },
+  signer: bySigner,
+  growth: 'none',
+  canFreeState: false,
+  isSelfFunded: false,
+} as const;
 
 const changeParameter = row('utility.MessageChangeParameter', MessageChangeParameterSchema, {
-  kind: 'governance',
-  signer: bySigner,
+  ...governance,
   reads: ownerReads,
-  requires,
   fee: () => 'message_change_parameter_fee',
   weight: () => 8,
+  powerChanges: ({ name }) => (VOTING_PARAMS.includes(name) ? [{ kind: 'rules' }] : []),
   json: ({ name, value, signer }) => ({ parameter_name: name, parameter_value: value, signer: toHex(signer) }),
   wire: ({ signer, name, value }) => ({ signer, name, value }),
   read: ({ signer, name, value }) => ({ signer, name, value }),
@@ -100,12 +117,11 @@ const changeParameter = row('utility.MessageChangeParameter', MessageChangeParam
 });
 
 const upgrade = row('utility.MessageUpgrade', MessageUpgradeSchema, {
-  kind: 'governance',
-  signer: bySigner,
+  ...governance,
   reads: readsNothing,
-  requires,
   fee: () => 'message_upgrade_fee',
   weight: () => 3,
+  powerChanges: keepsPowers,
   json: ({ version, height, signer }) => ({ version, height: Number(height), signer: toHex(signer) }),
   wire: ({ signer, version, height }) => ({ signer, version, height }),
   read: ({ signer, version, height }) => ({ signer, version, height }),
@@ -117,12 +133,11 @@ const upgrade = row('utility.MessageUpgrade', MessageUpgradeSchema, {
 });
 
 const feature = row('utility.MessageFeature', MessageFeatureSchema, {
-  kind: 'governance',
-  signer: bySigner,
+  ...governance,
   reads: readsNothing,
-  requires,
   fee: () => 'message_feature_fee',
   weight: () => 3,
+  powerChanges: keepsPowers,
   json: ({ name, enabled, height, signer }) => ({
     feature: name,
     enabled,
@@ -143,15 +158,14 @@ const feature = row('utility.MessageFeature', MessageFeatureSchema, {
 });
 
 const daoTreasury = row('utility.MessageDaoTreasury', MessageDaoTreasurySchema, {
-  kind: 'governance',
-  signer: bySigner,
+  ...governance,
   reads: (message) => ({ accounts: treasuryPayees(message) }),
   amount: ({ amount }) => amount,
-  requires,
   fee: () => 'message_dao_treasury_fee',
   recipient: ({ to }) => to,
   payees: treasuryPayees,
   weight: () => 2,
+  powerChanges: keepsPowers,
   json: ({ action, to, amount, signer }) => ({ action, to_addr: toHex(to), ...upokt(amount), signer: toHex(signer) }),
   wire: ({ signer, action, to, amount }) => ({ signer, action, toAddress: to, amount: formatAmount(amount) }),
   read: ({ signer, action, toAddress, amount }) => ({
@@ -174,12 +188,12 @@ const daoTreasury = row('utility.MessageDaoTreasury', MessageDaoTreasurySchema, 
 });
 
 const owners = row('utility.MessageOwners', MessageOwnersSchema, {
-  kind: 'governance',
-  signer: bySigner,
+  ...governance,
   reads: ownerReads,
   requires: { rule: 'setOwners', what: 'Setting all owners' },
   fee: () => 'message_change_parameter_fee',
   weight: () => 8,
+  powerChanges: keepsPowers,
   json: ({ owner, signer }) => ({ owner: toHex(owner), signer: toHex(signer) }),
   wire: ({ signer, owner }) => ({ signer, owner }),
   read: ({ signer, owner }) => ({ signer, owner }),

@@ -25,7 +25,7 @@ import { IBC_ROWS, type IbcTransactionMessage } from './ibc.ts';
 import { MAX_PROPOSED_BYTES, NestedRows } from './nested.ts';
 import { REFERENDUM_ROWS, type ReferendumMessage } from './referenda.ts';
 import { DELEGATION_ROWS } from './relays.ts';
-import { bySigner, checkAddress, MAX_ID, readsNothing, rowsOf } from './row.ts';
+import { bySigner, checkAddress, keepsPowers, MAX_ID, RECORD_GROWTH, readsNothing, rowsOf } from './row.ts';
 import { SEND_ROW } from './send.ts';
 import { type MessageService, SERVICE_ROWS } from './services.ts';
 import { STAKING_ROWS } from './staking.ts';
@@ -98,6 +98,11 @@ const create = row('utility.MessageGroupCreate', MessageGroupCreateSchema, {
   fee: () => 'message_group_create_fee',
   recipient: ({ signer, policy, salt }) => groupAddress(signer, policy, salt),
   weight: () => 6,
+  powerChanges: keepsPowers,
+  growth: RECORD_GROWTH,
+  canFreeState: false,
+  isSelfFunded: false,
+  hasReceiptIds: true,
   json: ({ signer, policy, salt }) => ({
     group: toHex(groupAddress(signer, policy, salt)),
     ...policyJson(policy),
@@ -120,6 +125,10 @@ const update = row('utility.MessageGroupUpdate', MessageGroupUpdateSchema, {
   requires,
   fee: () => 'message_group_update_fee',
   weight: () => 2,
+  powerChanges: keepsPowers,
+  growth: RECORD_GROWTH,
+  canFreeState: true,
+  isSelfFunded: false,
   json: ({ signer, policy }) => ({ ...policyJson(policy), signer: toHex(signer) }),
   wire: ({ signer, policy }) => ({ signer, policy: copyPolicy(policy) }),
   read: ({ signer, policy }) => ({ signer, policy: copyPolicy(policy) }),
@@ -164,6 +173,11 @@ const propose = row('utility.MessageGroupPropose', MessageGroupProposeSchema, {
   fee: () => 'message_group_propose_fee',
   recipient: groupOf,
   weight: () => 6,
+  powerChanges: keepsPowers,
+  growth: RECORD_GROWTH,
+  canFreeState: true,
+  isSelfFunded: false,
+  hasReceiptIds: true,
   json: proposingJson,
   wire: ({ signer, message }) => ({ signer, message: nested.pack(message) }),
   read: ({ signer, message }) => ({ signer, message: unpack(message) }),
@@ -206,6 +220,11 @@ function onProposal(fee: string, { runsCarried }: { runsCarried: boolean }) {
     fee: () => fee,
     recipient: groupOf,
     weight: () => 6,
+    powerChanges: keepsPowers,
+    growth: RECORD_GROWTH,
+    canFreeState: true,
+    isSelfFunded: false,
+    hasReceiptIds: true,
     json: (fields: OnProposal) => ({ ...proposingJson(fields), proposal: Number(fields.proposal) }),
     wire: ({ signer, proposal, message }: OnProposal) => ({ signer, proposal, message: nested.pack(message) }),
     read: (wire: { signer: Uint8Array; proposal: bigint; message?: WireMessage | undefined }): OnProposal => ({

@@ -13,7 +13,16 @@ import { checkIbcMessageForm, checkId, ensureForm } from '../../ibc/message-form
 import { type IbcMessage, packIbcMessage, unpackIbcMessage } from '../../ibc/messages.ts';
 import { NATIVE_DENOM, parseTransferData, VOUCHER_DENOM } from '../../ibc/packet.ts';
 import { isWindow } from '../../ibc/rate-limit.ts';
-import { bySigner, checkAddress, checkAmount, readAmount, readsNothing, rowsOf } from './row.ts';
+import {
+  bySigner,
+  checkAddress,
+  checkAmount,
+  keepsPowers,
+  RECORD_GROWTH,
+  readAmount,
+  readsNothing,
+  rowsOf,
+} from './row.ts';
 import { SEND_FEE_PARAM } from './send.ts';
 
 export const MAX_IBC_MESSAGES = 64;
@@ -92,6 +101,11 @@ const ibc = row('utility.MessageIbc', MessageIbcSchema, {
   requires: 'ibc',
   fee: () => 'message_ibc_fee',
   weight: ({ messages }) => 20 * messages.length,
+  powerChanges: keepsPowers,
+  growth: RECORD_GROWTH,
+  canFreeState: true,
+  isSelfFunded: false,
+  hasReceiptIds: true,
   json: ({ messages, signer }) => ({ messages: messages.map(innerJson), signer: toHex(signer) }),
   limits: { maxBytes: MAX_IBC_TRANSACTION_BYTES, mustBeSparse: true },
   wire: ({ messages, signer }) => ({ messages: messages.map(packIbcMessage), signer }),
@@ -115,6 +129,11 @@ const transfer = row('utility.MessageTransfer', MessageTransferSchema, {
   spends: ({ amount, denom }) => (denom === NATIVE_DENOM ? amount : 0n),
   fee: () => 'message_transfer_fee',
   weight: () => 20,
+  powerChanges: keepsPowers,
+  growth: RECORD_GROWTH,
+  canFreeState: true,
+  isSelfFunded: false,
+  hasReceiptIds: true,
   json: ({ from, channel, amount, denom, receiver, timeoutNs, memo }) => ({
     from_addr: toHex(from),
     channel,
@@ -156,6 +175,10 @@ const voucherSend = row('utility.MessageVoucherSend', MessageVoucherSendSchema, 
   recipient: ({ to }) => to,
   payees: ({ to }) => [to],
   weight: () => 2,
+  powerChanges: keepsPowers,
+  growth: RECORD_GROWTH,
+  canFreeState: true,
+  isSelfFunded: false,
   json: ({ from, to, denom, amount }) => ({
     from_addr: toHex(from),
     to_addr: toHex(to),
@@ -178,6 +201,10 @@ export const RATE_LIMIT_ROW = row('utility.MessageRateLimit', MessageRateLimitSc
   requires: { rule: 'rateLimits', what: 'A rate limit' },
   fee: () => 'message_change_parameter_fee',
   weight: () => 3,
+  powerChanges: keepsPowers,
+  growth: 'none',
+  canFreeState: true,
+  isSelfFunded: false,
   json: ({ channel, denom, maxInflow, maxOutflow, windowMs, signer }) => ({
     channel,
     denom,

@@ -12,14 +12,17 @@ interface PackedMessage {
   value: Uint8Array;
 }
 
-/** The rows of the messages that another can carry. None of them can carry that one, so decoding has a fixed depth. */
+/**
+ * The rows of the messages that another can carry: one for each type of `M`, or it does not compile. None of them can
+ * carry that one, so decoding has a fixed depth.
+ */
 export class NestedRows<M extends AnyMessage, R extends { type: M['type']; json(message: never): unknown }> {
   readonly #rows: ReadonlyMap<string, unknown>;
   readonly #code: ChainErrorCode;
   readonly #refusal: string;
 
   /** @param code with `refusal`, the error for any other type */
-  constructor(rows: readonly R[], code: ChainErrorCode, refusal: string) {
+  constructor(rows: [M['type']] extends [R['type']] ? readonly R[] : never, code: ChainErrorCode, refusal: string) {
     this.#rows = new Map(rows.map((row) => [row.type, row]));
     this.#code = code;
     this.#refusal = refusal;

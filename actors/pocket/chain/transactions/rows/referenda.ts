@@ -18,6 +18,7 @@ import {
   checkAddress,
   checkAmount,
   DELEGATOR_WEIGHT,
+  keepsPowers,
   MAX_ID,
   readAmount,
   readsNothing,
@@ -74,6 +75,9 @@ const referendum = {
   requires: { rule: 'referenda', what: 'A referendum' },
   signer: bySigner,
   fee: () => 'message_referendum_fee',
+  powerChanges: keepsPowers,
+  growth: 'none',
+  canFreeState: false,
 } as const;
 
 const submit = row('utility.MessageReferendumSubmit', MessageReferendumSubmitSchema, {
@@ -82,6 +86,8 @@ const submit = row('utility.MessageReferendumSubmit', MessageReferendumSubmitSch
   spends: ({ maxDeposit }) => maxDeposit,
   carries: ({ messages }) => messages,
   weight: () => 3,
+  isSelfFunded: false,
+  hasReceiptIds: true,
   json: ({ title, messages, maxDeposit, signer }) => ({
     title,
     messages: messages.map(nested.json),
@@ -116,6 +122,7 @@ export const VOTE_ROW = row('utility.MessageReferendumVote', MessageReferendumVo
   isVoteOrExit: true,
   reads: ({ signer, validator }) => (validator ? { bonds: [validator] } : { delegators: [signer] }),
   weight: ({ validator }) => (validator ? 5 : DELEGATOR_WEIGHT),
+  isSelfFunded: true,
   json: ({ id, option, validator, signer }) => ({
     id: Number(id),
     option,
@@ -148,6 +155,8 @@ const execute = row('utility.MessageReferendumExecute', MessageReferendumExecute
   carries: ({ messages }) => messages,
   runsCarried: true,
   weight: () => 3,
+  isSelfFunded: false,
+  hasReceiptIds: true,
   json: ({ id, messages, signer }) => ({ id: Number(id), messages: messages.map(nested.json), signer: toHex(signer) }),
   wire: ({ signer, id, messages }) => ({ signer, id, messages: messages.map(nested.pack) }),
   read: ({ signer, id, messages }) => ({ signer, id, messages: mapMessages(messages, nested.unpack) }),

@@ -9,7 +9,7 @@ import {
 } from '../../gen/message_pb.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../state/actor.ts';
 import { CLAIM_ROOT_BYTES, type ClaimId, claimIdOf } from '../../state/relays/claim.ts';
-import { bySigner, checkAddress, checkOnClaim, rowsOf, sameFields } from './row.ts';
+import { bySigner, checkAddress, checkOnClaim, keepsPowers, RECORD_GROWTH, rowsOf, sameFields } from './row.ts';
 import type { Reads } from './traits.ts';
 
 interface MessageOnGateway<T extends string> {
@@ -64,6 +64,8 @@ const onGateway = {
   reads: ({ application }: OnGateway) => ({ actors: [{ type: ACTOR_APP, address: application }] }),
   requires: 'relays' as const,
   weight: () => 2,
+  powerChanges: keepsPowers,
+  isSelfFunded: false,
   json: ({ application, gateway, signer }: OnGateway) => ({
     application: toHex(application),
     gateway: toHex(gateway),
@@ -77,9 +79,18 @@ const onGateway = {
   },
 };
 
-const claim = row('utility.MessageClaim', MessageClaimSchema, {
+/** What claims, reports and their proofs share. They expire, so they pay for no growth. */
+export const SUBMISSION = {
   kind: 'submission',
   signer: bySigner,
+  powerChanges: keepsPowers,
+  growth: 'none',
+  canFreeState: false,
+  isSelfFunded: true,
+} as const;
+
+const claim = row('utility.MessageClaim', MessageClaimSchema, {
+  ...SUBMISSION,
   reads: claimReads,
   requires: 'relays',
   fee: () => 'message_claim_fee',
@@ -104,8 +115,7 @@ const claim = row('utility.MessageClaim', MessageClaimSchema, {
 });
 
 const proof = row('utility.MessageProof', MessageProofSchema, {
-  kind: 'submission',
-  signer: bySigner,
+  ...SUBMISSION,
   reads: claimReads,
   requires: 'relays',
   fieldsRequire: ({ vrfProof }) => (vrfProof ? [{ rule: 'relayMining', what: 'A VRF proof' }] : []),
@@ -132,8 +142,18 @@ const proof = row('utility.MessageProof', MessageProofSchema, {
 });
 
 export const DELEGATION_ROWS = [
-  row('utility.MessageDelegate', MessageDelegateSchema, { ...onGateway, fee: () => 'message_delegate_fee' }),
-  row('utility.MessageUndelegate', MessageUndelegateSchema, { ...onGateway, fee: () => 'message_undelegate_fee' }),
+  row('utility.MessageDelegate', MessageDelegateSchema, {
+    ...onGateway,
+    fee: () => 'message_delegate_fee',
+    growth: RECORD_GROWTH,
+    canFreeState: false,
+  }),
+  row('utility.MessageUndelegate', MessageUndelegateSchema, {
+    ...onGateway,
+    fee: () => 'message_undelegate_fee',
+    growth: RECORD_GROWTH,
+    canFreeState: true,
+  }),
 ];
 export const CLAIM_ROWS = [claim, proof];
 

@@ -6,7 +6,16 @@ import { check, decodeCanonical, encodeCanonical, type Format } from '../../enco
 import { MAX_TRANSACTION_BYTES } from '../../encoding/sizes.ts';
 import { SERVICE_ID } from '../../encoding/text.ts';
 import type { ClaimId } from '../../state/relays/claim.ts';
-import type { AnyMessage, MessageKind, MessageRow, MessageTraits, Reads, Requirement } from './traits.ts';
+import type {
+  AnyMessage,
+  Growth,
+  MessageKind,
+  MessageRow,
+  MessageTraits,
+  PowerChange,
+  Reads,
+  Requirement,
+} from './traits.ts';
 
 /** Heights are JSON numbers in the API. */
 export const MAX_HEIGHT = BigInt(Number.MAX_SAFE_INTEGER);
@@ -15,6 +24,9 @@ export const MAX_ID = BigInt(Number.MAX_SAFE_INTEGER);
 
 /** The weight of a message that loads a delegator, whose record can have 16 positions of 8 entries each. */
 export const DELEGATOR_WEIGHT = 32;
+
+/** The state counts about this much for a message that is stored as one record. */
+export const RECORD_GROWTH: Growth = { perByte: 8 };
 
 /** The types that are valid from block 1 of every chain. One more would fork from the nodes that do not know it. */
 type OriginalType = `utility.Message${'Send' | 'Stake' | 'EditStake' | 'Unstake' | 'Pause' | 'Unpause' | 'DoubleSign'}`;
@@ -64,6 +76,10 @@ export function bySigner({ signer }: { signer: Uint8Array }): Uint8Array {
 
 export function readsNothing(): Partial<Reads> {
   return {};
+}
+
+export function keepsPowers(): PowerChange[] {
+  return [];
 }
 
 export function upokt(amount: bigint): { amount: string; denom: 'upokt' } {

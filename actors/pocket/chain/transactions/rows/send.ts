@@ -1,7 +1,7 @@
 import { formatAmount } from '../../encoding/amounts.ts';
 import { toHex } from '../../encoding/hex.ts';
 import { MessageSendSchema } from '../../gen/message_pb.ts';
-import { checkAddress, checkAmount, readAmount, rowsOf, upokt } from './row.ts';
+import { checkAddress, checkAmount, keepsPowers, readAmount, rowsOf, upokt } from './row.ts';
 
 /** Moves uPOKT. */
 export interface MessageSend {
@@ -29,6 +29,10 @@ export const SEND_ROW = row('utility.MessageSend', MessageSendSchema, {
   recipient: ({ to }) => to,
   payees: ({ to }) => [to],
   weight: () => 1,
+  powerChanges: keepsPowers,
+  growth: 'account',
+  canFreeState: false,
+  isSelfFunded: true,
   json: ({ from, to, amount }) => ({ from_addr: toHex(from), to_addr: toHex(to), ...upokt(amount) }),
   wire: ({ from, to, amount }) => ({ fromAddress: from, toAddress: to, amount: formatAmount(amount) }),
   read: ({ fromAddress, toAddress, amount }) => ({ from: fromAddress, to: toAddress, amount: readAmount(amount) }),

@@ -19,7 +19,8 @@ import {
   reportIdOf,
 } from '../../state/relays/report.ts';
 import { isServiceName, SERVICE_NAME_FIX } from '../../state/relays/service.ts';
-import { bySigner, checkAddress, checkOnClaim, type Fields, rowsOf, sameFields } from './row.ts';
+import { SUBMISSION } from './relays.ts';
+import { bySigner, checkAddress, checkOnClaim, type Fields, keepsPowers, rowsOf, sameFields } from './row.ts';
 import type { Reads } from './traits.ts';
 
 /** Adds a service, or changes one that the signer owns. The prices apply from the next session. */
@@ -69,6 +70,10 @@ const service = row('utility.MessageService', MessageServiceSchema, {
   requires: { rule: 'services', what: 'Adding a service' },
   fee: () => 'message_service_fee',
   weight: ({ methods }) => 4 + Math.ceil(methods.length / 6),
+  powerChanges: keepsPowers,
+  growth: { perByte: 64 },
+  canFreeState: true,
+  isSelfFunded: false,
   json: (message) => ({ id: message.id, name: message.name, ...pricesJson(message), signer: toHex(message.signer) }),
   ...sameFields(({ id, name, signer, ...prices }: Fields<MessageService>) => ({
     id,
@@ -93,6 +98,10 @@ export const REVENUE_SHARE_ROW = row('utility.MessageRevenueShare', MessageReven
   fee: () => 'message_revenue_share_fee',
   payees: ({ shares }) => shares.map(({ address }) => address),
   weight: () => 3,
+  powerChanges: keepsPowers,
+  growth: { perByte: 128 },
+  canFreeState: true,
+  isSelfFunded: false,
   json: ({ servicer, shares, signer }) => ({
     servicer: toHex(servicer),
     revenue_shares: sharesJson(shares),
@@ -112,8 +121,7 @@ export const REVENUE_SHARE_ROW = row('utility.MessageRevenueShare', MessageReven
 });
 
 const report = row('utility.MessageReport', MessageReportSchema, {
-  kind: 'submission',
-  signer: bySigner,
+  ...SUBMISSION,
   reads: reportReads,
   requires: { rule: 'reports', what: 'A report' },
   fee: () => 'message_report_fee',
@@ -128,8 +136,7 @@ const report = row('utility.MessageReport', MessageReportSchema, {
 });
 
 const reportProof = row('utility.MessageReportProof', MessageReportProofSchema, {
-  kind: 'submission',
-  signer: bySigner,
+  ...SUBMISSION,
   reads: reportReads,
   requires: { rule: 'reports', what: 'A report' },
   fee: () => 'message_report_proof_fee',

@@ -19,12 +19,13 @@ import {
   checkAmount,
   checkChain,
   MAX_HEIGHT,
+  RECORD_GROWTH,
   readAmount,
   rowsOf,
   sameFields,
   upokt,
 } from './row.ts';
-import type { Reads, RuleRequirement } from './traits.ts';
+import type { PowerChange, Reads, RuleRequirement } from './traits.ts';
 
 /** Stakes a new actor. Its address, the operator address, is derived from the public key. */
 export interface MessageStake {
@@ -93,7 +94,7 @@ const KEY_PROOFS: RuleRequirement = { rule: 'keyProofs', what: 'A key proof' };
 
 type OnActor = Omit<MessageUnstake, 'type'>;
 
-const staking = { kind: 'staking', requires: 'nothing', signer: bySigner } as const;
+const staking = { kind: 'staking', requires: 'nothing', signer: bySigner, isSelfFunded: false } as const;
 
 const stake = row('utility.MessageStake', MessageStakeSchema, {
   ...staking,
@@ -104,6 +105,10 @@ const stake = row('utility.MessageStake', MessageStakeSchema, {
   fee: actorFee('stake'),
   payees: ({ output }) => [output],
   weight: ({ keyProof }) => (keyProof ? 12 : 6),
+  powerChanges: ({ actorType, publicKey, amount }) =>
+    ifValidator(actorType, { kind: 'stake', validator: addressOf(publicKey), amount }),
+  growth: { perByte: 64 },
+  canFreeState: false,
   json: (message) => ({
     public_key: toHex(message.publicKey),
     output_address: toHex(message.output),
@@ -159,6 +164,10 @@ const editStake = row('utility.MessageEditStake', MessageEditStakeSchema, {
   amount: ({ amount }) => amount,
   fee: actorFee('edit_stake'),
   weight: () => 3,
+  powerChanges: ({ actorType, address, amount }) =>
+    ifValidator(actorType, { kind: 'raise', validator: address, amount }),
+  growth: { perByte: 64 },
+  canFreeState: true,
   json: (message) => ({ address: toHex(message.address), ...stakeJson(message) }),
   wire: ({ amount, ...rest }) => ({ ...rest, amount: formatAmount(amount) }),
   read: ({ actorType, address, chains, amount, serviceUrl, signer, geoZone }) => ({
@@ -179,18 +188,21 @@ const editStake = row('utility.MessageEditStake', MessageEditStakeSchema, {
 export const STAKING_ROWS = [
   stake,
   editStake,
-  row('utility.MessageUnstake', MessageUnstakeSchema, onActor('unstake')),
-  row('utility.MessagePause', MessagePauseSchema, onActor('pause')),
-  row('utility.MessageUnpause', MessageUnpauseSchema, onActor('unpause')),
+  row('utility.MessageUnstake', MessageUnstakeSchema, onActor('unstake', 'leave')),
+  row('utility.MessagePause', MessagePauseSchema, onActor('pause', 'leave')),
+  row('utility.MessageUnpause', MessageUnpauseSchema, onActor('unpause', 'resume')),
 ];
 
 /** The definition of a message that only names an actor. */
-function onActor(verb: string) {
+function onActor(verb: string, change: 'leave' | 'resume') {
   return {
     ...staking,
     reads: namedActor,
     fee: actorFee(verb),
     weight: () => 3,
+    powerChanges: ({ actorType, address }: OnActor) => ifValidator(actorType, { kind: change, validator: address }),
+    growth: RECORD_GROWTH,
+    canFreeState: false,
     json: ({ actorType, address, signer }: OnActor) => ({
       actor_type: ACTOR_TYPE_NAMES[actorType] ?? '',
       address: toHex(address),
@@ -199,6 +211,10 @@ function onActor(verb: string) {
     ...sameFields(({ actorType, address, signer }: OnActor) => ({ actorType, address, signer })),
     check: checkOnActor,
   };
+}
+
+function ifValidator(actorType: number, change: PowerChange): PowerChange[] {
+  return actorType === ACTOR_VALIDATOR ? [change] : [];
 }
 
 function actorFee(verb: string): (message: { actorType: number }) => string {

@@ -63,7 +63,32 @@ export interface Reads {
   referenda: Uint8Array[];
 }
 
-/** What the ledger and the API need to know about a message type, apart from its effect. */
+/** What a message that succeeds does to the voting powers. Addresses are those of validators. */
+export type PowerChange =
+  /** `stake`: it joins. `raise`: it is already staked. In both cases `amount` is its own stake afterwards. */
+  | { readonly kind: 'stake' | 'raise'; readonly validator: Uint8Array; readonly amount: bigint }
+  | { readonly kind: 'leave' | 'resume'; readonly validator: Uint8Array }
+  /** Of the signer's delegated tokens. At most `amount` leaves `from`, and at most that arrives at `to`. */
+  | {
+      readonly kind: 'delegation';
+      readonly from: Uint8Array | null;
+      readonly to: Uint8Array | null;
+      readonly amount: bigint | 'all';
+    }
+  /** Who may vote, or what a vote weighs. */
+  | { readonly kind: 'rules' };
+
+/**
+ * The most state that a message pays for: one account, a validator's profile and bond, one position of a delegator, or
+ * a few fixed entries and `perByte` for each of its own bytes. `none`: it adds nothing, or is exempt.
+ */
+export type Growth = 'none' | 'account' | 'profile' | 'position' | { readonly perByte: number };
+
+/**
+ * What the node and its clients need to know about a message type, apart from its effect. A trait describes the message
+ * itself, without those that it carries, unless it says otherwise. The ledger simulator's `rows.test.ts` compares the
+ * traits with what the ledger does.
+ */
 export interface MessageTraits<M, J> {
   readonly kind: MessageKind;
   readonly requires: Requirement;
@@ -71,6 +96,7 @@ export interface MessageTraits<M, J> {
   fieldsRequire?(message: M): RuleRequirement[];
   /** The address that signs and pays. Null for evidence. */
   signer(message: M): Uint8Array | null;
+  /** It includes the reads of the messages that it may execute. */
   reads(message: M): Partial<Reads>;
   /** The parameter that holds its fee. Null if it is free. */
   fee(message: M): string | null;
@@ -79,6 +105,17 @@ export interface MessageTraits<M, J> {
    * proposers, and never decides validity. `bench state --only messages` compares it with the CPU time.
    */
   weight(message: M): number;
+  /** A message that omits one bypasses the quorum check, and the client's review. */
+  powerChanges(message: M): PowerChange[];
+  /** The client's default maximum fee and the mempool's forecast follow from it. */
+  readonly growth: Growth;
+  /** True if it can shrink the state. The rest of its batch may use that room without paying. */
+  readonly canFreeState: boolean;
+  /**
+   * True if its fee, its growth and `spends` are all that it needs from its signer, so that it cannot depend on a pending
+   * transfer. Gossip may then admit it before earlier transfers. False is always safe, and right for a rare message.
+   */
+  readonly isSelfFunded: boolean;
   /** The amount in its event, in uPOKT unless it moves a voucher. */
   amount?(message: M): bigint;
   /** The uPOKT that it takes from its signer, as far as its bytes tell. The mempool reserves them. */
@@ -89,6 +126,8 @@ export interface MessageTraits<M, J> {
   readonly runsCarried?: boolean;
   /** True if a group can propose it in a full state. It must be small, and add nothing to the state itself. */
   readonly isVoteOrExit?: boolean;
+  /** True if its receipt can list IDs, such as that of a new proposal. The API reads them only for these types. */
+  readonly hasReceiptIds?: boolean;
   /** The addresses that it pays, now or later. None may be a pool. */
   payees?(message: M): Uint8Array[];
   /** The second address that its transaction is indexed by, beside the signer. */

@@ -2,12 +2,16 @@ import type { Effects } from '../../../api/routes/transactions/effects.ts';
 import type { CommittedTx } from '../../../api/routes/transactions/transactions.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { decodeDelegator, type Position } from '../../../chain/state/delegation/delegator.ts';
+import { messageTypes } from '../../../chain/transactions/message-codecs.ts';
 import { type Change, renderCause, transferChanges } from '../../core/balance-changes/entries.ts';
 import type { Serializable } from '../../core/json.ts';
 import { type Fees, type IndexedTransaction, renderIndexed } from '../../core/render.ts';
 import { addedEntries, type Exit, exitsOf, type PositionChange, renderUnbonding } from '../../core/unbondings.ts';
 import type { Database } from '../database.ts';
 import { type TransactionRow, toIndexedTransaction, transactionColumns } from './transactions.ts';
+
+/** The types of the transactions that may take tokens out of a delegation. */
+const EXIT_TYPES = messageTypes((row) => row.kind === 'delegation' || row.runsCarried === true);
 
 /** The transactions of one delegator in one block that are searched for its other undelegations. */
 const MAX_NEIGHBOURS = 32;
@@ -72,7 +76,7 @@ export function effectQueries(database: Pick<Database, 'query'>) {
       select t.* from index_positions_from(decode(${`01${delegator}`}, 'hex'), 0, ${height}, 0, ${height}, ${MAX_NEIGHBOURS}) p
       cross join lateral (
         select ${transactionColumns(sql)} from transaction_at(p.height, p.slot)
-        where message_type ~ '^utility[.]Message(Group|Batch|Stake..delegate)' offset 0) t
+        where message_type in ${sql(EXIT_TYPES)} offset 0) t
       where require_block(${height}) order by t.index`,
     );
     return rows.map(toIndexedTransaction).flatMap(exitsOf);

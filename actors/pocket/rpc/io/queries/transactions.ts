@@ -2,6 +2,7 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import type { listTxHashes } from '../../../api/routes/blocks.ts';
 import type { SearchedHeights } from '../../../api/routes/fields.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
+import { messageTypes } from '../../../chain/transactions/message-codecs.ts';
 import { parseCreated } from '../../../chain/transactions/receipts.ts';
 import type { Reply } from '../../core/json.ts';
 import type { IndexedTransaction } from '../../core/render.ts';
@@ -14,6 +15,8 @@ import type { TipMemory } from './tip-memory.ts';
 
 /** The limit of hashes in a tx_hashes response, which is about 3.5 MB of JSON. */
 const MAX_HASHES = 50_000n;
+
+const TYPES_WITH_IDS = messageTypes((row) => row.hasReceiptIds === true);
 
 export interface TransactionRow {
   height: bigint;
@@ -152,7 +155,7 @@ export function transactionColumns(sql: Sql) {
     coalesce(amount_charged(height, index, signer, 'state_growth'), 0)::text as state_growth,
     case when message_type = 'utility.MessageService'
       then amount_charged(height, index, signer, 'service_fee')::text else '0' end as service_fee,
-    case when ${isIbcRow(sql)} or message_type ~ '^utility[.]Message(Group|Batch|ReferendumSubmit|ReferendumExecute)'
+    case when message_type in ${sql(TYPES_WITH_IDS)}
       then nullif(array_to_string(created_ids(height, index), ' '), '') end as created`;
 }
 

@@ -1,6 +1,7 @@
 import type { CodedError } from '../../../../../runtime/errors.ts';
 import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
 import { DELEGATOR_BYTES, POSITION_BYTES } from '../../../chain/state/state-size.ts';
+import { growthOf } from '../../../chain/transactions/message-codecs.ts';
 import type { Accounts } from '../balances.ts';
 import { BlockLedger, costOf } from '../ledger.ts';
 import { accountPrice, maxFeeError } from '../max-fee.ts';
@@ -55,9 +56,7 @@ export function quickForecast(
   const left = balance - costOf(prepared, rules);
   // Otherwise an empty account could have its messages executed.
   if (left < 0n) return NO_EFFECT;
-  const addsPosition =
-    message.type === 'utility.MessageStakeDelegate' || message.type === 'utility.MessageStakeRedelegate';
-  if (!isHarmless || !addsPosition) return null;
+  if (!isHarmless || growthOf(message) !== 'position') return null;
   const most = rules.space!.bytePrice * BigInt(DELEGATOR_BYTES + POSITION_BYTES);
   return left >= AMPLE_POSITIONS * most && maxFeeError(prepared, rules, most) === null
     ? { ...NO_EFFECT, growthPrice: most }

@@ -1,25 +1,15 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { isVoteOrExit, kindOf, messagesRunBy } from '../../../chain/transactions/message-codecs.ts';
+import { canFreeState, growthOf, messagesRunBy } from '../../../chain/transactions/message-codecs.ts';
 import { needsIbc } from '../../../chain/transactions/message-kinds.ts';
-import type { Message, MessageKind } from '../../../chain/transactions/messages.ts';
+import type { Message } from '../../../chain/transactions/messages.ts';
 import type { Accounts } from '../balances.ts';
 
 /** What a message's bytes tell about the state that it adds. */
 
-/** These can free state, which the rest of their batch may use without paying. */
-const SHRINKING: ReadonlySet<Message['type']> = new Set([
-  'utility.MessageEditStake',
-  'utility.MessageUndelegate',
-  'utility.MessageRevenueShare',
-  'utility.MessageStakeUndelegate',
-  'utility.MessageStakeWithdraw',
-]);
-const FREE_KINDS: ReadonlySet<MessageKind> = new Set(['submission', 'evidence', 'governance', 'referendum', 'batch']);
-
 /** The new accounts that a transfer or a batch is certain to pay for. */
 export function countNewAccounts(message: Message, accounts: Pick<Accounts, 'exists'>): bigint {
   const messages = message.type === 'utility.MessageBatch' ? message.messages : [message];
-  if (messages.some(({ type }) => SHRINKING.has(type))) return 0n;
+  if (messages.some(canFreeState)) return 0n;
   const recipients = messages.flatMap((one) => (one.type === 'utility.MessageSend' ? toHex(one.to) : []));
   return BigInt(new Set(recipients.filter((address) => !accounts.exists(address))).size);
 }
@@ -28,5 +18,5 @@ export function countNewAccounts(message: Message, accounts: Pick<Accounts, 'exi
 export function needsGrowthForecast(message: Message): boolean {
   const messages = messagesRunBy(message);
   if (message.type === 'utility.MessageSend' || messages.some(needsIbc)) return false;
-  return messages.some((one) => !FREE_KINDS.has(kindOf(one)) && !isVoteOrExit(one));
+  return messages.some((one) => growthOf(one) !== 'none');
 }

@@ -9,8 +9,21 @@ import type { PreparedTransaction } from '../prepared-transaction.ts';
 
 /** A held transaction pays nothing, so a proposal executes only this many of one sender. */
 const MAX_HELD_PER_SENDER = 8;
-/** These can depend on a held message: an unpause on its pause, or a vote on its delegation. */
-const DEPENDENT_KINDS: ReadonlySet<MessageKind> = new Set(['staking', 'delegation', 'referendum', 'batch']);
+/** Whether a message can depend on a held one: an unpause on its pause, or a vote on its delegation. */
+const CAN_DEPEND: Readonly<Record<MessageKind, boolean>> = {
+  staking: true,
+  delegation: true,
+  referendum: true,
+  batch: true,
+  send: false,
+  relayTerms: false,
+  submission: false,
+  governance: false,
+  ibc: false,
+  groupPolicy: false,
+  member: false,
+  evidence: false,
+};
 
 /** Decides which transactions one proposal leaves for later, to keep the quorum. */
 export class HeldTransactions {
@@ -28,7 +41,7 @@ export class HeldTransactions {
   applyOrHold(prepared: PreparedTransaction, index: number): ReceiptRow | null {
     const { message } = prepared.transaction;
     const held = this.#countBySender.get(prepared.sender) ?? 0;
-    const mayDepend = held > 0 && DEPENDENT_KINDS.has(kindOf(effectiveMessage(message)));
+    const mayDepend = held > 0 && CAN_DEPEND[kindOf(effectiveMessage(message))];
     if (mayDepend && held >= MAX_HELD_PER_SENDER) return null;
     try {
       if (!mayDepend || this.#ledger.tryOut(prepared).code === RESULT_OK)

@@ -1,10 +1,6 @@
 import { EPOCH_ABSENT_AFTER_BLOCKS } from '../../../chain/consensus/epoch-schedule.ts';
-import { VOTING_PARAMS } from '../../../chain/consensus/voting-rules.ts';
-import { addressOf } from '../../../chain/encoding/address.ts';
-import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
-import { messagesRunBy } from '../../../chain/transactions/message-codecs.ts';
-import { isStakingMessage } from '../../../chain/transactions/message-kinds.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { messagesRunBy, powerChangesOf } from '../../../chain/transactions/message-codecs.ts';
+import type { Message, PowerChange } from '../../../chain/transactions/messages.ts';
 
 /** Which messages can change the voting powers, and when a validator no longer counts towards the quorum. */
 
@@ -13,20 +9,16 @@ export const MISSED_TO_REFUSE = BigInt(EPOCH_ABSENT_AFTER_BLOCKS);
 /** A proposer can wait and see: a late validator is in a certificate again within a few blocks. */
 export const MISSED_TO_HOLD = 3n;
 
-/** Evidence does not count. If it could be held, an offender would escape by stopping another of its validators. */
 export function canChangePowers(message: Message): boolean {
-  return messagesRunBy(message).some(
-    (one) =>
-      validatorsChangedBy(one).length > 0 ||
-      (one.type === 'utility.MessageChangeParameter' && VOTING_PARAMS.includes(one.name)),
-  );
+  return powerChangesRunBy(message).length > 0;
 }
 
-/** The validators whose stake or status the message itself can change, apart from the messages inside it. */
-export function validatorsChangedBy(message: Message): Uint8Array[] {
-  if (message.type === 'utility.MessageStakeRedelegate') return [message.validator, message.destination];
-  if (message.type === 'utility.MessageStakeDelegate' || message.type === 'utility.MessageStakeUndelegate')
-    return [message.validator];
-  if (!isStakingMessage(message) || message.actorType !== ACTOR_VALIDATOR) return [];
-  return [message.type === 'utility.MessageStake' ? addressOf(message.publicKey) : message.address];
+/** Those of the message, and of the messages that it may execute. */
+export function powerChangesRunBy(message: Message): PowerChange[] {
+  return messagesRunBy(message).flatMap(powerChangesOf);
+}
+
+export function validatorsChangedBy(change: PowerChange): Uint8Array[] {
+  if (change.kind === 'delegation') return [change.from, change.to].filter((one) => one !== null);
+  return change.kind === 'rules' ? [] : [change.validator];
 }

@@ -9,10 +9,9 @@ import {
 } from '../../../chain/consensus/voting-rules.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { type Actor, isActive } from '../../../chain/state/actor.ts';
-import { carriedBy, messagesRunBy } from '../../../chain/transactions/message-codecs.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import type { BlockState } from '../block-state.ts';
-import { canChangePowers, validatorsChangedBy } from './power-changes.ts';
+import { powerChangesRunBy, validatorsChangedBy } from './power-changes.ts';
 import { Ranking, type Votes } from './ranking.ts';
 
 type GuardedState = Pick<BlockState, 'rules' | 'changedParams' | 'validators' | 'stakes' | 'epoch' | 'journal'>;
@@ -64,11 +63,9 @@ export class QuorumGuard {
   isHarmless(message: Message): boolean {
     if (this.#absent.size === 0) return true;
     let moved = 0n;
-    for (const one of messagesRunBy(message)) {
-      if (one.type === 'utility.MessageStakeDelegate') moved += one.amount;
-      else if (one.type === 'utility.MessageStakeUndelegate' || one.type === 'utility.MessageStakeRedelegate')
-        moved += one.amount === 'all' ? this.#bondedWith(one.validator) : one.amount;
-      else if (carriedBy(one).length === 0 && canChangePowers(one)) return false;
+    for (const change of powerChangesRunBy(message)) {
+      if (change.kind !== 'delegation') return false;
+      moved += change.amount === 'all' ? this.#bondedWith(change.from!) : change.amount;
     }
     return this.#outlooks.every(({ nextEpoch }) => moved < nextEpoch.spareStake);
   }
@@ -102,7 +99,7 @@ export class QuorumGuard {
 
   #follow(message: Message): void {
     this.#followParams();
-    for (const address of new Set(messagesRunBy(message).flatMap(validatorsChangedBy).map(toHex))) {
+    for (const address of new Set(powerChangesRunBy(message).flatMap(validatorsChangedBy).map(toHex))) {
       const actor = this.#state.validators.get(address);
       for (const outlook of this.#outlooks) {
         outlook.thisEpoch.remove(address);
