@@ -60,7 +60,7 @@ export const PERSISTENCE_ERRORS = {
   DATABASE_SCHEMA_MISPLACED: 'The configured schema is empty, but an earlier version wrote a chain into schema public.',
   DATABASE_SCHEMA_NEWER: 'The schema was written by a newer version of Potoroo.',
   DATABASE_SCHEMA_OLDER:
-    'An earlier version of Potoroo is running on this database. Restart the node with this version.',
+    'The node that runs on this database has not migrated it to this release. Restart the node with this release, and wait until it is ready.',
   DATABASE_SCHEMA_CHANGED:
     'A released migration differs from the one that built this schema, or a table or column is missing.',
   DATABASE_READER_REFUSED:

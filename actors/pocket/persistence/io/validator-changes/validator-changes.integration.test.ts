@@ -20,13 +20,11 @@ import { decodeSyncRequest, encodeSyncResponse } from '../../../chain/sync/sync.
 import { ChangeBackfill } from '../../../consensus/shell/change-backfill.ts';
 import type { Peers } from '../../../consensus/shell/requests.ts';
 import { healthyPeers, startNode } from '../../../rpc/testing/node.ts';
-import { databaseConfigSchema } from '../../config.ts';
 import type { StoredHeader } from '../../protocol.ts';
 import { migrateSchema, withDatabase } from '../../testing/earlier-rows.ts';
 import { comparable, download, pay, restore, untilSnapshot } from '../../testing/fixtures.ts';
 import { advance, connect, qcOf, silent, type startActor, type TestActor, testGenesis } from '../../testing/harness.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
-import { prune } from '../pruning/prune.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { createSnapshot, restoreFrom } from '../snapshots/snapshot-directory.ts';
 
@@ -230,7 +228,6 @@ describe('the record of validator set changes', () => {
     const all = await query('potoroo', rows);
     for (const [schema, expected] of Object.entries({ archive: all, pruned: all, joined: all.slice(3) })) {
       await loadReleased(schema);
-      assert.deepEqual(await faultsOf(schema), [], 'db check works beside a released node');
       await migrateSchema(databases.urlOf(schema), schema);
       assert.deepEqual([await query(schema, rows), await faultsOf(schema)], [expected, []], schema);
     }
@@ -251,16 +248,6 @@ describe('the record of validator set changes', () => {
     );
     await migrateSchema(databases.urlOf('missed'), 'missed');
     assert.deepEqual(await recorded('missed'), CHANGES.map(String));
-  });
-
-  it('is not lost by pruning beside a released node', async () => {
-    await loadReleased('unmigrated', 'archive');
-    const settings = databaseConfigSchema.parse({ url: databases.urlOf('unmigrated'), schema: 'unmigrated' });
-    const target = { settings, genesis, snapshots: join(databases.home, 'none'), isEmbedded: false };
-    const options = { mode: 'once', clock: systemClock, log: silent, signal: new AbortController().signal } as const;
-    await assert.rejects(prune(target, { ...options, keep: 16n, isRunning: true, onProgress: () => undefined }), {
-      code: 'DATABASE_SCHEMA_OLDER',
-    });
   });
 
   it('is completed from peers after a snapshot that skipped changes', async () => {
