@@ -7,7 +7,8 @@ import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { type RelayRules, relayRulesOf } from '../../actors/pocket/chain/relays/relay-rules.ts';
 import type { DatabaseConfig } from '../../actors/pocket/persistence/config.ts';
 import { Database, LONG_ATTEMPT_MS } from '../../actors/pocket/persistence/io/database.ts';
-import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
+import { isMigrated, migrate } from '../../actors/pocket/persistence/io/migrate.ts';
+import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.ts';
 import { hasGenesis, requireGenesis } from '../../actors/pocket/persistence/io/open-chain.ts';
 import { explainFullDisk, releaseReserve } from '../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
@@ -48,7 +49,7 @@ interface Options extends TargetFlags {
   readonly mayRun?: boolean;
   /** Write the genesis state if there is no chain yet. */
   readonly mayBeNew?: boolean;
-  /** Do not migrate the schema of an earlier release. */
+  /** The work can read the schema of any earlier release, and must not migrate it. */
   readonly keepsSchema?: boolean;
   /** The work frees disk space, and may use the node's reserve to do so. */
   readonly usesReserve?: boolean;
@@ -56,20 +57,26 @@ interface Options extends TargetFlags {
 
 /**
  * Runs `work` on the chain of a home without starting its node. The embedded server is started if needed.
- * @throws HOME_IN_USE, CHAIN_MISSING, GENESIS_MISMATCH, DISK_FULL, and whatever keeps a node from starting
+ * @throws HOME_IN_USE, CHAIN_MISSING, DATABASE_SCHEMA_OLDER, GENESIS_MISMATCH, DISK_FULL, and whatever keeps a node from starting
  */
 export function withChain<T>(options: Options, work: (chain: HomeChain) => Promise<T>): Promise<T> {
   return withDatabase(options, async (chain, source) => {
-    const { layout, database, settings, isRunning, log } = chain;
+    const { layout, database, log } = chain;
     if (!options.mayBeNew && !(await database.run(NO_DEADLINE, hasGenesis))) throw chainMissing(layout);
-    // A node does the same at every start.
-    if (!isRunning && !options.keepsSchema) {
-      const { schema, durable_storage: hasDurableStorage } = settings;
-      await migrate(database, { schema, hasDurableStorage, deadlineMs: NO_DEADLINE, log });
-    }
+    if (!options.keepsSchema) await requireCurrentSchema(chain);
     await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, source, log), LONG_ATTEMPT_MS);
     return work(chain);
   });
+}
+
+/** Migrates the schema, as a node does at every start. Beside a running node, that would break the node. */
+async function requireCurrentSchema({ database, settings, isRunning, log }: HomeChain): Promise<void> {
+  const { schema, durable_storage: hasDurableStorage } = settings;
+  if (!isRunning) return migrate(database, { schema, hasDurableStorage, deadlineMs: NO_DEADLINE, log });
+  if (await database.run(NO_DEADLINE, (sql) => isMigrated(sql, MIGRATIONS.at(-1)!))) return;
+  const message =
+    'The running node has not migrated its database to this release. Restart it with this release, and wait until it is ready.';
+  throw new CodedError('DATABASE_SCHEMA_OLDER', message);
 }
 
 /** As `withChain`, but leaves the database as it is. `work` also gets the home's genesis file. */

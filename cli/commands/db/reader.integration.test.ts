@@ -294,6 +294,24 @@ test('roles of other owners are not changed, and a removed reader has no access'
   assert.deepEqual(await inTransaction((tx) => removeReader(tx, named('second'))), { isDropped: true });
 });
 
+test('beside a node that has not migrated its schema, only a backup works', async (t) => {
+  const [sql, release] = [connect(server.url), await lockHome(homeLayout(server.home))];
+  const [last] =
+    await sql`delete from migration where version = ${MIGRATIONS.length} returning version, name, checksum`;
+  t.after(async () => {
+    await sql`insert into migration ${sql(last!)}`.finally(() => sql.end());
+    release();
+  });
+  const run = (...words: string[]) => potoroo('db', ...words, '--home', server.home);
+  const [backup, ...refused] = await Promise.all([
+    run('backup', '--out', join(server.home, 'backup')),
+    run('check'),
+    run('prune', '--keep', '1000'),
+  ]);
+  assert.equal(backup.code, 0, backup.stderr);
+  for (const { stderr } of refused) assert.match(stderr, /^error DATABASE_SCHEMA_OLDER: .*Restart it/);
+});
+
 test('db query prints exact values, and refuses writes and large results', async (t) => {
   t.after(await lockHome(homeLayout(server.home)));
   const query = (...words: string[]) => potoroo('db', 'query', ...words, '--home', server.home);

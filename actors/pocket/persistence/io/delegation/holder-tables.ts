@@ -1,18 +1,10 @@
-import { isMigrated } from '../migrate.ts';
-import { tokenHolders } from '../migrations/030-token-holders.ts';
 import type { Sql } from '../pool.ts';
-
-/** `db prune` and `db check` also work beside a running node of 0.6.0, whose schema lacks these tables. */
-export function hasHolderTables(sql: Sql): Promise<boolean> {
-  return isMigrated(sql, tokenHolders);
-}
 
 /**
  * Deletes the keys of the positions that were closed above `from` and up to a height, and the votes that were tallied by
  * then. Call it while the delegators' rows of those blocks exist.
  */
 export async function pruneHolderRows(sql: Sql, from: bigint, height: bigint): Promise<void> {
-  if (!(await hasHolderTables(sql))) return;
   await sql`
     delete from position_key k using (
       select distinct key from state_value where tree = 'delegator' and height > ${from} and height <= ${height}) changed
@@ -23,8 +15,7 @@ export async function pruneHolderRows(sql: Sql, from: bigint, height: bigint): P
 }
 
 /** The first height of each kind of mismatch between these tables and the tries. */
-export async function findHolderFaults(sql: Sql): Promise<{ height: bigint; message: string }[]> {
-  if (!(await hasHolderTables(sql))) return [];
+export function findHolderFaults(sql: Sql): Promise<{ height: bigint; message: string }[]> {
   return sql<{ height: bigint; message: string }[]>`
     select greatest(min(height), (select state_from from v_extent)) as height, message from (
       select d.height, 'a delegation is missing from the list of its validator' as message

@@ -3,8 +3,6 @@ import { BalanceTable } from '../../core/balance-table.ts';
 import { decodeBalancePages } from '../../core/history/balance-pages.ts';
 import type { Transaction } from '../database.ts';
 import { HeightRows } from '../height-rows.ts';
-import { isMigrated } from '../migrate.ts';
-import { largeState } from '../migrations/032-large-state.ts';
 import type { Sql } from '../pool.ts';
 import type { CopyTarget } from '../sql/copy.ts';
 import { addRows, insertRows, type TableRows } from '../sql/insert.ts';
@@ -85,7 +83,6 @@ export async function dropTotalsBelow(sql: Sql, height: bigint): Promise<void> {
 
 /** The first height whose recorded total is not the sum of its balances. */
 export async function findTotalFault(tx: Transaction, stateFrom: bigint, latest: bigint): Promise<bigint | null> {
-  if (!(await isMigrated(tx(), largeState))) return null;
   const rows = await HeightRows.open<Total>(tx, TOTALS.table, 'select * from account_total order by height');
   let recorded: Total | undefined;
   for await (const { height, amount } of replayTotals((work) => work(tx()), stateFrom, stateFrom, latest)) {

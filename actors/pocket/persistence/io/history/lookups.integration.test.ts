@@ -103,10 +103,10 @@ test('lookups equal a scan of the blocks after an upgrade, and between any steps
     await database.transaction(Infinity, (tx) => dropHistoryBelow(tx(), height));
   };
   for (let count = 0; count < 12; count++) await commitAsReleased(next());
+  await migrateSchema(databases.urlOf('mixed'), 'mixed');
   await prune();
   await compare();
   assert.deepEqual(await findFaults(), []);
-  await migrateSchema(databases.urlOf('mixed'), 'mixed');
 
   for (let round = 1; round <= 50; round++) {
     for (let count = model.below(3); count >= 0; count--) await commit(next());

@@ -7,8 +7,6 @@ import type { IndexPageBuilder } from '../../core/history/index-pages.ts';
 import { addTailEntries, encodeTailBlock, type TailBlock } from '../../core/history/tail-block.ts';
 import type { Page } from '../../core/history/transaction-pages.ts';
 import type { StagedBlock } from '../../core/staging.ts';
-import { isMigrated } from '../migrate.ts';
-import { indexTail } from '../migrations/029-index-tail.ts';
 import type { Sql } from '../pool.ts';
 import { byteaArray } from '../sql/bytea.ts';
 import { type Runner, Statement } from '../sql/statement.ts';
@@ -45,11 +43,6 @@ export function addTail(statement: Statement, blocks: readonly TailBlock[]): voi
   }));
   const columns = 'height bigint, transactions integer, addresses integer, balances integer, block bytea';
   statement.add(`insert into index_tail select t.* from gate, (${pageSource(statement, columns, rows, blocks)}) t`);
-}
-
-/** False if a command runs beside a node of version 0.6.0 or earlier. */
-export function hasTail(sql: Sql): Promise<boolean> {
-  return isMigrated(sql, indexTail);
 }
 
 export function listTail(sql: Sql): Promise<TailRow[]> {

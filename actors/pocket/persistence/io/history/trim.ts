@@ -1,10 +1,7 @@
 import type { Transaction } from '../database.ts';
-import { isMigrated } from '../migrate.ts';
-import { largeState } from '../migrations/032-large-state.ts';
 import type { Sql } from '../pool.ts';
 import { dropRowsAbove, dropRowsUpTo } from '../sql-rows/rows.ts';
 import { dropTotalsBelow } from './account-totals.ts';
-import { hasTail } from './tail.ts';
 
 /** The tables that hold transactions and account balances. */
 export const HISTORY_TABLES = [
@@ -42,20 +39,15 @@ export async function dropHistoryAbove(tx: Transaction, height: bigint): Promise
  */
 export async function dropHistoryBelow(sql: Sql, height: bigint): Promise<void> {
   await dropRowsUpTo(sql, height);
-  // `db prune` also works beside a node of an earlier release.
-  if (await isMigrated(sql, largeState)) {
-    await dropTotalsBelow(sql, height);
-    // The new base has other pages.
-    await sql`update address_queue set progress = null where progress is not null`;
-  }
+  await dropTotalsBelow(sql, height);
+  // The new base has other pages.
+  await sql`update address_queue set progress = null where progress is not null`;
   await sql`delete from balance_change where height <= ${height}`;
   await sql`delete from checkpoint where height < ${height}`;
   await sql`delete from checkpoint_page where height < ${height}`;
   // Before the segments: if these rows are becoming one, this waits for it.
-  if (await hasTail(sql)) {
-    await sql`select from index_tail where height <= ${height} order by height for update`;
-    await sql`delete from index_tail where height <= ${height}`;
-  }
+  await sql`select from index_tail where height <= ${height} order by height for update`;
+  await sql`delete from index_tail where height <= ${height}`;
   // In the order in which a merge locks them.
   await sql`select from index_segment where state <> 'dropped' order by id for update`;
   await sql`update index_segment set state = 'dropped' where last_height <= ${height} and state <> 'dropped'`;

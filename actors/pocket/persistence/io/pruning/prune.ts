@@ -1,6 +1,5 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { CodedError } from '../../../../../runtime/errors.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import type { DatabaseConfig } from '../../config.ts';
@@ -9,8 +8,6 @@ import { HOLDER_TABLES } from '../delegation/holder-rows.ts';
 import { compactIndex } from '../history/merge.ts';
 import { createPacer } from '../history/pacer.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
-import { isMigrated } from '../migrate.ts';
-import { validatorChanges } from '../migrations/021-validator-changes.ts';
 import type { Sql } from '../pool.ts';
 import { readExtent } from '../read-chain.ts';
 import { isLockTimeout } from '../server/database-errors.ts';
@@ -92,7 +89,7 @@ export async function planPrune(sql: Sql, target: PruneTarget, request: PruneReq
 /**
  * Deletes old history and returns its disk space. The node may be running, in this process or another. Every step is a
  * transaction that leaves a valid chain, and a repeated run finishes an interrupted one.
- * @throws PRUNE_BUSY, DATABASE_SCHEMA_OLDER
+ * @throws PRUNE_BUSY
  */
 export function prune(target: PruneTarget, options: PruneOptions): Promise<PruneResult> {
   const run = () => pruneAlone(target, options);
@@ -101,7 +98,6 @@ export function prune(target: PruneTarget, options: PruneOptions): Promise<Prune
 
 function pruneAlone(target: PruneTarget, options: PruneOptions): Promise<PruneResult> {
   return withMaintenance({ ...options, settings: target.settings }, async (maintenance) => {
-    await requireChangeRecord(maintenance.sql);
     const inputs = await readInputs(maintenance.sql, target, options);
     const store = new SnapshotStore(target.snapshots);
     const { plan, snapshot } = await planWithSnapshot(maintenance, store, { target, inputs, options });
@@ -115,14 +111,6 @@ function pruneAlone(target: PruneTarget, options: PruneOptions): Promise<PruneRe
     const isCompacted = isIdle || (await returnSpace(maintenance, target, options));
     return { ...plan, latest: inputs.latest, removedTransactions: removed.transactions, snapshot, isCompacted };
   });
-}
-
-/** An earlier release keeps validator set changes only in the blocks to delete. @throws DATABASE_SCHEMA_OLDER */
-async function requireChangeRecord(sql: Sql): Promise<void> {
-  if (await isMigrated(sql, validatorChanges)) return;
-  const message =
-    'An earlier version of Potoroo is running on this database. Stop it, or restart it with this version.';
-  throw new CodedError('DATABASE_SCHEMA_OLDER', message);
 }
 
 async function readInputs(
@@ -179,12 +167,9 @@ async function returnSpace(maintenance: Maintenance, target: PruneTarget, option
 }
 
 async function compactTables(maintenance: Maintenance, { mode, onProgress }: PruneOptions): Promise<boolean> {
-  // The schema of a running node of an earlier release lacks some.
-  const present = await maintenance.sql`select tablename from pg_tables where schemaname = current_schema()`;
-  const tables = COMPACTED.filter((table) => present.some(({ tablename }) => tablename === table));
   try {
-    await dropUnfinishedIndexes(maintenance.sql, tables);
-    for (const table of tables) await compactTable(maintenance, table, { minWaste: MIN_WASTE[mode], onProgress });
+    await dropUnfinishedIndexes(maintenance.sql, COMPACTED);
+    for (const table of COMPACTED) await compactTable(maintenance, table, { minWaste: MIN_WASTE[mode], onProgress });
     return true;
   } catch (error) {
     if (isLockTimeout(error)) return false;

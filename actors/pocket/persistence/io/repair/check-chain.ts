@@ -13,10 +13,6 @@ import { HeightRows } from '../height-rows.ts';
 import { findTotalFault } from '../history/account-totals.ts';
 import { BATCH_PAGES } from '../history/read-pages.ts';
 import { hasSoundIbcKeys } from '../ibc/ibc-rows.ts';
-import { isMigrated } from '../migrate.ts';
-import { validatorChanges } from '../migrations/021-validator-changes.ts';
-import { stateSize } from '../migrations/022-state-size.ts';
-import { sqlRows } from '../migrations/027-sql-rows.ts';
 import { readExtent } from '../read-chain.ts';
 import { findRowFaults } from '../sql-rows/rows.ts';
 import { findChangeFaults } from '../validator-changes/check.ts';
@@ -161,7 +157,6 @@ async function checkHistory({ tx, stateFrom, latest, index, faults }: Check, cha
   for await (const height of findIbcCheckpointFaults(tx, stateFrom)) {
     if (!faults.has(height)) faults.add('blocks', 'the IBC checkpoint does not match the block', height);
   }
-  if (!(await isMigrated(tx(), validatorChanges))) return;
   for await (const { height, message } of findChangeFaults(tx, stateFrom, changes)) {
     if (!faults.has(height)) faults.add('blocks', message, height > latest ? latest + 1n : height);
   }
@@ -174,11 +169,11 @@ async function checkLookupTables({ tx, latest, faults }: Check): Promise<void> {
 
 /** Each of these checks decodes rows, and damaged rows may not decode. So each runs only while no fault is known. */
 async function checkTotals({ tx, stateFrom, latest, state, faults }: Check): Promise<void> {
-  if (faults.list.length === 0 && (await isMigrated(tx(), stateSize))) {
+  if (faults.list.length === 0) {
     const fault = await findStateSizeFault(tx(), latest, state.fixedEntries);
     if (fault !== null) faults.add('state', fault, latest);
   }
-  if (faults.list.length === 0 && (await isMigrated(tx(), sqlRows))) {
+  if (faults.list.length === 0) {
     for (const height of await findRowFaults(tx(), MAX_FAULTS)) faults.add('index', ROW_FAULT, height);
   }
   const wrongTotal = faults.list.length === 0 ? await findTotalFault(tx, stateFrom, latest) : null;

@@ -14,7 +14,7 @@ import type { Transaction } from '../database.ts';
 import { collectBalances } from '../history/balance-checkpoints.ts';
 import { readSegments } from '../history/merge.ts';
 import { readBalanceCheckpoint, type StoredPage } from '../history/read-pages.ts';
-import { hasTail, listTail, readTailBlock } from '../history/tail.ts';
+import { listTail, readTailBlock } from '../history/tail.ts';
 import { BALANCE_PAGE, TRANSACTION_PAGE } from '../history/write-pages.ts';
 import type { Runner } from '../sql/statement.ts';
 
@@ -71,7 +71,7 @@ export class IndexCheck {
     for (const segment of segments) {
       if (!(await this.#subtract(tx, segment))) faults.push([segment.first_height, segment.last_height]);
     }
-    for (const { height } of (await hasTail(tx())) ? await listTail(tx()) : []) {
+    for (const { height } of await listTail(tx())) {
       // Lookups skip the rows of heights that a segment covers.
       const isVisible = segments.every(({ last_height }) => last_height < height);
       if (!(isVisible && (await this.#subtractTail(tx, height)))) faults.push([height, height]);

@@ -1,5 +1,4 @@
 import type { Transaction } from '../database.ts';
-import { hasHolderTables } from '../delegation/holder-tables.ts';
 import type { Sql } from '../pool.ts';
 import { ROW_PROGRESS } from '../schema/fragments.ts';
 import { FENCE } from '../schema/layout.ts';
@@ -158,7 +157,7 @@ export async function dropRowsUpTo(sql: Sql, height: bigint): Promise<void> {
     update sql_rows set transactions_height = greatest(transactions_height, ${height}),
       accounts_height = case when accounts_height >= ${height} then accounts_height end`;
   await sql`delete from tx_row where height <= ${height}`;
-  if (await hasHolderTables(sql)) await sql`delete from payee_row where height <= ${height}`;
+  await sql`delete from payee_row where height <= ${height}`;
 }
 
 /** The first `most` heights at which the rows differ from the pages. It compares a checksum of each block. */
@@ -169,7 +168,7 @@ export async function findRowFaults(sql: Sql, most: number): Promise<bigint[]> {
     where stored.sum is distinct from expected.sum`;
   const rows = await sql.unsafe<{ height: bigint }[]>(`
     ${differing('tx_row', `select ${ROW_COLUMNS} from (${BLOCK_TRANSACTIONS}) t where height <= (select transactions_height from sql_rows)`)}
-    ${(await hasHolderTables(sql)) ? `union ${differing('payee_row', payeeRows('tx_row'))}` : ''}
+    union ${differing('payee_row', payeeRows('tx_row'))}
     union
     select accounts_height from sql_rows
     where case when accounts_height is not null then
