@@ -21,7 +21,6 @@ const USER = 1_000;
 /** Clients do not share this port, so they cannot make a probe fail. */
 const LIVENESS = { path: '/health', port: 'metrics' };
 const READINESS = { path: '/health?ready', port: 'metrics' };
-const API_READINESS = { path: '/v1/health/ready', port: 'rpc' };
 
 interface PodTemplate {
   readonly metadata: { readonly labels: Record<string, string>; readonly annotations: Record<string, string> };
@@ -52,11 +51,6 @@ export function objectLabels(network: string, id?: number): Record<string, strin
     'app.kubernetes.io/managed-by': 'potoroo-operator',
     ...selectorLabels(network, id),
   };
-}
-
-/** False if the tag is that of a release before 0.6.0. */
-function hasReadinessOnMetricsPort(image: string): boolean {
-  return !/:v?0\.[0-5]\.\d+[^/]*$/.test(image);
 }
 
 /** test/kubernetes/chart.integration.test.ts keeps this equal to a validator's pod in the Helm chart. */
@@ -149,7 +143,7 @@ function renderTemplate({ metadata: { name }, spec }: Network, id: number, revis
           // The first start of a new version may convert the database. It gets six hours.
           startupProbe: probe(LIVENESS, 2, 10_800),
           livenessProbe: probe(LIVENESS, 10, 6),
-          readinessProbe: probe(hasReadinessOnMetricsPort(spec.image) ? READINESS : API_READINESS, 2, 5),
+          readinessProbe: probe(READINESS, 2, 5),
           volumeMounts: [...writable, input('maintenance')],
         },
       ],

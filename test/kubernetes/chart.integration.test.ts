@@ -86,24 +86,16 @@ describe('the Helm chart', {
       tolerations: [{ key: 'dedicated', operator: 'Exists' }],
     };
     const imagePullSecrets = [{ name: 'registry' }];
-    const cases = [
-      ['0.6.0', '2Gi'],
-      ['0.5.0', '1.5G'],
-      ['main', 900_000_000],
-      ['10.5.0', '1e9'],
-      ['v0.5.1-rc1', '64Gi'],
-      ['0.10.0', '200000Ki'],
-    ] as const;
-    for (const [tag, memory] of cases) {
+    for (const memory of ['2Gi', '1.5G', 900_000_000, '1e9', '64Gi', '200000Ki']) {
       const resources = { requests: { cpu: '1', memory }, limits: { memory } };
       const env = [{ name: 'POTOROO_LOG__LEVEL', value: 'warn' }];
       const validator = { ...settings, resources, env, keys: [{ secret: 'alice' }] };
-      const { find, configOf } = render({ ...JOINED, image: { tag }, imagePullSecrets, validator });
+      const { find, configOf } = render({ ...JOINED, image: { tag: '10.5.0' }, imagePullSecrets, validator });
       const network = exampleNetwork({
         ...settings,
         resources,
         imagePullSecrets,
-        image: `potoroo:${tag}`,
+        image: 'potoroo:10.5.0',
         env: { POTOROO_LOG__LEVEL: 'warn' },
       });
       const pods = [find('StatefulSet', 'alice').spec.template, podTemplate(network, 1) as PodTemplate];
@@ -120,7 +112,7 @@ describe('the Helm chart', {
     }
   });
 
-  test('probes every role on a port that no public Service has, and restarts no released image for its clients', () => {
+  test('probes every role on a port that no public Service has', () => {
     const probesOf = (values: object) =>
       render(values).workloads.map(({ spec }) => {
         const { startupProbe, livenessProbe, readinessProbe } = spec.template.spec.containers[0]!;
@@ -133,10 +125,6 @@ describe('the Helm chart', {
     assert.deepEqual(
       new Set(probesOf(values)),
       new Set([`${live} metrics/health?ready`, `${live} metrics/health?ready=0021`]),
-    );
-    assert.deepEqual(
-      new Set(probesOf({ ...values, image: { tag: '0.5.0' } })),
-      new Set(['/v1/health/ready', '/v1/ready', '/v1/ready/0021'].map((path) => `${live} http${path}`)),
     );
   });
 
@@ -235,7 +223,7 @@ describe('the Helm chart', {
 
   test("applies a role's image, storage class, containers, spread and readiness to that role only", () => {
     const { find } = render({
-      image: { repository: 'ours', tag: '0.5.0' },
+      image: { repository: 'ours', tag: 'last' },
       persistence: { storageClass: 'fast' },
       rpc: { readyWhileHalted: true },
       fullNode: {
@@ -258,7 +246,7 @@ describe('the Helm chart', {
     };
     assert.deepEqual(['potoroo-full-node', 'potoroo-validator-1'].map(summarize), [
       ['copy ours:next ours:next proxy', 'large', '/health?ready=queries', 'full-node'],
-      ['ours:0.5.0 ours:0.5.0', 'fast', '/v1/health/ready', undefined],
+      ['ours:last ours:last', 'fast', '/health?ready', undefined],
     ]);
   });
 

@@ -110,10 +110,6 @@ async function answer(
   return sendError(response, 404, 'ROUTE_NOT_FOUND');
 }
 
-/**
- * Readiness is a parameter and not a path, because release 0.5.0 ignores the query. A manifest that cannot tell the
- * version of its image then gets a pod that is ready early, instead of one that is never ready.
- */
 async function answerProbe(
   response: ServerResponse,
   service: string | null,

@@ -115,14 +115,13 @@ const INVALID: readonly (readonly [object, RegExp])[] = [
     { rpc: { service: { ...EXPOSED, annotations: { 'service.beta.kubernetes.io/azure-allowed-ip-ranges': '' } } } },
     /rpc.service has both.*Azure refuses/,
   ],
-  [{ rpc: { readyWhileHalted: true }, fullNode: { image: { tag: '0.6.0' } } }, /readyWhileHalted needs an image/],
+  [{ fullNode: { image: { tag: '0.6.0' } } }, /image of full-node is too old/],
   [{ fullNode: { replicas: 2, announce: 'a.example.org:1' } }, /fullNode.announce.*put \{index\} in it/],
   [{ fullNode: { dataSource: { kind: 'VolumeSnapshot', name: 'a' } } }, /dataSource is not valid.*apiGroup/],
   [{ fullNode: { dataSource: claimOf('potoroo-full-node-0') } }, /clone of itself.*dataSourceStartIndex/],
   [{ fullNode: { dataSource: claimOf('potoroo-validator-1-0') } }, /could then sign twice/],
   [{ validator: { enabled: false } }, /a DevNet needs its validators/],
   [{ maintenance: ['alice'] }, /maintenance has "alice".*potoroo-validator-1, /],
-  [{ maintenance: ['potoroo-full-node'], image: { tag: '0.5.0' } }, /maintenance needs an image of release 0.6.0/],
   [{ monitoring: { serviceMonitor: { enabled: true }, alerts: { disabled: ['NoPeers'] } } }, /disabled has "NoPeers"/],
 ];
 

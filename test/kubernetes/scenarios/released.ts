@@ -11,7 +11,7 @@ const NAMESPACE = 'released';
 const VALIDATOR = 'potoroo-validator-1-0';
 const VALUES = { image: { tag: '0.5.0' }, devnet: { validators: 1 }, fullNode: { replicas: 0 } };
 
-/** Upgrades a DevNet of release 0.5.0: first its chart, and then its image. */
+/** Upgrades a DevNet of release 0.5.0, with its volumes, Secrets and values. */
 export async function releasedScenario(cluster: Cluster): Promise<void> {
   const { kubelet, released } = cluster;
   assert.ok(released);
@@ -27,10 +27,6 @@ export async function releasedScenario(cluster: Cluster): Promise<void> {
 
   await cluster.createNamespace(NAMESPACE);
   await step('install the released chart and image', () => apply(join(released, 'deploy/helm/potoroo'), VALUES));
-  await step('this chart runs the released image, with the released values', async () => {
-    await apply(CHART, {}, '--reuse-values');
-    assert.match(await kubelet.exec(NAMESPACE, VALIDATOR, '--version'), /0\.5\.0/);
-  });
   await step('the new image keeps the archive, and protects the keys from Argo CD', async () => {
     await apply(CHART, { image: { tag: '' }, fullNode: { replicas: 1 } }, '--reuse-values');
     assert.deepEqual([retentionOf(VALIDATOR), typeof retentionOf('potoroo-full-node-0')], [undefined, 'number']);

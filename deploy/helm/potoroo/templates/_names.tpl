@@ -34,11 +34,6 @@ potoroo-workload: {{ . | quote }}
 {{- merge (deepCopy $own) .root.Values.image (dict "tag" .root.Chart.AppVersion) | toJson -}}
 {{- end }}
 
-{{/* Not empty if .role runs a release before 0.6.0, which has neither maintenance nor readiness on the metrics port. */}}
-{{- define "potoroo.isOldImage" -}}
-{{- if regexMatch "^v?0\\.[0-5]\\.[0-9]+" (include "potoroo.image" . | fromJson).tag }}true{{ end -}}
-{{- end }}
-
 {{/* The values of .role. */}}
 {{- define "potoroo.valuesKey" -}}
 {{ eq .role "full-node" | ternary "fullNode" .role }}

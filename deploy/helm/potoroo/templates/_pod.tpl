@@ -259,13 +259,7 @@ spec:
 {{- define "potoroo.readiness" -}}
 {{- $service := (get .root.Values (include "potoroo.valuesKey" .)).readinessService -}}
 {{- if and .root.Values.rpc.readyWhileHalted (eq .role (include "potoroo.rpcRole" .root)) }}{{ $service = "queries" }}{{ end -}}
-{{- if not (include "potoroo.isOldImage" .) -}}
 { path: "/health?ready{{ with $service }}={{ . }}{{ end }}", port: metrics }
-{{- else if has .role (list "servicer" "gateway") -}}
-{ path: /v1/ready{{ with $service }}/{{ . }}{{ end }}, port: http }
-{{- else -}}
-{ path: /v1/health/ready, port: http }
-{{- end -}}
 {{- end }}
 
 {{/* The spec of a volume claim of .role. */}}

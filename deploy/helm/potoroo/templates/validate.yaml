@@ -106,9 +106,10 @@ a schema error could not say what to do.
     {{- end }}
   {{- end }}
 {{- end }}
-{{- range $field, $role := dict "fullNode.dataSource" (and $v.fullNode.dataSource "full-node") "rpc.readyWhileHalted" (and $v.rpc.readyWhileHalted $hasNode) }}
-  {{- if and $role (regexMatch "^v?0\\.[0-6]\\.[0-9]+" (include "potoroo.image" (dict "root" $ "role" $role) | fromJson).tag) }}
-    {{- fail (printf "%s needs an image of release 0.7.0 or later: change image.tag" $field) }}
+{{- /* Such an image would silently ignore maintenance, or report readiness too early. */}}
+{{- range $role, $members := $workloads }}
+  {{- if and $members (regexMatch "^v?0\\.[0-6]\\.[0-9]+" (include "potoroo.image" (dict "root" $ "role" $role) | fromJson).tag) }}
+    {{- fail (printf "the image of %s is too old for this chart: set image.tag to 1.0.0 or later" $role) }}
   {{- end }}
 {{- end }}
 
@@ -145,13 +146,10 @@ a schema error could not say what to do.
     {{- end }}
   {{- end }}
 {{- end }}
-{{- $roles := dict }}
-{{- range $role := list "validator" "sentry" "full-node" }}
-  {{- range get $workloads $role }}{{ $_ := set $roles .name $role }}{{ end }}
-{{- end }}
+{{- $nodes := list }}
+{{- range concat $workloads.validator $workloads.sentry (get $workloads "full-node") }}{{ $nodes = append $nodes .name }}{{ end }}
 {{- range $v.maintenance }}
-  {{- if not (hasKey $roles .) }}{{ fail (printf "maintenance has %q: use the name of a node's StatefulSet: %s" . (keys $roles | sortAlpha | join ", ")) }}{{ end }}
-  {{- if include "potoroo.isOldImage" (dict "root" $ "role" (get $roles .)) }}{{ fail "maintenance needs an image of release 0.6.0 or later: change image.tag" }}{{ end }}
+  {{- if not (has . $nodes) }}{{ fail (printf "maintenance has %q: use the name of a node's StatefulSet: %s" . (sortAlpha $nodes | join ", ")) }}{{ end }}
 {{- end }}
 
 {{- /* A DevNet or an existing network */}}
