@@ -15,7 +15,6 @@ export const CLI_ERRORS = {
   FILE_UNUSABLE:
     'A file or directory cannot be used. Check the path in the message, its permissions and the free space.',
   NODE_NOT_RUNNING: 'No node is running in this home. The message shows how to start it.',
-  NODE_FAILED: 'A node of the local network exited. This release does not use the code.',
   NODE_STOP_TIMEOUT:
     'The node did not shut down in time and killed itself. No data is lost; it recovers at the next start.',
   NODE_NUMBER: 'The local network has no node with this number.',

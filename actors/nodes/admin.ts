@@ -52,10 +52,9 @@ const statusSchema: z.ZodType<ActorStatus> = z.object({
   cpu_s: figure,
   heap_bytes: figure,
   external_bytes: figure,
-  // Nodes that run an older version do not report these.
-  live_heap_bytes: figure.default(null),
-  delay_ms: figure.default(null),
-  waiting: figure.default(null),
+  live_heap_bytes: figure,
+  delay_ms: figure,
+  waiting: figure,
   slow_handler: z.object({ name: z.string(), waited_ms: z.number() }).optional(),
 });
 const statusesSchema = z.array(statusSchema);

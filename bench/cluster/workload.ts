@@ -18,9 +18,6 @@ const NONCE_DIGITS = 19;
 export const WORKLOAD_OPTIONS = {
   /** The accounts that send and receive the transfers. */
   accounts: 100_000,
-  /** These two have no effect. Command lines for earlier releases, which signed in advance, have them. */
-  cache: undefined,
-  most: undefined,
 };
 
 /** The options of an unthrottled load. */

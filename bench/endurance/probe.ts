@@ -58,7 +58,7 @@ export class Probe {
     ];
     const files = measureHome(node);
     const gauges: Gauges = {
-      heap: byName(actors, ({ live_heap_bytes }) => megabytes(live_heap_bytes ?? null)),
+      heap: byName(actors, ({ live_heap_bytes }) => megabytes(live_heap_bytes)),
       external: byName(actors, ({ external_bytes }) => megabytes(external_bytes)),
       memory: { ...byName(processes, memoryOf), 'node without file pages': anonymousMb(node.pid!) },
       descriptors: byName(processes, countDescriptors),

@@ -60,15 +60,15 @@ after(async () => {
   await server.stop();
 });
 
-/** A round-robin balancer. @param isReleased drops the height header, which released nodes do not send */
-async function balancer(t: TestContext, nodes: TestNode[], isReleased = false) {
+/** A round-robin balancer. @param dropsHeight drops the header that names the height */
+async function balancer(t: TestContext, nodes: TestNode[], dropsHeight = false) {
   const seen: { url: string; login: string | undefined }[] = [];
   const proxy = createServer((incoming, outgoing) => {
     const { method, url = '', headers } = incoming;
     const node = nodes[seen.length % nodes.length]!;
     seen.push({ url, login: headers.authorization });
     const forwarded = request(node.url + url, { method, headers, agent: false }, (response) => {
-      if (isReleased) delete response.headers[HEIGHT_HEADER];
+      if (dropsHeight) delete response.headers[HEIGHT_HEADER];
       response.pipe(outgoing.writeHead(response.statusCode!, response.headers));
     });
     incoming.pipe(forwarded);

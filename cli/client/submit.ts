@@ -318,7 +318,6 @@ function withCommandAdvice(error: unknown, wait: boolean): unknown {
   if (!(error instanceof CodedError) || error.data.problem === undefined) return error;
   const fixes: Record<string, string> = {
     NODE_SYNCING: `Send this to another node with --node <url>${wait ? '' : ', or repeat it with --wait'}`,
-    NETWORK_UNKNOWN: 'Pass --network-id',
   };
   const { code, data } = error;
   const fix = isUnknownOutcome(error) ? CHECK_FIRST : fixes[code];

@@ -6,8 +6,6 @@ import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Params } from '../../actors/pocket/chain/governance/protocol-state.ts';
 import { ownerParamsIn } from '../../actors/pocket/chain/state/params.ts';
 import { REFERENDUM_ADDRESS } from '../../actors/pocket/chain/state/referenda/referendum.ts';
-import { orNull } from '../../runtime/errors.ts';
-import type { Actor } from '../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 
 /** What it costs an outsider to control a network. An allow list does not raise it, because anyone can delegate. */
@@ -30,10 +28,6 @@ export interface TakeoverCost {
   readonly third_of_votes_pokt: string | null;
   readonly unopposed_referendum_pokt: string | null;
   readonly opposed_referendum_pokt: string | null;
-}
-
-function stakeHoldingOf({ stakedAmount, delegatedTokens = 0n, pausedHeight, unstakingHeight }: Actor): StakeHolding {
-  return { stake: stakedAmount + delegatedTokens, isActive: pausedHeight === null && unstakingHeight === null };
 }
 
 export function sumStakes(holdings: readonly StakeHolding[]): StakeSums {
@@ -61,14 +55,8 @@ export function takeoverCost(params: Params, { active, all }: StakeSums): Takeov
 }
 
 export async function readTakeoverCost(client: NodeClient): Promise<TakeoverCost | null> {
-  return takeoverCost(...(await Promise.all([client.params(), readStakeSums(client)])));
-}
-
-/** A node up to version 0.7.0 can only list its validators. */
-async function readStakeSums(client: NodeClient): Promise<StakeSums> {
-  const sums = await orNull(client.call(getValidatorStake), 'ROUTE_NOT_FOUND');
-  if (sums === null) return sumStakes((await client.actors('validator')).map(stakeHoldingOf));
-  return { active: BigInt(sums.active), all: BigInt(sums.total) };
+  const [params, sums] = await Promise.all([client.params(), client.call(getValidatorStake)]);
+  return takeoverCost(params, { active: BigInt(sums.active), all: BigInt(sums.total) });
 }
 
 /** @param format writes whole POKT. By default it adds no separators, for scripts that read released commands. */

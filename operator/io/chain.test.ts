@@ -23,6 +23,9 @@ test("the chain is read only from a node with the network's genesis file", {
     peers: 1,
     syncing: false,
     sync_state: 'synced',
+    block_time: '',
+    network_id: 'test',
+    address_prefix: 'poto',
   };
   const node = createServer(({ url }, response) => {
     paths.add(url);

@@ -3,7 +3,7 @@ import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { getGenesis } from '../../actors/pocket/api/routes/node.ts';
 import { getTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
 import { canStakeAnyKey, voteWeightInForce } from '../../actors/pocket/chain/consensus/voting-rules.ts';
-import { CodedError, hasCode } from '../../runtime/errors.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import { httpUrl } from '../../runtime/io/http/listen.ts';
 import { Client, type SignedTransaction, signerFromKey } from '../../sdk/client.ts';
 import { chainIdOf } from '../core/genesis.ts';
@@ -123,10 +123,8 @@ async function findReceipt(client: Client, hash: string, height: bigint): Promis
     const committed = await client.call(getTx, { hash });
     return committed.height <= height ? { error: committed.error } : undefined;
   } catch (error) {
-    if (!hasCode(error, 'TX_NOT_FOUND')) throw error;
-    // Released nodes do not say what they searched. The height was read from the same pod, and earlier.
     const searched = searchedIn(error);
-    if (searched !== undefined && searched.to < height) throw error;
+    if (searched === undefined || searched.to < height) throw error;
     return undefined;
   }
 }

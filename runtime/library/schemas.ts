@@ -24,11 +24,8 @@ const strings = listOf(expect<string>('a string', (value) => typeof value === 's
 /** For a value that has a check of its own, later. */
 const anything: Check<unknown> = (value) => value;
 
-const message = object({ lane: oneOf(LANES), fields: strings }, 'the result of message()');
-const request = object(
-  { lane: oneOf(LANES), fields: strings, timeoutMs: duration, reply: strings },
-  'the result of request()',
-);
+const message = object({ lane: oneOf(LANES) }, 'the result of message()');
+const request = object({ lane: oneOf(LANES), timeoutMs: duration }, 'the result of request()');
 const protocol = object(
   {
     name: expect<string>(
@@ -38,7 +35,6 @@ const protocol = object(
     tell: recordOf(message),
     ask: recordOf(request),
     emit: recordOf(message),
-    records: listOf(strings),
   },
   'the result of defineProtocol()',
 );

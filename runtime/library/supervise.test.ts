@@ -34,16 +34,6 @@ const FRONT = {
   } };`),
 };
 
-test('a protocol keeps the field names that a program lists', () => {
-  const listed = defineProtocol('echo', {
-    tell: { crash: message('normal', []) },
-    ask: { say: request<{ text: string }, { text: string }>('normal', 5_000, ['text'], ['text']) },
-    emit: { said: message<{ text: string }>('normal', ['text']) },
-    records: [['text']],
-  });
-  assert.deepEqual([listed.emit.said.fields, listed.ask.say.reply, listed.records], [['text'], ['text'], [['text']]]);
-});
-
 test('actors exchange requests and events, outlive bad messages, and stop when one crashes too often', async (t) => {
   const system = await supervise([ECHO, { ...FRONT, config: 7 }], { ...QUIET, maxRestarts: 0 });
   t.after(() => system.stop());

@@ -7,14 +7,9 @@
 export type Lane = 'control' | 'high' | 'normal' | 'bulk';
 export const LANES: readonly Lane[] = ['control', 'high', 'normal', 'bulk'];
 
-/** Field names, which programs of releases up to 0.8.0 may pass and read. */
-type Names = readonly string[];
-
 /** A one-way message or an event. */
 export interface MessageSpec<T> {
   readonly lane: Lane;
-  /** @deprecated Ignored. */
-  readonly fields: Names;
   /** Carries the type only; never set. */
   readonly type?: T;
 }
@@ -23,10 +18,6 @@ export interface MessageSpec<T> {
 export interface RequestSpec<Q, A> {
   readonly lane: Lane;
   readonly timeoutMs: number;
-  /** @deprecated Ignored. */
-  readonly fields: Names;
-  /** @deprecated Ignored. */
-  readonly reply: Names;
   readonly type?: [Q, A];
 }
 
@@ -38,34 +29,19 @@ export interface Protocol {
   readonly tell: Readonly<Record<string, AnyMessage>>;
   readonly ask: Readonly<Record<string, AnyRequestSpec>>;
   readonly emit: Readonly<Record<string, AnyMessage>>;
-  /** @deprecated Ignored. */
-  readonly records: readonly Names[];
 }
 
 /** Declares a one-way message or an event. */
-export function message<T extends object>(lane?: Lane): MessageSpec<T>;
-/** @deprecated The field names are ignored. */
-export function message<T extends object>(lane?: Lane, fields?: readonly (keyof T & string)[]): MessageSpec<T>;
-export function message(lane: Lane = 'normal', fields: Names = []): AnyMessage {
-  return { lane, fields };
+export function message<T extends object>(lane: Lane = 'normal'): MessageSpec<T> {
+  return { lane };
 }
 
 /** Declares a request and its reply. */
-export function request<Q extends object, A extends object>(lane?: Lane, timeoutMs?: number): RequestSpec<Q, A>;
-/** @deprecated The field names are ignored. */
 export function request<Q extends object, A extends object>(
-  lane?: Lane,
-  timeoutMs?: number,
-  fields?: readonly (keyof Q & string)[],
-  reply?: readonly (keyof A & string)[],
-): RequestSpec<Q, A>;
-export function request(
   lane: Lane = 'normal',
   timeoutMs = 5_000,
-  fields: Names = [],
-  reply: Names = [],
-): AnyRequestSpec {
-  return { lane, timeoutMs, fields, reply };
+): RequestSpec<Q, A> {
+  return { lane, timeoutMs };
 }
 
 /** Declares a protocol; parts that are absent are empty. */
@@ -73,23 +49,8 @@ export function defineProtocol<
   const T extends Record<string, AnyMessage> = Record<never, never>,
   const A extends Record<string, AnyRequestSpec> = Record<never, never>,
   const E extends Record<string, AnyMessage> = Record<never, never>,
->(
-  name: string,
-  parts: {
-    tell?: T;
-    ask?: A;
-    emit?: E;
-    /** @deprecated Ignored. */
-    records?: readonly Names[];
-  },
-): { name: string; tell: T; ask: A; emit: E; records: readonly Names[] } {
-  return {
-    name,
-    tell: parts.tell ?? ({} as T),
-    ask: parts.ask ?? ({} as A),
-    emit: parts.emit ?? ({} as E),
-    records: parts.records ?? [],
-  };
+>(name: string, parts: { tell?: T; ask?: A; emit?: E }): { name: string; tell: T; ask: A; emit: E } {
+  return { name, tell: parts.tell ?? ({} as T), ask: parts.ask ?? ({} as A), emit: parts.emit ?? ({} as E) };
 }
 
 export type MessageOf<S> = S extends MessageSpec<infer T> ? T : never;

@@ -67,8 +67,6 @@ const BUILD = {
     ]);
     checkRewrittenInputs(threads);
     checkNamedFiles(root, join(dist, 'threads'));
-    // Earlier releases have the library at this path.
-    writeFileSync(join(dist, 'threads', 'client.js'), "export * from '../client/index.js';\n");
     writeFileSync(join(dist, 'threads', 'LICENSES.txt'), licences(root, bundledPackages(threads)));
     writeFileSync(join(dist, 'client', 'LICENSES.txt'), licences(root, bundledPackages([client])));
     writeFileSync(join(dist, 'page', 'LICENSES.txt'), licences(root, bundledPackages(page)));

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
-import { findVariableParts, isForeign, NEVER_THROWN, RESPONSE_LISTS } from './error-codes/exceptions.mjs';
+import { findVariableParts, isForeign, RESPONSE_LISTS } from './error-codes/exceptions.mjs';
 import { scan } from './error-codes/scan.mjs';
 
 const PRODUCT = [
@@ -39,7 +39,7 @@ function expand(mention) {
 const mentions = files.flatMap(({ file, text }) => scan(file, text)).flatMap(expand);
 const ofKind = (...kinds) => mentions.filter(({ kind }) => kinds.includes(kind));
 const listed = new Set(ofKind('listed').map(({ code }) => code));
-const thrown = new Set([...NEVER_THROWN, ...ofKind('thrown', 'printed').map(({ code }) => code)]);
+const thrown = new Set(ofKind('thrown', 'printed').map(({ code }) => code));
 const definitions = ofKind('listed').filter(({ list }) => !RESPONSE_LISTS.includes(list));
 
 function findListingFault(mention) {

@@ -28,7 +28,7 @@ const PAGE = { page: 1, total_pages: 1, total_txs: 3 };
 
 const unsigned = (message: sdk.Message) => ({ message, nonce: 'n', networkId: 'test', validUntilHeight: 9n });
 
-it('lists the payment of a transfer even if the node does not', async () => {
+it('lists the payment of a transfer, unless it has failed', async () => {
   const paymentsWith = async (code: number) =>
     (await scriptedNode(() => transactionJson(3, code)).transaction('ef'))!.payments;
   assert.deepEqual(await paymentsWith(0), [{ from: 'ab', to: 'cd', amount: 2n ** 100n, denom: 'upokt' }]);

@@ -46,7 +46,7 @@ export class Client extends QueryClient {
     return answer.finally(() => checkArgument(this.observed.height === 0, name, fix));
   }
 
-  /** The network that transactions are signed for. @throws NETWORK_UNKNOWN */
+  /** The network that transactions are signed for. */
   async networkId(options?: RequestOptions): Promise<string> {
     await this.#checkSigningNetwork({});
     return (await loadTransactions()).fetchNetworkId(this, options);
@@ -106,7 +106,7 @@ export class Client extends QueryClient {
   /**
    * Makes the transaction for a message, ready to be signed here or elsewhere. It waits until the node is in sync, and
    * adds the network ID, a random nonce and a last valid height.
-   * @throws NODE_SYNCING, NETWORK_UNKNOWN, TX_UNKNOWN_MESSAGE
+   * @throws NODE_SYNCING, TX_UNKNOWN_MESSAGE
    */
   async prepare(message: Message, options: PrepareOptions = {}): Promise<UnsignedTransaction> {
     refuseHeight(options);

@@ -4,7 +4,6 @@ import { CodedError } from '../../runtime/errors.ts';
 export const CLIENT_ERRORS = {
   NODE_SYNCING:
     'The node is behind the network or not ready. Nothing was signed, because the transaction could already have expired.',
-  NETWORK_UNKNOWN: 'The node has no block yet, so its network ID is unknown. Pass --network-id.',
   GENESIS_HASH: 'The SHA-256 of the genesis file or its state file differs from the expected one (--genesis-hash).',
   PROOF_STALE: 'The proof is valid, but not for the requested height. Retry, or use another node.',
   TX_WRONG_KEY: 'The key is not that of the address that signs and pays for the message.',

@@ -11,7 +11,7 @@ import {
   verifyCertifiedHeader,
   verifyStateProof,
 } from '../../actors/pocket/chain/proofs/state-proof.ts';
-import { CodedError, hasCode, orNull } from '../../runtime/errors.ts';
+import { CodedError, hasCode } from '../../runtime/errors.ts';
 
 type Page = ResponseOf<typeof listValidatorChanges>;
 
@@ -58,11 +58,11 @@ function trustedHeightOf(trust: Trust): bigint {
   return trust.kind === 'header' ? trust.trusted.header.height : 0n;
 }
 
-/** Yields the changes that a node reports, each with the set that it names as signers. Earlier releases have none. */
+/** Yields the changes that a node reports, each with the set that it names as signers. */
 async function* changesBelow(node: Connection, first: bigint, end: bigint, options: RequestOptions | undefined) {
   for (let from: bigint | number | null = first; from !== null && from < end; ) {
-    const page: Page | null = await orNull(fetchPage(node, from, options), 'ROUTE_NOT_FOUND');
-    if (page === null || page.changes.length === 0) return;
+    const page: Page = await fetchPage(node, from, options);
+    if (page.changes.length === 0) return;
     let signers = page.validators;
     for (const { height, header, commit_qc, next_validators } of page.changes) {
       if (height >= end) return;

@@ -20,7 +20,7 @@ const RETRY_MS = 200;
 const [url = '', networkId = '', keyFile = '', directory = '', count = ''] = process.argv.slice(2);
 // The copy of esbuild in dist/node_modules cannot find its program.
 const { transformSync }: typeof import('esbuild') = createRequire(ROOT)('esbuild');
-const library = new URL('../../threads/client.js', import.meta.url).href;
+const library = new URL('../../client/index.js', import.meta.url).href;
 const { Client, messages, signerFromKey }: typeof Sdk = await import(library);
 const recipe = codeBlocks('docs/develop/client.md', 'ts').get('Pay exactly once')!.replace('potoroo/client', library);
 const { payOnce } = await import(

@@ -50,7 +50,7 @@ const WHEN: readonly Column<CommittedTx>[] = [
     name: 'Age',
     class: 'age',
     hasLabel: false,
-    cell: (row) => row.timestamp_ms !== undefined && <Time atMs={row.timestamp_ms} />,
+    cell: (row) => <Time atMs={row.timestamp_ms} />,
   },
 ];
 

@@ -171,6 +171,7 @@ test('history that arrives after live samples is merged before them', () => {
 const actor = (fields: Partial<ActorStats>): ActorStats => ({
   name: 'p2p',
   group: 'chain',
+  live_heap_bytes: null,
   phase: 'running',
   restarts: 0,
   uptime_s: 1,

@@ -116,7 +116,7 @@ function Details({ height, index, timestamp_ms, cost, tx, created = [] }: Commit
       <Properties
         entries={[
           !!memo && ['Memo', <ChainText key="memo" value={memo} />],
-          ['Time', timestamp_ms !== undefined && <Time key="time" atMs={timestamp_ms} isWhole />],
+          ['Time', <Time key="time" atMs={timestamp_ms} isWhole />],
           [
             'Block',
             <span key="block">

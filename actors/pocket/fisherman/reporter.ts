@@ -171,8 +171,12 @@ export class Reporter {
   }
 
   #reportOf({ message, entry }: PendingReport, { windows }: SessionTerms): Submission {
-    const heights = { firstHeight: windows.claimOpen, lastHeight: windows.claimClose };
-    return { message, nonce: `report ${entry.session_height}`, seed: this.#seedOf(entry), ...heights };
+    return {
+      message,
+      nonce: `report ${entry.session_height}`,
+      seed: this.#seedOf(entry),
+      lastHeight: windows.claimClose,
+    };
   }
 
   /** Null if the report needs no proof, or if the node started from a snapshot after the draw. */
@@ -183,8 +187,8 @@ export class Reporter {
     const beacon = await this.#submitter.beacon(windows.proofOpen - 1n);
     if (beacon === null || !needsReportProof(message, beacon, rules)) return null;
     const proof = buildReportProof(message, session.samplesOf(entry.servicer), beacon, message.fisherman);
-    const heights = { firstHeight: windows.proofOpen, lastHeight: windows.proofClose };
-    return { message: proof, nonce: `proof ${entry.session_height}`, seed: this.#seedOf(entry), ...heights };
+    const nonce = `proof ${entry.session_height}`;
+    return { message: proof, nonce, seed: this.#seedOf(entry), lastHeight: windows.proofClose };
   }
 
   #seedOf({ fisherman }: ReportEntry): Uint8Array {

@@ -42,16 +42,13 @@ const GENESIS = genesisText(
   },
 );
 
-/** Counts the requests for claims. For an older node it makes the real node reject those with the new fields. */
+/** Counts the requests for claims. */
 class CountingApi extends NodeApi {
   claimRequests = 0;
-  isOlderNode = false;
 
   override requestJson<T>(path: string, body: unknown, schema: ResponseSchema<T>, options?: CallOptions): Promise<T> {
-    if (path !== '/v1/query/claims') return super.requestJson(path, body, schema, options);
-    this.claimRequests++;
-    const isRejected = this.isOlderNode && 'height' in (body as object);
-    return super.requestJson(path, isRejected ? { unknown: 1 } : body, schema, options);
+    if (path === '/v1/query/claims') this.claimRequests++;
+    return super.requestJson(path, body, schema, options);
   }
 }
 
@@ -78,8 +75,8 @@ test('the earnings agree with what the chain paid, also if a node is behind, and
   t.after(() => balancer.stop());
   const { params } = parseGenesis(GENESIS);
   const { id } = await ledger.persistence.ask('session', { application: app.address, service: '0001', height: 0n });
-  const startMiner = async (name: string, isOlderNode: boolean, sessionId = id, url = node.url) => {
-    const api = Object.assign(new CountingApi({ url, address_file: '' }), { isOlderNode });
+  const startMiner = async (name: string, sessionId = id, url = node.url) => {
+    const api = new CountingApi({ url, address_file: '' });
     t.after(() => api.close());
     const logs = await RelayLogStore.open(join(server.home, name), []);
     const served = { application: app.address, service: '0001', sessionHeight: 0n, units: 6n };
@@ -98,17 +95,13 @@ test('the earnings agree with what the chain paid, also if a node is behind, and
     });
     return { api, settled, follow: (height: bigint) => claimer.follow({ height, params }) };
   };
-  // All three have the same logs, so they sign the same transactions. The last one is down until everything is settled.
-  const [current, older, away] = [
-    await startMiner('current', false),
-    await startMiner('older', true),
-    await startMiner('away', false),
-  ];
-  const foreign = await startMiner('foreign', false, new Uint8Array(32));
-  const [balanced, balancedAway, balancedUpgraded] = [
-    await startMiner('balanced', false, id, balancer.url),
-    await startMiner('balanced-away', false, id, balancer.url),
-    await startMiner('balanced-upgraded', false, id, balancer.url),
+  // Both have the same logs, so they sign the same transactions. The second is down until everything is settled.
+  const [current, away] = [await startMiner('current'), await startMiner('away')];
+  const foreign = await startMiner('foreign', new Uint8Array(32));
+  const [balanced, balancedAway, withHeaders] = [
+    await startMiner('balanced', id, balancer.url),
+    await startMiner('balanced-away', id, balancer.url),
+    await startMiner('with-headers', id, balancer.url),
   ];
   for (let height = 1n; height <= 22n; height++) {
     await ledger.decide();
@@ -116,7 +109,6 @@ test('the earnings agree with what the chain paid, also if a node is behind, and
     await balanced.follow(height);
     await foreign.follow(height);
     await current.follow(height);
-    await older.follow(height);
   }
   await away.follow(22n);
   balancer.hasSyncedNode = false;
@@ -124,8 +116,8 @@ test('the earnings agree with what the chain paid, also if a node is behind, and
   assert.equal(balancedAway.settled.size, 0, 'a node that is behind settles nothing');
   balancer.hasSyncedNode = true;
   await balancedAway.follow(22n);
-  balancer.actsAsReleased = false;
-  await balancedUpgraded.follow(22n);
+  balancer.dropsHeaders = false;
+  await withHeaders.follow(22n);
   assert.equal(current.api.claimRequests, 12, 'one for each of the heights 11 to 22');
 
   assert.match(foreign.settled.get(staked.hex)!.reason, /served on another network/);
@@ -135,7 +127,7 @@ test('the earnings agree with what the chain paid, also if a node is behind, and
     balances.map(({ body }) => BigInt(body.balance) - BALANCE),
     [158n, 0n],
   );
-  for (const { settled } of [current, older, away, balanced, balancedAway, balancedUpgraded]) {
+  for (const { settled } of [current, away, balanced, balancedAway, withHeaders]) {
     const [paid, returned] = servicers.map(({ hex }) => settled.get(hex));
     assert.deepEqual([paid?.state, paid?.upokt, returned?.state], ['paid', '158', 'lost']);
     assert.match(returned!.reason, /returned the amount to the application/);

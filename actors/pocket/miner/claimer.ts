@@ -137,7 +137,7 @@ export class Claimer {
     const past = await this.#claimAt(work, windows.claimClose);
     const settleHeight = claimedAt === null ? past?.settle_height : settlementHeight(claimedAt, windows);
     if (settleHeight === undefined) return this.#lose(work, 'the claim was not committed before its window closed');
-    // Still open: a node of version 0.1 lists the claims of its own height, which may be lower.
+    // Still open, although the node did not list it.
     if (tip.height < settleHeight) return;
     // The chain may have capped the amount.
     work.claimed = past?.amount ?? worth;
@@ -193,8 +193,8 @@ export class Claimer {
     return beacon && computeDraw({ ...work.id, root: await this.#rootOf(work) }, beacon);
   }
 
-  #claimOf(work: PendingClaim, { claimOpen, claimClose }: SessionWindows): Promise<Sent> {
-    return this.#submission(work, 'claim', [claimOpen, claimClose], async () => {
+  #claimOf(work: PendingClaim, { claimClose }: SessionWindows): Promise<Sent> {
+    return this.#submission(work, 'claim', claimClose, async () => {
       work.isClosed = true;
       await work.log.sync();
       return {
@@ -206,8 +206,8 @@ export class Claimer {
     });
   }
 
-  #proofOf(work: PendingClaim, { proofOpen, proofClose }: SessionWindows, draw: Uint8Array): Promise<Sent> {
-    return this.#submission(work, 'proof', [proofOpen, proofClose], async () => {
+  #proofOf(work: PendingClaim, { proofClose }: SessionWindows, draw: Uint8Array): Promise<Sent> {
+    return this.#submission(work, 'proof', proofClose, async () => {
       const mined = await this.#secretOf(work);
       const trie = await ClaimTrie.build(work.log, mined?.secret);
       const shown = await trie.show(drawnPosition(draw, trie.units));
@@ -246,14 +246,14 @@ export class Claimer {
   async #submission(
     work: PendingClaim,
     kind: Sent['kind'],
-    [firstHeight, lastHeight]: [bigint, bigint],
+    lastHeight: bigint,
     make: () => Promise<Message>,
   ): Promise<Sent> {
     const before = this.#sent.get(work);
     if (before?.kind === kind) return before;
     const seed = this.#seedOf(work);
     const nonce = `${kind} ${work.earning.session_height}`;
-    const sent = { kind, message: await make(), nonce, seed, firstHeight, lastHeight };
+    const sent = { kind, message: await make(), nonce, seed, lastHeight };
     this.#sent.set(work, sent);
     return sent;
   }

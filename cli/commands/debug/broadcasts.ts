@@ -30,7 +30,7 @@ export function fetchBroadcasts(url: string): Promise<TreeBroadcasts> {
     if (broadcasts !== null) return broadcasts;
     throw new CodedError(
       'NODE_ANSWER',
-      `${client.url} does not list broadcasts. It needs version 0.4.0, rpc.page and rpc.diagnostics`,
+      `${client.url} does not list broadcasts. It needs rpc.page and rpc.diagnostics`,
     );
   });
 }

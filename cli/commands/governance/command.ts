@@ -80,7 +80,7 @@ function setOwnersCommand(): Command {
     });
 }
 
-/** Nodes of earlier releases accept a missing group as an owner. @throws PARAM_VALUE_INVALID */
+/** Before protocol version 5, the ledger accepts a missing group as an owner. @throws PARAM_VALUE_INVALID */
 async function withExistingOwner(client: NodeClient, message: Message): Promise<Message> {
   const group = isGovernanceMessage(message) ? newOwnerGroupOf(message) : null;
   if (group === null) return message;

@@ -1,8 +1,6 @@
 import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import { getGenesis } from '../../../actors/pocket/api/routes/node.ts';
 import { parseParam, parsePeriodMs } from '../../../actors/pocket/api/text/params.ts';
 import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { parseGenesisWithoutAccounts } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
 import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
 import { isOwnerParam } from '../../../actors/pocket/chain/state/params.ts';
@@ -10,7 +8,6 @@ import { REFERENDUM_ADDRESS } from '../../../sdk/client/transactions/messages.ts
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { prefixFor, withoutName } from '../../client/address.ts';
 import type { TargetFlags } from '../../client/resolve-node.ts';
-import { withGenesisClient } from '../init/genesis.ts';
 
 export function withoutReferendum(owner: string): string {
   return owner === 'referendum' ? REFERENDUM_ADDRESS : owner;
@@ -26,7 +23,8 @@ export async function resolveParamValue(
   if (isOwnerParam(name)) return resolveAddressList(name, withoutReferendum(text), flags);
   if (PARAM_SPECS.get(name)?.type.kind === 'addresses') return resolveAddressList(name, text, flags);
   // Only a period depends on the interval.
-  return parseParam(name, text, parsePeriodMs(text) === null ? 1 : await readBlockIntervalMs(client));
+  const intervalMs = parsePeriodMs(text) === null ? 1 : (await client.call(getGovernance, {})).block_interval_ms;
+  return parseParam(name, text, intervalMs);
 }
 
 async function resolveAddressList(name: string, text: string, flags: TargetFlags): Promise<string> {
@@ -34,12 +32,4 @@ async function resolveAddressList(name: string, text: string, flags: TargetFlags
   const list = (await Promise.all(items.map(async (one) => (one === '' ? one : withoutName(one, flags))))).join();
   const prefix = await prefixFor([list], flags);
   return normalizeParamValue(name, list, (one) => convertIfBech32(one, prefix));
-}
-
-/** Nodes before 0.8.0 have it only in their genesis file. */
-async function readBlockIntervalMs(client: NodeClient): Promise<number> {
-  const { block_interval_ms: told } = await client.call(getGovernance, {});
-  if (told !== undefined) return told;
-  const text = await withGenesisClient(client.url, (patient) => patient.get(getGenesis.path));
-  return parseGenesisWithoutAccounts(text).blockInterval_ms;
 }

@@ -34,8 +34,7 @@ A transfer must also fit the inflow limit of the other chain. \`potoroo governan
 }
 
 /**
- * Saves the fee of a transfer that the ledger would refuse. The ledger decides, so a node that cannot answer, such as
- * one of an earlier release, stops nothing.
+ * Saves the fee of a transfer that the ledger would refuse. The ledger decides, so a node that cannot answer stops nothing.
  * @throws IBC_RATE_LIMITED
  */
 export async function requireWithinLimit(

@@ -20,9 +20,8 @@ export async function fetchActivationHeights(
   // A node that is behind lacks the parameter of a recent change. At a named height, it says so instead.
   const options = { requiredNetwork: networkId };
   const { height } = await client.call(getHeight, undefined, options);
-  // Nodes of earlier releases have no such route.
   const fetchParam = (name: string) =>
-    orNull(client.call(getParam, { param_name: name, height }, options), 'PARAM_NOT_FOUND', 'ROUTE_NOT_FOUND');
+    orNull(client.call(getParam, { param_name: name, height }, options), 'PARAM_NOT_FOUND');
   const entry = await fetchParam(UPGRADE_V2);
   const upgrade = entry && storedUpgradeV2(new Map([[UPGRADE_V2, entry.parameter_value]]));
   const skips = await fetchParam(SKIP_UPGRADES);

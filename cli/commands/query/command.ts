@@ -231,9 +231,9 @@ async function showTransaction(tx: CommittedTx, client: NodeClient): Promise<Row
     ['to', withBech32(tx.recipient_addr, formatAddress)],
     ['amount', withPokt(messageAmount(tx.tx.txMsg.message) ?? '')],
     ['nonce', tx.tx.txMsg.nonce],
+    ['time', new Date(tx.timestamp_ms).toISOString()],
+    ['fee', withPokt(tx.tx.txMsg.fee.amount)],
   ];
-  if (tx.timestamp_ms !== undefined) rows.push(['time', new Date(tx.timestamp_ms).toISOString()]);
-  rows.push(['fee', withPokt(tx.tx.txMsg.fee.amount)]);
   if (tx.cost !== undefined) {
     const { state_growth, service_fee, total } = tx.cost;
     rows.push(...Object.entries({ state_growth, service_fee }).filter(([, amount]) => amount !== '0'), [

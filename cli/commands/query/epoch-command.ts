@@ -1,6 +1,5 @@
 import { getEpoch } from '../../../actors/pocket/api/routes/actors.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
-import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { type Display, displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';
@@ -14,15 +13,7 @@ export function epochCommand(): Command {
     .description("Show the epoch of the next block, and each validator's share of its turns and of the next epoch's")
     .examples('potoroo query epoch', 'potoroo query epoch --height 12')
     .action(async (flags: QueryFlags) => {
-      const epoch = await queryNode(flags, (client, height) =>
-        orNull(client.call(getEpoch, { height }), 'ROUTE_NOT_FOUND'),
-      );
-      if (epoch === null) {
-        throw new CodedError(
-          'EPOCH_NOT_FOUND',
-          'The node runs a release without epochs. They begin with protocol version 5.',
-        );
-      }
+      const epoch = await queryNode(flags, (client, height) => client.call(getEpoch, { height }));
       if (flags.json) printJson(epoch);
       else print(formatEpoch(epoch, await displayOf(flags)));
     });

@@ -56,7 +56,7 @@ function transactionRows(row: CommittedTx, address: string): Row[] {
     part.to || '-',
     messageAmount(part) ?? '-',
     row.message_type,
-    row.timestamp_ms === undefined ? '-' : new Date(row.timestamp_ms).toISOString(),
+    new Date(row.timestamp_ms).toISOString(),
   ]);
 }
 

@@ -92,7 +92,7 @@ function statusLines(actor: ReturnType<typeof actorJson>, display: Display): str
     label,
     formatValue(label, value, display),
   ]);
-  // Other actors, and the validators of a node before 0.7.0, have no such field.
+  // Other actors have no such field.
   if (actor.voting_power !== undefined) {
     const none = 'no block, because it has no voting power';
     rows.push(['leads', leads_from === undefined ? none : `from height ${display.height(leads_from)}`]);

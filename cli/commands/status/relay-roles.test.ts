@@ -23,6 +23,7 @@ const SERVICER = {
   store: { ready: true, cause: '' },
   services: { '0021': backend('up') },
   servicers: { ab: { state: 'staked', services: ['0021'] } },
+  low_balance: [],
 };
 const METRICS = `# HELP potoroo_servicer_relays_total Relays.
 potoroo_servicer_relays_total{service="0021",code="0",actor="servicer"} 40
@@ -87,6 +88,7 @@ test('each fault of a servicer is a problem, and an unexpected response is one t
     store: { ready: false, cause: 'VALKEY_FULL' },
     services: { E001: backend('down', 'ECONNREFUSED'), E002: backend('missing'), E003: backend('unknown') },
     servicers: { ab: { state: 'paused', services: [] } },
+    low_balance: [],
   };
   home.lock();
   await home.serve(() => readiness);

@@ -17,6 +17,8 @@ const HEALTH: Health = {
   block_time: '2026-12-18T03:00:08.600Z',
   peers: 3,
   sync_state: 'pacemaker',
+  network_id: 'test',
+  address_prefix: 'poto',
 };
 const HEALTHY: NodeProbe = {
   hasNode: true,

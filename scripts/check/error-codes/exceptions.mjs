@@ -23,9 +23,6 @@ const NOT_OURS = [
 /** True for a name that only looks like one of Potoroo's error codes. */
 export const isForeign = (code) => NOT_OURS.some((pattern) => pattern.test(code));
 
-/** Released, and so still listed. */
-export const NEVER_THROWN = ['NODE_FAILED'];
-
 /** These lists hold the responses of an HTTP server, so they repeat the codes that it passes on. */
 export const RESPONSE_LISTS = ['RPC_ERRORS', 'SERVICER_ERRORS', 'TELEMETRY_ERRORS'];
 

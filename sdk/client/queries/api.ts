@@ -24,7 +24,7 @@ export { getHealth, getRetention } from '../../../actors/pocket/api/routes/node.
 export { getSession, listClaims } from '../../../actors/pocket/api/routes/relays/relays.ts';
 export { listServices } from '../../../actors/pocket/api/routes/relays/services.ts';
 export { getTx, listAccountTxs, listBlockTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
-export { DEFAULT_ADDRESS_PREFIX, looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+export { looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 export { DEFAULT_TOKEN } from '../../../actors/pocket/chain/encoding/token-name.ts';
 export { checkTypeFilter } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 export { addressToHex } from '../address.ts';

@@ -53,16 +53,13 @@ export class QueryClient extends Connection {
 
   /** Whether the node is ready, and why not. */
   async health(options?: RequestOptions): Promise<Health> {
-    const { getHealth, toHealth, DEFAULT_ADDRESS_PREFIX, DEFAULT_TOKEN } = await loadApi();
+    const { getHealth, toHealth, DEFAULT_TOKEN } = await loadApi();
     const health = await this.call(getHealth, undefined, options);
-    this.#notation ??= {
-      addressPrefix: health.address_prefix ?? DEFAULT_ADDRESS_PREFIX,
-      token: health.token ?? DEFAULT_TOKEN,
-    };
+    this.#notation ??= { addressPrefix: health.address_prefix, token: health.token ?? DEFAULT_TOKEN };
     return toHealth(health);
   }
 
-  /** The prefix of the network's Bech32 addresses. A node that reports none predates the setting. */
+  /** The prefix of the network's Bech32 addresses. */
   async addressPrefix(options?: RequestOptions): Promise<string> {
     return (await this.notation(options)).addressPrefix;
   }
@@ -117,7 +114,7 @@ export class QueryClient extends Connection {
     return toBigInt(coins[0]?.amount ?? 0);
   }
 
-  /** The balances of any number of addresses in uPOKT, in their order and at one height. Nodes up to 0.8.0 lack the route. */
+  /** The balances of any number of addresses in uPOKT, in their order and at one height. */
   async balancesOf(addresses: readonly Hex[], options?: QueryOptions): Promise<bigint[]> {
     checkArgument(Array.isArray(addresses), 'addresses', 'an array');
     const { getAccountBalances, MAX_BALANCE_ADDRESSES, toBigInt } = await loadApi();
@@ -219,8 +216,7 @@ export class QueryClient extends Connection {
    */
   async epoch(options?: QueryOptions): Promise<Epoch | null> {
     const { getEpoch, toEpoch } = await loadApi();
-    // A release without the route cannot run that version.
-    return orNull(this.call(getEpoch, atHeight(options), options).then(toEpoch), 'EPOCH_NOT_FOUND', 'ROUTE_NOT_FOUND');
+    return orNull(this.call(getEpoch, atHeight(options), options).then(toEpoch), 'EPOCH_NOT_FOUND');
   }
 
   /** The delegations of an account, or those to a validator, which can be very many. Each has its value. */

@@ -16,8 +16,7 @@ import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import type { Cost } from '../../../actors/pocket/api/routes/transactions/cost.ts';
 import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
 import type { CommittedTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
+import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type * as types from './types.ts';
@@ -107,37 +106,25 @@ function toVoucher({ denom, amount }: Voucher) {
   return { denom, amount: toBigInt(amount) };
 }
 
-/** The outer message of a transaction. */
-interface Outer {
-  readonly type: string;
-  readonly code: number;
-  readonly sender: string;
-  readonly recipient: string;
-  readonly amount?: string | null | undefined;
-  readonly voucher?: Voucher | undefined;
-}
+const PAYING_TYPES = ['utility.MessageSend', 'utility.MessageDaoTreasury'];
 
-function toPaid({ payments, payees = [] }: Pick<CommittedTx, 'payments' | 'payees'>, outer: Outer): types.Paid {
-  return { payments: (payments ?? ownPayments(outer)).map((one) => ({ ...one, ...bigints(one, 'amount') })), payees };
-}
-
-/** For a node before 0.7.0, which lists none. Of its messages, only a payment has both a recipient and an amount. */
-function ownPayments({ type, code, sender, recipient, amount, voucher }: Outer): NonNullable<CommittedTx['payments']> {
-  const tokens = voucher ?? (amount ? { amount, denom: 'upokt' } : null);
-  if (code !== 0 || recipient === '' || tokens === null) return [];
-  return [{ from: type === 'utility.MessageDaoTreasury' ? toHex(POOL_DAO) : sender, to: recipient, ...tokens }];
+/** @throws NODE_ANSWER if the node is too old to list payments, because its caller would miss a deposit */
+function toPaid(json: Pick<CommittedTx, 'payments' | 'payees'>, type: string, code: number): types.Paid {
+  const { payments = [], payees = [] } = json;
+  if (payments.length === 0 && code === 0 && PAYING_TYPES.includes(type))
+    throw new CodedError('NODE_ANSWER', 'The node does not list payments. Use a node of Potoroo 1.0.0 or later.');
+  return { payments: payments.map((one) => ({ ...one, ...bigints(one, 'amount') })), payees };
 }
 
 export function toTransaction(json: CommittedTx): types.CommittedTransaction {
   const { fee, max_fee, message, signs_text } = json.tx.txMsg;
   const { amount, voucher } = message as { amount?: string; voucher?: Voucher };
-  const { message_type: type, result_code: code, signer_addr: sender, recipient_addr: recipient } = json;
   return {
     hash: json.tx.hash,
     ...bigints(json, 'height'),
     ...pick(json, 'index', 'timestamp_ms', 'result_code', 'error', 'signer_addr', 'recipient_addr', 'message_type'),
     created: json.created ?? [],
-    ...toPaid(json, { type, code, sender, recipient, amount, voucher }),
+    ...toPaid(json, json.message_type, json.result_code),
     fee: toBigInt(fee.amount),
     ...(json.cost && { cost: toCost(json.cost) }),
     message: {
@@ -302,7 +289,7 @@ export function toEvent(json: Extract<Event, { event: types.ChainEvent['event'] 
         ...pick(json, 'event', 'index', 'timestamp_ms', 'hash', 'type', 'sender', 'recipient', 'memo', 'code', 'error'),
         amount: json.amount === null ? null : toBigInt(json.amount),
         voucher: json.voucher ? toVoucher(json.voucher) : null,
-        ...toPaid(json, json),
+        ...toPaid(json, json.type, json.code),
       };
     case 'balance_change':
       return { event: json.event, ...toBalanceEntry(json) };

@@ -53,7 +53,7 @@ export interface Payment {
   readonly denom: string;
 }
 
-/** Who a transaction has paid. Nodes before 0.7.0 do not report what a group has paid. */
+/** Who a transaction has paid. */
 export interface Paid {
   /** In order, also from a batch or an executed proposal or referendum. Empty if the transaction failed. */
   readonly payments: readonly Payment[];
@@ -66,15 +66,15 @@ export interface CommittedTransaction extends Paid {
   readonly height: bigint;
   /** The index in its block. */
   readonly index: number;
-  /** The time of its block, in milliseconds since 1970. Absent if the node runs an earlier release. */
-  readonly timestampMs?: number;
+  /** The time of its block, in milliseconds since 1970. */
+  readonly timestampMs: number;
   /** 0 on success. A failed transaction still pays its fee. */
   readonly resultCode: number;
   /** Empty on success. */
   readonly error: string;
   /** uPOKT. It is only the fixed part of `cost`. */
   readonly fee: bigint;
-  /** Absent if the node runs an earlier release, or did not record it. */
+  /** Absent if the node did not record it. */
   readonly cost?: TransactionCost;
   /** Absent if the signer has set no limit. */
   readonly maxFee?: bigint;
@@ -122,7 +122,7 @@ export interface DryRun extends Paid, Pick<CommittedTransaction, 'resultCode' | 
   readonly balanceBefore: bigint;
   /** After the cost, and after all that the message moves. */
   readonly balanceAfter: bigint;
-  /** For a referendum's submission or execution: the result of its messages today. Nodes of 0.7.0 omit it. */
+  /** For a referendum's submission or execution: the result of its messages today. */
   readonly execution?: Pick<CommittedTransaction, 'resultCode' | 'error'>;
 }
 
@@ -223,7 +223,7 @@ export interface Actor {
   readonly gateways: readonly string[];
   readonly geoZone: string;
   readonly revenueShares: readonly { readonly address: string; readonly basisPoints: number }[];
-  /** `stakedAmount` plus what is delegated. Only validators have this and the next fields, and only from 0.7.0 nodes on. */
+  /** `stakedAmount` plus what is delegated. Only validators have this and the next fields. */
   readonly totalStake?: bigint;
   /** In the next block. 0 outside the validator set. */
   readonly votingPower?: bigint;
@@ -426,8 +426,8 @@ export interface TransactionEvent extends Paid {
   readonly event: 'transaction';
   readonly height: bigint;
   readonly index: number;
-  /** The time of its block, in milliseconds since 1970. Absent if the node runs an earlier release. */
-  readonly timestampMs?: number;
+  /** The time of its block, in milliseconds since 1970. */
+  readonly timestampMs: number;
   readonly hash: string;
   /** The full protobuf name of its message. */
   readonly type: string;

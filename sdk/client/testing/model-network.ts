@@ -8,7 +8,7 @@ import { PARAMS_HEADER } from '../../../actors/pocket/api/routes/route.ts';
 import * as codes from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { decodeTransaction, type SignedTransaction } from '../transactions/sign.ts';
-import { healthJson, notFoundJson, ROUTE_NOT_FOUND, transactionJson } from './scripted-node.ts';
+import { healthJson, notFoundJson, transactionJson } from './scripted-node.ts';
 
 const WRONG_NETWORK = 201;
 const MEMPOOL_FULL = 212;
@@ -17,7 +17,7 @@ const KEPT_BLOCKS = 4;
 const LAG_BLOCKS = 12;
 
 /** A node, or a current one behind a proxy that refuses or cuts a waiting submission. */
-export const BACKENDS = ['current', 'released', 'lagging', 'pruned', 'full', 'refusing', 'cutting'] as const;
+export const BACKENDS = ['current', 'lagging', 'pruned', 'full', 'refusing', 'cutting'] as const;
 
 /** What a client can get in place of a response, whether or not a node has served the request. */
 export const FAULTS: Readonly<Record<string, Scripted>> = {
@@ -151,13 +151,13 @@ export class ModelNetwork {
       status: typeof Object(json).code === 'string' ? 404 : 200,
     });
     if (route === 'height') return reply({ height: to });
-    if (route === 'health') return reply(healthJson({ state_size: { bytes: 1, max_bytes: 9, byte_price: '0' } }));
+    if (route === 'health')
+      return reply(healthJson({ network_id: this.id, state_size: { bytes: 1, max_bytes: 9, byte_price: '0' } }));
     if (route === 'all_chain_params')
       return reply([{ parameter_name: 'message_send_fee', parameter_value: `${this.fee}` }]);
     if (route === 'tx') return reply(this.#find(backend, body.hash) ?? notFoundJson(from, to));
     if (route === 'tx_hashes' || route === 'block_txs') return reply(this.#readBlocks(backend, route, body));
     const waits = route === 'broadcast_tx_commit';
-    if (waits && backend === 'released') return reply(ROUTE_NOT_FOUND);
     if (waits && backend === 'refusing') return { status: 403, parts: ['Forbidden'] };
     if (!body.raw_hex_bytes) return { status: 400, json: { code: 'INVALID_REQUEST', message: '' } };
     const transaction = decodeTransaction(body.raw_hex_bytes);

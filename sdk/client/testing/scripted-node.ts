@@ -17,9 +17,9 @@ export const signUntil = (validUntilHeight: bigint) =>
 /** JSON, or an error if it has a string `code`. `tip` is the height in the headers. Undefined drops the connection. */
 export type ScriptedJson = object | undefined;
 
-export const ROUTE_NOT_FOUND = { code: 'ROUTE_NOT_FOUND', message: '' };
+const ROUTE_NOT_FOUND = { code: 'ROUTE_NOT_FOUND', message: '' };
 
-/** A client whose transport gives scripted responses, as a node that does not wait for commits. */
+/** A client whose transport gives scripted responses, as a proxy without the route that waits for commits. */
 export function scriptedNode(respond: (path: string, body: Record<string, unknown>) => ScriptedJson): Client {
   const transport = scriptedTransport(({ url, body }): Scripted => {
     if (url.pathname === broadcastTxCommit.path) return { status: 404, json: ROUTE_NOT_FOUND };
@@ -33,7 +33,8 @@ export function scriptedNode(respond: (path: string, body: Record<string, unknow
 /** A response of /v1/health. */
 export function healthJson(fields: object = {}): object {
   const state = { live: true, ready: true, degraded: false, syncing: false, sync_state: 'synced' };
-  return { ...state, reasons: [], height: 7, peers: 1, ...fields };
+  const network = { network_id: 'test', address_prefix: 'poto' };
+  return { ...state, ...network, block_time: '', reasons: [], height: 7, peers: 1, ...fields };
 }
 
 /** A response of /v1/query/tx. */
@@ -50,9 +51,11 @@ export function transactionJson(height: number, resultCode = 0, hash = 'ef'): ob
   return {
     height,
     index: 0,
+    timestamp_ms: 0,
     result_code: resultCode,
     error: '',
     ...parties,
+    ...(resultCode === 0 && { payments: [{ from: 'ab', to: 'cd', amount: txMsg.message.amount, denom: 'upokt' }] }),
     tx: { hash, height, index: 0, txMsg },
   };
 }

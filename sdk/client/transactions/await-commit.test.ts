@@ -36,26 +36,11 @@ describe('a missing transaction', { concurrency: true }, () => {
     await assert.rejects(client.waitForCommit({ ...PENDING, networkId: 'main' }), { code: 'NODE_WRONG_NETWORK' });
   });
 
-  it('is searched for in the blocks themselves if the nodes do not say what they searched', async () => {
-    for (const [first, last, containing, code] of [
-      [1, 999, 0, 'TX_EXPIRED'],
-      [1, 999, 290, 'TX_NOT_COMMITTED'],
-      [1, 299, 0, 'TX_NOT_COMMITTED'],
-      [11, 999, 0, 'TX_NOT_COMMITTED'],
-    ] as const) {
-      const client = scriptedNode((path, { from, to }) => {
-        if (path === '/v1/query/height') return { height: 999 };
-        if (path === '/v1/query/tx') return { code: 'TX_NOT_FOUND', message: '' };
-        if (Number(from) < first) return { code: 'HEIGHT_PRUNED', message: '' };
-        const heights = Array.from(
-          { length: Math.min(last, Number(to)) - Number(from) + 1 },
-          (_, i) => Number(from) + i,
-        );
-        const block = { block_hash: '', state_hash: '', timestamp_ms: 0 };
-        return heights.map((height) => ({ ...block, height, hashes: height === containing ? ['ab'] : [] }));
-      });
-      await assert.rejects(client.waitForCommit(PENDING, BRIEFLY), { code });
-    }
+  it('has not expired if the node does not say what it searched', async () => {
+    const client = scriptedNode((path) =>
+      path === '/v1/query/tx' ? { code: 'TX_NOT_FOUND', message: '' } : healthJson(),
+    );
+    await assert.rejects(client.waitForCommit(PENDING, BRIEFLY), { code: 'TX_NOT_COMMITTED' });
   });
 
   it('has not expired if a lagging node accepted it again, and a pruned node lacks its block', async () => {
@@ -73,6 +58,13 @@ describe('a missing transaction', { concurrency: true }, () => {
     assert.equal((await client.waitForCommit('AB')).height, 6n);
     await assert.rejects(client.waitForCommit('ab', BRIEFLY), { code: 'TX_NOT_COMMITTED' });
   });
+});
+
+it('a node that is too old to report a time or payments gives an error, not a transfer that paid nobody', async () => {
+  for (const field of ['timestamp_ms', 'payments']) {
+    const client = scriptedNode(() => ({ ...transactionJson(6), [field]: undefined }));
+    await assert.rejects(client.transaction('ab'.repeat(32)), { code: 'NODE_ANSWER', message: /1\.0\.0 or later/ });
+  }
 });
 
 it('a stored transaction is submitted until it expires, whatever a node refuses', async () => {
@@ -93,16 +85,6 @@ it('a stored transaction is submitted until it expires, whatever a node refuses'
   assert.deepEqual(sent, [stored.bytes, stored.bytes]);
   for (const damaged of [undefined, { ...stored, hash: 'ab' }, { ...stored, firstHeight: undefined }])
     await assert.rejects(client.submit(damaged), { code: 'ARGUMENT_INVALID' });
-});
-
-it('a wait ends although blocks keep coming, if a node lacks the index of a block that has the transaction', async () => {
-  let height = 999;
-  const client = scriptedNode((path) => {
-    if (path === '/v1/query/height') return { height: height++ };
-    if (path === '/v1/query/tx') return { code: 'TX_NOT_FOUND', message: '' };
-    return [{ height: 10, block_hash: '', state_hash: '', timestamp_ms: 0, hashes: ['ab'] }];
-  });
-  await assert.rejects(client.waitForCommit(PENDING, { stallMs: 300 }), { message: /unknown: .* did not find it/ });
 });
 
 it('a transaction has not expired if a node had it with another signature', async () => {

@@ -1,7 +1,7 @@
 import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { checkTimeout } from '../../../actors/pocket/api/client/errors.ts';
 import { commitWaitMs, timingOf } from '../../../actors/pocket/api/client/lifetime.ts';
-import { scanBlocks, searchedIn } from '../../../actors/pocket/api/client/transaction-search.ts';
+import { searchedIn } from '../../../actors/pocket/api/client/transaction-search.ts';
 import type { SearchedHeights } from '../../../actors/pocket/api/routes/fields.ts';
 import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
 import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
@@ -9,7 +9,7 @@ import { getTx } from '../../../actors/pocket/api/routes/transactions/transactio
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { RESULT_MAX_FEE_EXCEEDED } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import { CodedError } from '../../../runtime/errors.ts';
 import { type Hex, hashToHex } from '../arguments.ts';
 import { toTransaction } from '../queries/results.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
@@ -100,10 +100,6 @@ async function perform(
     }
     case 'lookUp':
       return lookUp(node, pending.hash, options, (searched) => lacksBlocks(state, searched)).catch(failed);
-    case 'readHeight':
-      return node.height(options).then((height) => ({ type: 'height', height }), failed);
-    case 'scan':
-      return scanBlocks(node, pending, options).then((search) => ({ type: 'scanned', search }), failed);
     case 'resubmit':
       return node
         .call(broadcastTxSync, { raw_hex_bytes: toHex(pending.bytes!) }, options)
@@ -128,7 +124,7 @@ function errorOf(ending: Ending, state: State, { url }: Connection, pending: Pen
   const causes = {
     pruned: `${url} does not have block ${state.firstHeight}`,
     otherSignature: state.isCommitted ? 'it has another signature there' : 'a node had it with another signature',
-    stalled: `${url} ${state.height < state.lastHeight ? 'reported no new block' : 'did not find it'} for ${state.stallMs / 1_000} s`,
+    stalled: `${url} reported no new block for ${state.stallMs / 1_000} s`,
   };
   return unknownOutcome(pending, causes[ending.reason], state.isCommitted);
 }
@@ -200,8 +196,9 @@ async function lookUp(
     const found = await node.call(getTx, { hash }, { ...options, isInsufficient });
     return { type: 'found', transaction: toTransaction(found) };
   } catch (error) {
-    if (!hasCode(error, 'TX_NOT_FOUND')) throw error;
-    return { type: 'notFound', searched: searchedIn(error) };
+    const searched = searchedIn(error);
+    if (searched === undefined) throw error;
+    return { type: 'notFound', searched };
   }
 }
 

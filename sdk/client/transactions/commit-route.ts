@@ -11,7 +11,7 @@ const WAIT_MS = 5_000;
 /** The route is not used for PAUSE_MS once it was refused, or has failed this often in a row. */
 const MAX_FAILURES = 3;
 const PAUSE_MS = 30_000;
-/** How a released node, or a proxy with a list of routes, refuses a request without processing it. */
+/** How a proxy with a list of routes refuses a request without processing it. */
 const REFUSING_STATUSES: readonly unknown[] = [401, 403, 404, 405, 501];
 
 export type CommitResult = ResponseOf<typeof broadcastTxCommit>;

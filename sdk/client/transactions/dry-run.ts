@@ -3,7 +3,6 @@ import { type DryRunResult, dryRunTx } from '../../../actors/pocket/api/routes/t
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { checkAllPayees } from '../../../actors/pocket/chain/transactions/payees.ts';
 import { signedBytes, type UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { toDryRun } from '../queries/results.ts';
 import type { DryRun } from '../queries/types.ts';
 
@@ -15,9 +14,7 @@ export async function requestDryRun(
 ): Promise<DryRunResult> {
   const request = { sign_bytes: toHex(signedBytes(transaction)) };
   checkAllPayees(transaction.message);
-  const result = await orNull(node.call(dryRunTx, request, options), 'ROUTE_NOT_FOUND');
-  if (result !== null) return result;
-  throw new CodedError('DRY_RUN_UNSUPPORTED', `${node.url} has no dry runs. Use a node of version 0.7.0 or later.`);
+  return node.call(dryRunTx, request, options);
 }
 
 export async function dryRunTransaction(...args: Parameters<typeof requestDryRun>): Promise<DryRun> {

@@ -67,8 +67,8 @@ for (let seed = 1; seed <= SEEDS; seed++) {
   test(`every payment is made as often as the client reports, seed ${seed}`, async (context) => {
     const { random, network, connect, run } = setUp(context, seed);
     const pick = <T>(list: readonly T[]): T => list[Math.floor(random.fraction() * list.length)]!;
-    const balancer = [pick(BACKENDS), pick(BACKENDS), pick(['current', 'released', 'cutting'])].join('.');
-    const client = connect(pick([[balancer], [balancer, pick(['current', 'released', 'lagging'])]]));
+    const balancer = [pick(BACKENDS), pick(BACKENDS), pick(['current', 'refusing', 'cutting'])].join('.');
+    const client = connect(pick([[balancer], [balancer, pick(['current', 'refusing', 'lagging'])]]));
     network.lossRate = pick([0, 0.05, 0.3]);
     const pay = async (index: number): Promise<string> => {
       await sleep(8_000 * random.fraction(), undefined);
@@ -159,7 +159,7 @@ for (const [name, fault] of Object.entries(FAULTS)) {
   test(`the client finds a payment after ${name} at any request`, async (context) => {
     const { network, connect, run } = setUp(context);
     const payments = Object.values(WAYS).flatMap((pay) =>
-      ['current', 'released'].flatMap((backend) =>
+      ['current', 'refusing'].flatMap((backend) =>
         [0, 1, 2, 3].map((at) =>
           pay(connect([backend], { transport: failing(network.transport, (count) => count === at) }), { memo: name }),
         ),
@@ -188,10 +188,9 @@ for (const [name, fault] of Object.entries(FAULTS)) {
   });
 }
 
-test('a refusal is final behind a node or a proxy that lacks the waiting route', async (context) => {
+test('a refusal is final behind a proxy that lacks the waiting route', async (context) => {
   const { connect, run } = setUp(context);
-  for (const backend of ['released', 'refusing'])
-    await assert.rejects(run(connect([backend]).send(key, message, { maxFee: 1n })), { code: 'TX_REFUSED' });
+  await assert.rejects(run(connect(['refusing']).send(key, message, { maxFee: 1n })), { code: 'TX_REFUSED' });
 });
 
 test('concurrent first calls share their reads, and each later payment is one request', async (context) => {
@@ -220,9 +219,9 @@ test("one caller's signal does not end a read that another shares", async (conte
   }
 });
 
-test('a route that is missing, refused or cut is given up for a while', async (context) => {
+test('a route that is refused or cut is given up for a while', async (context) => {
   const { connect, requestsOf } = setUp(context);
-  for (const backend of ['released', 'refusing', 'cutting']) {
+  for (const backend of ['refusing', 'cutting']) {
     const client = connect([backend]);
     const triesRoute = async () => (await requestsOf(client.send(key, message))).includes(COMMIT);
     assert.deepEqual(
@@ -324,7 +323,7 @@ test('a burst through any transport takes about one request for each payment, an
   const { network, connect, run } = setUp(context);
   for (const [backend, connections, payments, most] of [
     ['current', undefined, 500, 64 + 3],
-    ['released', undefined, 500, 64 + 3],
+    ['refusing', undefined, 500, 64 + 3],
     ['current', 6, 200, 6],
     ['current', Infinity, 1_200, 64 + 1_000],
   ] as const) {
@@ -343,7 +342,7 @@ test('every way to pay shares its polls while no block comes, and manages withou
     const resumeMs = performance.now() + 20_000;
     network.commitBlock = () => void (performance.now() > resumeMs && commitBlock());
     const { transport, counts } = metered(network.transport);
-    const client = connect(['released'], { transport });
+    const client = connect(['refusing'], { transport });
     await run(burst(100, () => pay(client, {})));
     // `prepare` makes three requests. A poll of its own would add 60 for each payment.
     assert.ok(counts.most <= 64 + 3 && counts.total < 100 * 7, `${name}: ${JSON.stringify(counts)}`);

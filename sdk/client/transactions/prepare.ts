@@ -47,7 +47,7 @@ export interface PrepareOptions extends RequestOptions {
 /**
  * Binds a message to a network, a last valid height, a random nonce and a maximum fee.
  * @param chain the source of the height and the prices
- * @throws NETWORK_UNKNOWN, TX_UNKNOWN_MESSAGE, and the errors of Connection
+ * @throws TX_UNKNOWN_MESSAGE, and the errors of Connection
  */
 export async function prepareTransaction(
   node: QueryClient,
@@ -130,7 +130,7 @@ export function randomNonce(): string {
   return toHex(crypto.getRandomValues(new Uint8Array(NONCE_BYTES)));
 }
 
-/** The network ID, which every signature covers. @throws NETWORK_UNKNOWN */
+/** The network ID, which every signature covers. */
 export function fetchNetworkId(node: QueryClient, options?: RequestOptions): Promise<string> {
   return RecentChain.of(node).networkId(options);
 }

@@ -1,7 +1,5 @@
 import type { CallOptions, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
-import { orNull } from '../../../runtime/errors.ts';
-import { errorWithFix } from '../errors.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Health } from '../queries/types.ts';
 import { type ReadinessOptions, waitUntilReady } from './readiness.ts';
@@ -34,7 +32,7 @@ export class RecentChain {
     return chains.get(node)!;
   }
 
-  /** The first result stands: a URL that is moved to another network must get no valid payments. @throws NETWORK_UNKNOWN */
+  /** The first result stands: a URL that is moved to another network must get no valid payments. */
   async networkId(options: RequestOptions = {}): Promise<string> {
     this.#signedNetwork ??=
       this.#node.observed.network ?? (await this.#networkId.get(Infinity, options, () => this.#readNetworkId(options)));
@@ -75,14 +73,7 @@ export class RecentChain {
   }
 
   async #readNetworkId({ signal, timeoutMs, retries }: RequestOptions): Promise<string> {
-    const [node, options] = [this.#node, { signal, timeoutMs, retries }];
-    const named = (await node.call(getHealth, undefined, options)).network_id ?? node.observed.network;
-    if (named !== undefined) return named;
-    // The earliest releases name their network only in blocks.
-    const block = await orNull(node.block(options), 'BLOCK_NOT_FOUND', 'HEIGHT_PRUNED');
-    if (block !== null) return block.networkId;
-    const problem = `${node.url} has no block to read the network ID from yet.`;
-    throw errorWithFix('NETWORK_UNKNOWN', problem, 'Set the option networkId.');
+    return (await this.#node.call(getHealth, undefined, { signal, timeoutMs, retries })).network_id;
   }
 }
 

@@ -11,6 +11,12 @@ interface ChangedDefault {
 
 /** The defaults that differ from those of the last release. See ../README.md. */
 export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [
+  ...['message.fields', 'request.fields', 'request.reply'].map((name) => ({
+    name: `actors ${name}`,
+    change: '[] -> none',
+    reason: 'These lists had no effect.',
+    step: 'Remove the ignored lists of field names',
+  })),
   {
     name: 'config gateway.applications[].api_keys',
     change: '[] -> none',

@@ -8,8 +8,8 @@ export class LaggingBalancer {
   url = '';
   /** False sends every request to the node that is behind. */
   hasSyncedNode = true;
-  /** Responses then lack the headers and the field `searched`, which tell a client the node's height. */
-  actsAsReleased = true;
+  /** Responses then lack the headers that tell a client the node's height. */
+  dropsHeaders = true;
   /** How many repeats in a row reach the synced node. With fewer than there are pollers, one of them may never. */
   syncedRepeats = 1;
   readonly #counts = new Map<string, number>();
@@ -28,12 +28,8 @@ export class LaggingBalancer {
       const answer = await fetch(node + path, { method, body, headers }).catch(() =>
         Response.json({}, { status: 502 }),
       );
-      const { actsAsReleased } = balancer;
-      const json = JSON.stringify(await answer.json(), (key, value) =>
-        actsAsReleased && key === 'searched' ? undefined : value,
-      );
-      const position = [...answer.headers].filter(([name]) => !actsAsReleased && name.startsWith('potoroo-'));
-      response.writeHead(answer.status, position.flat()).end(json);
+      const position = [...answer.headers].filter(([name]) => !balancer.dropsHeaders && name.startsWith('potoroo-'));
+      response.writeHead(answer.status, position.flat()).end(await answer.text());
     });
     balancer.url = await listenLocally(balancer.#server);
     return balancer;

@@ -35,8 +35,8 @@ const PARAMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * The routes that the relay roles and the IBC relayer use, at a height that the test sets. Like a released node, it
- * does not say which blocks it has searched for a transaction. The scenario `relays` uses a real chain.
+ * The routes that the relay roles and the IBC relayer use, at a height that the test sets. The scenario
+ * `relays` uses a real chain.
  */
 export class StandInNode {
   height = 25;
@@ -55,7 +55,7 @@ export class StandInNode {
   validatorUrls = ['127.0.0.1:42069'];
   /** Matches the services that the application is not staked for. */
   readonly unstakedServices = /^x/;
-  /** The prices and target that sessions report, by service ID. Other services have none, as in protocol version 1. */
+  /** The prices and target that sessions report, by service ID. In others, a call costs one unit. */
   readonly services = new Map<string, object>();
   /** Hex values of the IBC state, by key. */
   readonly ibcState = new Map<string, string>();
@@ -116,7 +116,7 @@ export class StandInNode {
     if (path === '/v1/health') {
       const tip = { height: this.height, block_time: new Date(Date.now() - this.ageMs).toISOString() };
       const state = { live: true, ready: true, degraded: false, syncing: false, sync_state: 'synced' };
-      return { ...tip, ...this.cachedTip, ...state, reasons: [], peers: 0, network_id: 'test' };
+      return { ...tip, ...this.cachedTip, ...state, reasons: [], peers: 0, network_id: 'test', address_prefix: 'poto' };
     }
     if (path === '/v1/query/all_chain_params') {
       return [...this.params].map(([name, value]) => ({ parameter_name: name, parameter_value: value }));
@@ -140,12 +140,14 @@ export class StandInNode {
     if (path === '/v1/query/servicer') return this.#actor(this.delegate, '', 'servicer');
     if (path === '/v1/query/blocks') {
       const tip = { height: this.height, hash: HASH, timestamp_ms: Date.now() - this.ageMs };
-      const blocks = [{ ...tip, proposer: '', transactions: 0, size_bytes: 0, round: 0, signers: [] }];
+      const blocks = [{ ...tip, proposer: '', transactions: 0, size_bytes: 0, round: 0, signers: [], missed: null }];
       return { blocks, total_blocks: this.height + 1, ...PAGE };
     }
     if (path === '/v1/query/tx_hashes') return this.#blocks(Number(request.from), Number(request.to));
     if (path === '/v1/query/tx')
-      return this.committed.has(request.hash) ? receiptOf(request.hash) : failure('TX_NOT_FOUND');
+      return this.committed.has(request.hash)
+        ? receiptOf(request.hash)
+        : { ...failure('TX_NOT_FOUND'), searched: { from: 1, to: this.height } };
     if (path === '/v1/ibc/state') {
       return { height: this.height, entries: [...this.ibcState].map(([key, value]) => ({ key, value, height: 1 })) };
     }
@@ -179,7 +181,7 @@ export class StandInNode {
       application: this.#stakedApplication(),
       servicers: this.#servicers.map(({ key, url }) => this.#actor(key, url, 'servicer')),
       fishermen: [],
-      service: this.services.has(chain) ? { probability: 1, ...this.services.get(chain) } : undefined,
+      service: { compute_units: 1, methods: [], target: '', probability: 1, ...this.services.get(chain) },
     };
   }
 
@@ -203,6 +205,6 @@ function receiptOf(hash: string): object {
   const signature = { public_key: '', signature: '' };
   const txMsg = { fee, signature, message: {}, nonce: '', network_id: 'test', valid_until_height: CLAIM_HEIGHT };
   const position = { height: CLAIM_HEIGHT, index: 0 };
-  const result = { result_code: 0, error: '', signer_addr: '', recipient_addr: '', message_type: '' };
+  const result = { result_code: 0, timestamp_ms: 0, error: '', signer_addr: '', recipient_addr: '', message_type: '' };
   return { ...position, ...result, tx: { hash, ...position, txMsg } };
 }

@@ -30,8 +30,6 @@ export class Channel {
   #isRunning = false;
   /** In a row. */
   #stalls = 0;
-  /** False after a node of an earlier release has refused the filter `address`. */
-  #hasAddressFilter = true;
 
   constructor(node: Connection) {
     this.#node = node;
@@ -54,11 +52,9 @@ export class Channel {
     while (this.#subscribers.size > 0) {
       this.#controller = new AbortController();
       const { signal } = this.#controller;
-      const query = this.#query();
-      const failure = await this.#listen(query).catch((error: unknown) => error);
+      const failure = await this.#listen(this.#query()).catch((error: unknown) => error);
       if (signal.aborted) continue;
-      if (query.has('address') && hasCode(failure, 'INVALID_REQUEST')) this.#hasAddressFilter = false;
-      else if (!isOutage(failure)) for (const one of this.#blamedFor(failure)) this.remove(one, failure);
+      if (!isOutage(failure)) for (const one of this.#blamedFor(failure)) this.remove(one, failure);
       else {
         for (const one of this.#subscribers) if (!canReconnect(this.#node, one.giveUpAtMs)) this.remove(one, failure);
         await sleep(RECONNECT_MS, signal).catch(() => undefined);
@@ -105,9 +101,7 @@ export class Channel {
     const from = Math.min(...all.map(({ height }) => height));
     if (isPruned(error) || hasCode(error, 'BLOCK_NOT_FOUND')) return all.filter(({ height }) => height === from);
     const diagnostic = all.filter(({ events }) => events.some((name) => DIAGNOSTIC_EVENTS.includes(name)));
-    if (diagnostic.length > 0) return diagnostic;
-    // A node of an earlier release has no balance changes.
-    return all.some(wantsChanges) ? all.filter(wantsChanges) : all;
+    return diagnostic.length > 0 ? diagnostic : all;
   }
 
   /** The narrowest query that covers every subscriber. Each applies its own filter again. */
@@ -130,7 +124,7 @@ export class Channel {
     ]);
     const isNarrow = ofChanges.length === 0 && (query.has('sender') || query.has('recipient'));
     const isNarrower = !isNarrow && !addresses.has(undefined);
-    if (this.#hasAddressFilter && isNarrower && addresses.size > 0 && addresses.size <= MAX_ADDRESSES)
+    if (isNarrower && addresses.size > 0 && addresses.size <= MAX_ADDRESSES)
       query.set('address', String([...addresses]));
     return query;
   }

@@ -87,7 +87,7 @@ export interface CallOptions extends RequestOptions {
   readonly requiredNetwork?: string | undefined;
   /** Refuses the response of a node that reports a lower height. */
   readonly requiredHeight?: bigint | number | undefined;
-  /** Refuses a response or error whose content shows that its node is behind. Released nodes report no height. */
+  /** Refuses a response or error whose content shows that its node is behind. */
   readonly isBehind?: ((result: unknown) => boolean) | undefined;
   /** Looks for a node with a better result than this response or error. If there is none, this one stands. */
   readonly isInsufficient?: ((result: unknown) => boolean) | undefined;
@@ -389,7 +389,7 @@ export class Connection {
     }
   }
 
-  /** The height is read from the body, which nodes of every version send. */
+  /** The height is read from the body, because a proxy may drop the headers. */
   async #probe(endpoint: Endpoint): Promise<NodePosition> {
     const outcome = await this.#try(endpoint, {
       path: HEIGHT_PATH,
@@ -404,7 +404,10 @@ export class Connection {
     return async (response, { name }) => {
       const parsed = schema.safeParse(parseAnswer(name, textOf(await this.#read(response, options))));
       if (parsed.success) return parsed.data;
-      throw new CodedError('NODE_ANSWER', `${name}${path} returned an unexpected response`);
+      throw new CodedError(
+        'NODE_ANSWER',
+        `${name}${path} returned an unexpected response. Is it a node of Potoroo 1.0.0 or later?`,
+      );
     };
   }
 

@@ -119,7 +119,7 @@ function checkComplete(
   options: CursorOptions,
 ): void {
   if (isFirstPage && total_pages > 1)
-    throw new CodedError('NODE_ANSWER', `${url} returns no cursor for the rest. Use a node of version 0.5 or later`);
+    throw new CodedError('NODE_ANSWER', `${url} returns no cursor for the rest. Use a node of Potoroo 1.0.0 or later`);
   if (options.allowPruned || !endsEarly({ pruned_below }, options)) return;
   const message = `${url} does not have the history below height ${pruned_below}. Use an archive node, or set allowPruned.`;
   throw new CodedError('HEIGHT_PRUNED', message, { prunedBelow: BigInt(pruned_below) });

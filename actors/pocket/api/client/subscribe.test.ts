@@ -10,7 +10,7 @@ const TRANSACTIONS = ['transaction'] as const;
 
 function transfer(height: number, index: number, recipient = ALICE): string {
   const fields = { event: 'transaction', hash: 'ef', type: 'T', sender: '', amount: '1', code: 0, error: '' };
-  return `data: ${JSON.stringify({ ...fields, height, index, recipient })}\n\n`;
+  return `data: ${JSON.stringify({ ...fields, height, index, timestamp_ms: 0, recipient })}\n\n`;
 }
 
 /** A node at this height, and the queries of its subscriptions that are open. */
@@ -67,16 +67,6 @@ test('each event arrives once across a broken connection, and an unknown one is 
   await assert.rejects(events.next(), { code: 'HEIGHT_PRUNED' });
 });
 
-test('no event is lost if a height is resumed at a node that does not match payees', async () => {
-  const ofGroup = transfer(5, 0, BOB).replace('{', `{"payees":["${ALICE}"],`);
-  const connections: Scripted[] = [
-    { parts: [ofGroup] },
-    { parts: [transfer(5, 1), 'id: 5\n\n', transfer(6, 0)], hangs: true },
-  ];
-  const events = subscribe(nodeAt(4, () => connections.shift()).node, { events: TRANSACTIONS, recipient: ALICE });
-  assert.deepEqual(await take(events, 2).finally(() => events.return()), ['5/0', '5/1']);
-});
-
 test('a subscription that begins during an outage waits for it, up to its limit, unless no URL has responded', async () => {
   const badGateway = { status: 502, parts: ['Bad Gateway'] };
   const first = (responses: Scripted[], maxOutageMs?: number) => {
@@ -99,23 +89,18 @@ test('a subscription that begins during an outage waits for it, up to its limit,
 });
 
 test('subscriptions with different filters and heights share one connection, which the last one closes', async () => {
-  for (const knowsAddress of [true, false]) {
-    const refusal = { status: 400, json: { code: 'INVALID_REQUEST', message: '' } };
-    const { node, open } = nodeAt(9, (from, query) =>
-      query.has('address') && !knowsAddress ? refusal : heights(from, 9),
-    );
-    const controller = new AbortController();
-    const alice = subscribe(node, { events: TRANSACTIONS, recipient: ALICE, from: 8, signal: controller.signal });
-    assert.deepEqual(await take(alice, 1), ['8/0']);
-    const bob = subscribe(node, { events: TRANSACTIONS, recipient: BOB, from: 7 });
-    assert.deepEqual([await take(bob, 3), await take(alice, 1)], [['7/1', '8/1', '9/1'], ['9/0']]);
-    assert.deepEqual(open(), [`?events=transaction&from=7${knowsAddress ? `&address=${ALICE},${BOB}` : ''}`]);
-    await bob.return();
-    const next = alice.next();
-    controller.abort();
-    await assert.rejects(next, { code: 'ABORTED' });
-    assert.deepEqual(open(), []);
-  }
+  const { node, open } = nodeAt(9, (from) => heights(from, 9));
+  const controller = new AbortController();
+  const alice = subscribe(node, { events: TRANSACTIONS, recipient: ALICE, from: 8, signal: controller.signal });
+  assert.deepEqual(await take(alice, 1), ['8/0']);
+  const bob = subscribe(node, { events: TRANSACTIONS, recipient: BOB, from: 7 });
+  assert.deepEqual([await take(bob, 3), await take(alice, 1)], [['7/1', '8/1', '9/1'], ['9/0']]);
+  assert.deepEqual(open(), [`?events=transaction&from=7&address=${ALICE},${BOB}`]);
+  await bob.return();
+  const next = alice.next();
+  controller.abort();
+  await assert.rejects(next, { code: 'ABORTED' });
+  assert.deepEqual(open(), []);
 });
 
 test('a subscription that the node refuses does not end the others', async () => {

@@ -27,7 +27,7 @@ export class Subscriber {
   /** When it gives up connecting. */
   giveUpAtMs: number;
   readonly #maxOutageMs: number;
-  /** The position of the last event of `height` that was queued. A count would not do: earlier nodes match no payees. */
+  /** The position of the last event of `height` that was queued. */
   #delivered = -1;
   #queue: Event[] = [];
   #end: { readonly error?: unknown } | null = null;

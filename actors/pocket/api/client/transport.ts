@@ -66,7 +66,7 @@ export function headerOf({ headers }: TransportResponse, name: string): string |
 /** One URL, several in order of preference, or a function that returns the current ones before every request. */
 export type NodeUrls = string | readonly string[] | (() => string | readonly string[]);
 
-/** What a response says about the node that gave it. Nodes of earlier releases report none of it. */
+/** What a response says about the node that gave it. A proxy or a `transport` may drop all of it. */
 export interface NodePosition {
   readonly network?: string | undefined;
   readonly height?: number | undefined;

@@ -34,7 +34,7 @@ export const stakedActor = z
   })
   .meta({ title: 'StakedActor' });
 
-/** A validator's place in the block after the requested height. Nodes before 0.7.0 send none of these fields. */
+/** A validator's place in the block after the requested height. */
 const validatorFields = z
   .object({
     total_stake: amount.describe('staked_amount plus the delegated uPOKT that count in this epoch.'),

@@ -108,8 +108,7 @@ const blockSummary = z
     missed: z
       .array(hex('20 bytes.'))
       .nullable()
-      .describe('Members of the validator set that did not sign the block. Null until the next block is committed.')
-      .default(null),
+      .describe('Members of the validator set that did not sign the block. Null until the next block is committed.'),
   })
   .meta({ title: 'BlockSummary' });
 export type BlockSummary = z.infer<typeof blockSummary>;

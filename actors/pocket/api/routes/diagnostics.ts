@@ -30,7 +30,7 @@ export const actorStats = z
     cpu: figure('CPU cores in use, averaged over the last ten seconds.'),
     memory_bytes: figure('Heap and external memory.'),
     heap_bytes: figure('V8 heap in use.'),
-    live_heap_bytes: figure('V8 heap after its last full garbage collection. Steady growth is a leak.').optional(),
+    live_heap_bytes: figure('V8 heap after its last full garbage collection. Steady growth is a leak.'),
     external_bytes: figure('ArrayBuffers and WebAssembly memories.'),
   })
   .meta({ title: 'ActorStats' });

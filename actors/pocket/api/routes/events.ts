@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { actorStats } from './diagnostics.ts';
-import { addressField, hex, integer, queryHeight, recentField } from './fields.ts';
+import { addressField, hex, integer, queryHeight } from './fields.ts';
 import { balanceEntry, changeCursorField } from './holders/balance-changes.ts';
 import { fromCursor, splitPosition } from './holders/change-position.ts';
 import { getConsensusState, getHealth } from './node.ts';
@@ -47,7 +47,7 @@ const transaction = z
     event: z.literal('transaction'),
     height: integer('Height.'),
     index: z.int().describe('Index in the block.'),
-    timestamp_ms: recentField(integer('Time of its block, ms since the epoch.')),
+    timestamp_ms: integer('Time of its block, ms since the epoch.'),
     hash: hex('SHA3-256 of the transaction.'),
     type: z.string().describe('Full protobuf name.'),
     sender: hex('Signer.'),

@@ -150,11 +150,6 @@ export function openEnum<const Value extends string>(values: readonly Value[]): 
   return z.string().meta({ enum: [...values] });
 }
 
-/** A field that this version always sends and released nodes lack. OpenAPI lists it as required. */
-export function recentField<T extends z.ZodType>(schema: T): z.ZodOptional<T> {
-  return schema.optional().meta({ isAlwaysSent: true });
-}
-
 /** A copy of a strict schema from chain/ that ignores unknown fields at any depth. */
 export function lenient<T extends z.ZodType>(schema: T): T {
   const copy = (changes: object): T => schema.clone({ ...schema.def, ...changes }).meta({ ...schema.meta() });

@@ -49,10 +49,7 @@ const health = z
         'Risks in the configuration of the network, and peers on another one. They do not make the node degraded.',
       ),
     height: integer('Latest committed height; -1 while the database is unavailable.'),
-    block_time: z
-      .string()
-      .describe('Time of that block, RFC 3339; empty while the database is unavailable.')
-      .default(''),
+    block_time: z.string().describe('Time of that block, RFC 3339; empty while the database is unavailable.'),
     peers: z.int().describe('Connected peers; -1 while the p2p actor is restarting.'),
     syncing: z
       .boolean()
@@ -64,21 +61,21 @@ const health = z
       .int()
       .optional()
       .describe('Protocol version of the latest block; absent while persistence is busy.'),
-    network_id: z.string().optional().describe('The ID of the network.'),
-    address_prefix: z.string().optional().describe('The prefix of its Bech32 addresses.'),
+    network_id: z.string().describe('The ID of the network.'),
+    address_prefix: z.string().describe('The prefix of its Bech32 addresses.'),
     token: z.string().optional().describe('The name of its token; absent if that is POKT.'),
     tx_window_blocks: z
       .int()
       .min(1)
       .max(100_000)
       .optional()
-      .describe('As in its genesis file; absent if that is 1000, and before protocol version 6.'),
+      .describe('As in its genesis file; absent if that is 1000.'),
     block_interval_ms: z
       .int()
       .min(1)
       .max(3_600_000)
       .optional()
-      .describe('As in its genesis file; absent if that is 500, and before protocol version 6.'),
+      .describe('As in its genesis file; absent if that is 500.'),
     params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
     state_size: stateSize,
     diagnostics: z
@@ -220,7 +217,7 @@ const peer = z
     multiaddr: z.string(),
     connected: z.boolean(),
     direction: z.string(),
-    addresses: z.array(z.string()).describe('Multiaddrs that the peer advertises.').default([]),
+    addresses: z.array(z.string()).describe('Multiaddrs that the peer advertises.'),
   })
   .meta({ title: 'Peer' });
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
+import { healthJson } from '../../../../sdk/client/testing/scripted-node.ts';
 import { ALL_ROUTES } from '../../rpc/testing/check-response.ts';
 import { getHealth } from './node.ts';
 import { getTx } from './transactions/transactions.ts';
@@ -34,18 +35,19 @@ test('every response accepts unknown values, except a proof', () => {
   }
 });
 
-test('the health of an earlier or a later node is accepted', () => {
-  const health = { live: true, ready: true, degraded: false, reasons: [], height: 3, peers: 1, syncing: false };
-  const parsed = getHealth.response.parse({ ...health, sync_state: 'dreaming', mood: 'good' });
-  assert.deepEqual(parsed, { ...health, block_time: '', sync_state: 'dreaming' });
+test('the health of a later node is accepted, and that of a node without its network is not', () => {
+  const health = { ...healthJson(), sync_state: 'dreaming' };
+  assert.deepEqual(getHealth.response.parse({ ...health, mood: 'good' }), health);
+  assert.equal(getHealth.response.safeParse({ ...health, network_id: undefined }).success, false);
 });
 
-test('a transaction keeps a message of an unknown type, and needs no timestamp', () => {
+test('a transaction keeps a message of an unknown type', () => {
   const fee = { amount: '1', denom: 'upokt' };
   const signature = { public_key: '', signature: '' };
   const txOf = (message: unknown) => ({
     height: 2,
     index: 0,
+    timestamp_ms: 1,
     result_code: 0,
     signer_addr: '',
     recipient_addr: '',

@@ -38,7 +38,6 @@ test('a transaction has expired once every block of its window is known to lack 
   const { synced, chain } = await behindBalancer(t);
   const expire = (): void => void Object.assign(synced, { height: 100 });
   await assert.rejects(chain.submit(UPDATE, expire), mayBeTooLarge);
-  assert.equal(synced.queries.get('/v1/query/tx_hashes'), 1);
 });
 
 test('the head after a transaction is not the older block of a cached health report', async (t) => {

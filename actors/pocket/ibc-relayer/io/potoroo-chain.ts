@@ -335,9 +335,9 @@ export class PotorooChain implements Chain {
     const check = async (): Promise<CommittedTx | null | undefined> => {
       const found = await this.#receipt(toHex(hash));
       if (found !== null) return found;
-      // The height only tells when to search the blocks: it may come from another node than the missing receipt.
+      // The height only tells when to ask for a full search: it may come from another node than the missing receipt.
       if ((await this.head()).height >= lastHeight) {
-        const height = await this.#submitter.heightOf(hash, lastHeight - lifetimeOn(timing) + 1n, lastHeight);
+        const height = await this.#submitter.heightOf(hash, lastHeight);
         return height === null
           ? null
           : this.#receipt(toHex(hash), { isBehind: (result) => hasCode(result, 'TX_NOT_FOUND') });
@@ -445,7 +445,7 @@ export class PotorooChain implements Chain {
     return entries.slice(0, limit).map(toEntry);
   }
 
-  /** Released nodes name their height only in the page. */
+  /** It reads the page's height, because a proxy may drop the headers. */
   #atLeastSeen(): CallOptions {
     const { height } = this.#seen.state;
     return { isBehind: (result) => (result as StatePage).height < height };

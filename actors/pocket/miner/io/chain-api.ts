@@ -29,18 +29,14 @@ export class ChainApi extends Submitter {
   async claims(servicers: readonly string[], height: bigint): Promise<OpenClaim[]> {
     const lists: OpenClaim[][] = [];
     for (let at = 0; at < servicers.length; at += MAX_SERVICERS) {
-      const some = servicers.slice(at, at + MAX_SERVICERS);
-      // A node of version 0.1 rejects both fields. It can be upgraded at any time, so its answer is not remembered.
-      const together = await orNull(this.#list({ servicers: some, height }), 'INVALID_REQUEST');
-      if (together !== null) lists.push(together);
-      else for (const servicer of some) lists.push(await this.#list({ servicer }));
+      lists.push(await this.#list({ servicers: servicers.slice(at, at + MAX_SERVICERS), height }));
     }
     return lists.flat();
   }
 
-  /** The claims that were open at a past height. Empty if the node cannot tell. */
+  /** The claims that were open at a past height. Empty if the node has pruned that state. */
   async pastClaims(parties: { servicer: string; application: string }, height: bigint): Promise<OpenClaim[]> {
-    return (await orNull(this.#list({ ...parties, height }), 'INVALID_REQUEST', 'HEIGHT_PRUNED')) ?? [];
+    return (await orNull(this.#list({ ...parties, height }), 'HEIGHT_PRUNED')) ?? [];
   }
 
   async #list(filter: RequestOf<typeof listClaims>): Promise<OpenClaim[]> {

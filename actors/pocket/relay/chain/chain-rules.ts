@@ -48,7 +48,7 @@ export class ChainRules {
 
   /**
    * Fetches what has changed, up to the session of the block after `height`.
-   * @param paramsHash from the node's health. Nodes of earlier releases have none, and their parameters never change.
+   * @param paramsHash from the node's health. It has none while its database is busy.
    */
   async update(height: bigint, paramsHash: string | undefined): Promise<void> {
     const isStale = this.#current === undefined || (paramsHash ?? this.#paramsHash) !== this.#paramsHash;

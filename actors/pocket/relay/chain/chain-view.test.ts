@@ -16,7 +16,7 @@ it('misses almost no fast blocks after startup or after a node outage', async ()
   const seen: bigint[] = [];
   let isAway = false;
   const height = () => Math.floor(clock.monotonicMs() / BLOCK_MS);
-  const health = () => ({ height: height(), block_time: new Date(clock.now()).toISOString() });
+  const health = () => ({ network_id: 'test', height: height(), block_time: new Date(clock.now()).toISOString() });
   const call = async ({ path }: { path: string }) => {
     if (isAway) throw new Error('away');
     return path === '/v1/health'
@@ -47,7 +47,8 @@ it('ignores the height of a node that is behind, but follows a rollback', async 
   const seen: bigint[] = [];
   const tips = [50, 20, 51, 40, 41].map((height) => ({ height, block_time: `20${height === 20 ? 20 : 30}-01-01` }));
   for (const tip of tips.slice(3)) tip.block_time = '2031-01-01';
-  const call = async ({ path }: { path: string }) => (path === '/v1/health' ? tips.shift() : []);
+  const call = async ({ path }: { path: string }) =>
+    path === '/v1/health' ? { network_id: 'test', ...tips.shift() } : [];
   new ChainView({ api: { call: call as never }, clock, log, onHeight: (at) => seen.push(at) }).start();
   do await new Promise(setImmediate);
   while (tips.length > 0 && clock.step());

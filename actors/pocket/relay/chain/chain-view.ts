@@ -108,10 +108,9 @@ export class ChainView {
     try {
       const { params_hash, network_id, ...health } = await api.call(getHealth);
       const [height, timeMs] = [BigInt(health.height), Date.parse(health.block_time)];
-      const hasValidId = network_id === undefined || NETWORK_ID.test(network_id);
       // The height is negative, and the time empty, while the node's database is unavailable.
-      convertAnswer('health', () => assert((height < 0n || timeMs >= 0) && hasValidId));
-      if (network_id !== undefined && !this.#follows(network_id, height)) return;
+      convertAnswer('health', () => assert((height < 0n || timeMs >= 0) && NETWORK_ID.test(network_id)));
+      if (!this.#follows(network_id, height)) return;
       this.#isUnreachable = false;
       setTokenName(health.token);
       // A lower block comes from a node that is behind, unless it is newer: then the chain was rolled back.
@@ -132,11 +131,9 @@ export class ChainView {
 
   /** False if the node's network is no longer the one that this view has followed. */
   #follows(networkId: string, height: bigint): boolean {
-    // A node of an earlier release names no network. After its upgrade, only a lower height shows a new chain.
-    const isRestarted = this.#networkId === undefined && height >= 0n && height < this.#height;
-    if (isRestarted || (this.#networkId ?? networkId) !== networkId) {
+    if (this.#networkId !== undefined && this.#networkId !== networkId) {
       this.stop();
-      this.#options.onNetworkChanged?.(networkChangedError(this.#networkId ?? 'an earlier one', networkId));
+      this.#options.onNetworkChanged?.(networkChangedError(this.#networkId, networkId));
       return false;
     }
     if (height >= 0n) this.#networkId = networkId;

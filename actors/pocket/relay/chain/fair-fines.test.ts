@@ -67,8 +67,8 @@ test('after a recorded change, the next start sets the old files aside before it
   restarted.require('new');
 });
 
-test("a view notices that its node's network has changed, but not that the node was upgraded", async () => {
-  const changes = async (...healths: { height: number; network_id?: string }[]): Promise<number> => {
+test("a view notices that its node's network has changed, but not that a node is behind", async () => {
+  const changes = async (...healths: { height: number; network_id: string }[]): Promise<number> => {
     const clock = new VirtualClock(0);
     let count = 0;
     const call = async ({ path }: { path: string }) =>
@@ -82,6 +82,4 @@ test("a view notices that its node's network has changed, but not that the node 
   };
   assert.equal(await changes({ height: 9, network_id: 'a' }, { height: 9, network_id: 'b' }), 1);
   assert.equal(await changes({ height: 9, network_id: 'a' }, { height: 8, network_id: 'a' }), 0);
-  assert.equal(await changes({ height: 9 }, { height: 0, network_id: 'b' }), 1);
-  assert.equal(await changes({ height: 9 }, { height: 10, network_id: 'a' }), 0);
 });

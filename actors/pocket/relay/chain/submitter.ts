@@ -1,7 +1,7 @@
-import { hasCode, orNull } from '../../../../runtime/errors.ts';
+import { orNull } from '../../../../runtime/errors.ts';
 import { printable } from '../../api/client/node-error.ts';
-import { scanBlocks, searchedIn } from '../../api/client/transaction-search.ts';
-import { getBlock, listTxHashes } from '../../api/routes/blocks.ts';
+import { searchedIn } from '../../api/client/transaction-search.ts';
+import { listTxHashes } from '../../api/routes/blocks.ts';
 import { getHealth } from '../../api/routes/node.ts';
 import { broadcastTxSync } from '../../api/routes/transactions/broadcast.ts';
 import { getTx } from '../../api/routes/transactions/transactions.ts';
@@ -23,12 +23,11 @@ export interface SignedSubmission {
   readonly hash: Uint8Array;
 }
 
-/** A claim, report or proof, with the blocks that can contain it. */
+/** A claim, report or proof, with the last block that can contain it. */
 export interface Submission {
   readonly message: Message;
   readonly nonce: string;
   readonly seed: Uint8Array;
-  readonly firstHeight: bigint;
   readonly lastHeight: bigint;
 }
 
@@ -52,10 +51,7 @@ export class Submitter {
   }
 
   async networkId(): Promise<string> {
-    // The health of a released node may not name its network.
-    this.#networkId ??=
-      (await this.#api.call(getHealth)).network_id ??
-      (await this.#api.call(getBlock, {})).block.block_header.network_id;
+    this.#networkId ??= (await this.#api.call(getHealth)).network_id;
     return this.#networkId;
   }
 
@@ -83,21 +79,18 @@ export class Submitter {
   }
 
   /**
-   * The height of the block that contains a transaction. Null only if one response shows, for each block from `first`
-   * to `last`, that the transaction is not in it or that the block is pruned.
+   * The height of the block that contains a transaction. Null only if one response shows, for each block up to `last`,
+   * that the transaction is not in it or that the block is pruned.
    * @param last a committed height
    */
-  async heightOf(hash: Uint8Array, first: bigint, last: bigint): Promise<bigint | null> {
-    const wanted = toHex(hash);
+  async heightOf(hash: Uint8Array, last: bigint): Promise<bigint | null> {
     const isBehind = (result: unknown): boolean => (searchedIn(result)?.to ?? last) < last;
     try {
-      return BigInt((await this.#api.call(getTx, { hash: wanted }, { isBehind })).height);
+      return BigInt((await this.#api.call(getTx, { hash: toHex(hash) }, { isBehind })).height);
     } catch (error) {
-      if (!hasCode(error, 'TX_NOT_FOUND')) throw error;
-      if (searchedIn(error) !== undefined) return null;
+      if (searchedIn(error) === undefined) throw error;
+      return null;
     }
-    const scan = await scanBlocks(this.#api, { hash: wanted, firstHeight: first, lastHeight: last }, COMMITTED_RANGE);
-    return typeof scan === 'bigint' ? scan : null;
   }
 
   /**
@@ -118,8 +111,8 @@ export class Submitter {
    * As `heightOf`, once the window has closed. It does not find a shortened transaction, which has another hash. That
    * one is never in the window's last block, so the state before that block shows its effect.
    */
-  async heightInWindow({ message, nonce, seed, firstHeight, lastHeight }: Submission): Promise<bigint | null> {
-    return this.heightOf((await this.sign(message, nonce, lastHeight, seed)).hash, firstHeight, lastHeight);
+  async heightInWindow({ message, nonce, seed, lastHeight }: Submission): Promise<bigint | null> {
+    return this.heightOf((await this.sign(message, nonce, lastHeight, seed)).hash, lastHeight);
   }
 
   /** Returns null if the node accepts the transaction, and the reason otherwise. */

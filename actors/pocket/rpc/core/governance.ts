@@ -15,7 +15,11 @@ import type { Serializable } from './json.ts';
 import { renderStateSize } from './state-size.ts';
 
 /** @param rows the entries of the parameter trie at a height, by name */
-export function renderGovernance(rows: readonly Param[], at: bigint, stateBytes?: number): Serializable<Governance> {
+export function renderGovernance(
+  rows: readonly Param[],
+  at: bigint,
+  stateBytes?: number,
+): Omit<Serializable<Governance>, 'block_interval_ms'> {
   const params: Params = new Map(rows.map(({ name, value }) => [name, value]));
   const named = listFeatures(params);
   const unnamed = Object.keys(FEATURES).filter((name) => !named.some((feature) => feature.name === name));

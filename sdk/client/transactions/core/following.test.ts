@@ -65,25 +65,13 @@ function responses(task: Task, node: Node, { fate, step }: World): Observation[]
       );
     case 'resubmit':
       return submissionResults(node, fate).map((result) => ({ type: 'resubmitted', result, height: task.height }));
-    case 'lookUp': {
-      // A node that does not say what it searched may lack the block, or an index of it.
-      const searches = hasOwn ? [undefined] : [undefined, { from: node.from, to }];
-      return searches.map((searched) => ({ type: 'notFound', searched }));
-    }
-    case 'readHeight':
-      return [{ type: 'height', height: BigInt(to) }];
-    case 'scan':
-      return [{ type: 'scanned', search: hasOwn ? BigInt(fate.height) : whyNotFound(node) }];
+    case 'lookUp':
+      return hasOwn ? [] : [{ type: 'notFound', searched: { from: node.from, to } }];
     case 'pause':
       return [{ type: 'paused' }];
     case 'readTiming':
       return [0, SLOW_BLOCKS_MS].map((extraMs) => ({ type: 'timing', extraMs }));
   }
-}
-
-function whyNotFound({ from, to }: Node) {
-  if (from > FIRST) return 'pruned';
-  return to < LAST ? 'behind' : 'absent';
 }
 
 const toKey = (value: unknown): string => JSON.stringify(value, (_, one) => (typeof one === 'bigint' ? `${one}` : one));
@@ -94,7 +82,7 @@ function observations(task: Task, world: World): Observation[] {
   const key = `${task.type} ${'height' in task && task.height} ${world.fate?.height} ${world.fate?.hash} ${world.step.state.height}`;
   if (!known.has(key)) {
     const all = NODES.flatMap((node) => responses(task, node, world));
-    const canFail = ['lookUp', 'readHeight', 'scan', 'resubmit'].includes(task.type);
+    const canFail = ['lookUp', 'resubmit'].includes(task.type);
     known.set(key, [...new Map(all.map((one) => [toKey(one), one])).values(), ...(canFail ? FAILURES : [])]);
   }
   return known.get(key)!;
@@ -164,9 +152,9 @@ test('every wait ends, and none calls a payment expired that has committed or st
 
 test('the model finds each of these broken rules', () => {
   const misreading =
-    (change: (seen: Observation) => Observation): typeof decide =>
+    (change: object): typeof decide =>
     (state, seen, nowMs) =>
-      decide(state, change(seen), nowMs);
+      decide(state, seen.type === 'notFound' ? { ...seen, searched: { ...seen.searched, ...change } } : seen, nowMs);
   const assuming =
     (change: object): typeof decide =>
     (state, seen, nowMs) =>
@@ -176,12 +164,8 @@ test('the model finds each of these broken rules', () => {
     'begins a block late': assuming({ firstHeight: BigInt(FIRST + 1) }),
     'forgets a reported commit': assuming({ isCommitted: false }),
     'forgets a twin': assuming({ hasTwin: false }),
-    "trusts another node's height": misreading((seen) =>
-      seen.type === 'height' ? { type: 'notFound', searched: { from: 1, to: Number(seen.height) } } : seen,
-    ),
-    'takes any scan for complete': misreading((seen) =>
-      seen.type === 'scanned' ? { ...seen, search: 'absent' } : seen,
-    ),
+    "trusts another node's height": misreading({ to: LAST }),
+    'overlooks pruned blocks': misreading({ from: 1 }),
   };
   for (const [name, core] of Object.entries(wrongExpiries)) assert.throws(() => explore(core), /called expired/, name);
   const restless: typeof decide = (state, seen, nowMs) => decide({ ...state, progressMs: nowMs }, seen, nowMs);

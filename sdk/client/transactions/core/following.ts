@@ -14,7 +14,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
  * Decides how a transaction is followed until its outcome is known. `await-commit.ts` performs the actions, and stops
  * as soon as a response has the transaction in its block. Any two observations may come from different nodes.
  *
- * A round is: `submitAndWait` if that is promising, `lookUp`, at most one of `scan` and `resubmit`, and `pause`.
+ * A round is: `submitAndWait` if that is promising, `lookUp`, `resubmit` if that is due, and `pause`.
  * Only `conclude` says "expired".
  */
 
@@ -45,11 +45,11 @@ export interface Terms {
 }
 
 export interface State extends Terms {
-  /** The highest height reported until `lastHeight` was reached, or -1. It proves nothing about the transaction. */
+  /** The highest height reported, or -1. It proves nothing about the transaction. */
   readonly height: bigint;
   /**
-   * When `height` last rose towards `lastHeight`. Invariant: the wait ends, because that happens a limited number of
-   * times, and every round takes time. Later blocks cannot have the transaction, so they prolong nothing.
+   * When `height` last rose. Invariant: the wait ends, because that happens a limited number of times before
+   * `lastHeight` ends it, and every round takes time.
    */
   readonly progressMs: number;
   /** When a node last reported a height, or a request failed. */
@@ -68,19 +68,14 @@ export interface State extends Terms {
   readonly failedPolls: number;
 }
 
-/** What a search of all heights from `firstHeight` to `lastHeight` has found: the transaction's height, or why not. */
-type Search = bigint | 'absent' | 'pruned' | 'behind';
-
 export type Observation =
   /** After `submitAndWait`. The result is null if no request was made, or if it failed. */
   | { readonly type: 'waited'; readonly result: SubmitResult | null; readonly tookMs: number }
-  /** After `lookUp`. Nodes of early releases do not say what they searched. */
-  | { readonly type: 'notFound'; readonly searched: SearchedHeights | undefined }
-  | { readonly type: 'height'; readonly height: bigint }
-  | { readonly type: 'scanned'; readonly search: Search }
+  /** After `lookUp`. */
+  | { readonly type: 'notFound'; readonly searched: SearchedHeights }
   /** After `resubmit`, with the height of that action. */
   | { readonly type: 'resubmitted'; readonly result: SubmitResult; readonly height: bigint }
-  /** After `lookUp`, `readHeight`, `scan` or `resubmit`. */
+  /** After `lookUp` or `resubmit`. */
   | { readonly type: 'failed'; readonly error: unknown }
   | { readonly type: 'paused' }
   | { readonly type: 'timing'; readonly extraMs: number };
@@ -98,7 +93,7 @@ export interface Pause {
 }
 
 export type Task =
-  | { readonly type: 'submitAndWait' | 'lookUp' | 'readHeight' | 'scan' | 'readTiming' }
+  | { readonly type: 'submitAndWait' | 'lookUp' | 'readTiming' }
   | ({ readonly type: 'pause' } & Pause)
   | { readonly type: 'resubmit'; readonly height: bigint };
 
@@ -130,11 +125,6 @@ export function decide(state: State, observation: Observation, nowMs: number): S
       return { state: afterWait(state, observation.result, observation.tookMs), action: { type: 'lookUp' } };
     case 'notFound':
       return onNotFound(state, observation.searched, nowMs);
-    case 'height':
-      // The node that reports this height may not be the one that lacked the transaction, so the blocks are read.
-      return onHeight(state, observation.height, nowMs, (next) => ({ state: next, action: { type: 'scan' } }));
-    case 'scanned':
-      return conclude(state, observation.search);
     case 'resubmitted':
       return endRound({ ...record(state, observation.result), resubmitHeight: observation.height + RESUBMIT_BLOCKS });
     case 'failed':
@@ -167,31 +157,19 @@ export function canPollAgain(error: unknown, failedPolls: number): boolean {
 /**
  * Invariant: "expired" needs a search of every block that can contain the transaction. The last of them exists then, so
  * no submission, not even one whose response was lost, can still be committed.
- * @param search comes from a single response, or from the blocks themselves, which are the same on every node. It never
- * combines one node's height with another node's search.
+ * The range and the search come from one response. One node's height is never combined with another node's search.
  */
-function conclude(state: State, search: Search): Step {
-  if (search === 'pruned') return { state, action: { type: 'unknown', reason: 'pruned' } };
-  // A later look-up may reach a node that has the block.
-  if (search !== 'absent') return endRound(state);
-  if (state.isCommitted || state.hasTwin) return { state, action: { type: 'unknown', reason: 'otherSignature' } };
-  return { state, action: { type: 'expired' } };
+function conclude({ isCommitted, hasTwin }: State, isPruned: boolean): Ending {
+  if (isPruned) return { type: 'unknown', reason: 'pruned' };
+  return isCommitted || hasTwin ? { type: 'unknown', reason: 'otherSignature' } : { type: 'expired' };
 }
 
-function onNotFound(state: State, searched: SearchedHeights | undefined, nowMs: number): Step {
-  if (searched === undefined) return { state: { ...state, searchedTo: null }, action: { type: 'readHeight' } };
-  const search = searched.from > state.firstHeight ? 'pruned' : 'absent';
-  const height = BigInt(searched.to);
-  const searchedTo = search === 'absent' ? height : null;
-  return onHeight({ ...state, searchedTo }, height, nowMs, (next) => conclude(next, search));
-}
-
-/** @param atLastHeight decides if this node has the last block that can contain the transaction */
-function onHeight(before: State, height: bigint, nowMs: number, atLastHeight: (state: State) => Step): Step {
+function onNotFound(before: State, searched: SearchedHeights, nowMs: number): Step {
+  const [height, isPruned] = [BigInt(searched.to), searched.from > before.firstHeight];
   const resubmitHeight = before.resubmitHeight ?? height + RESUBMIT_BLOCKS;
-  const isProgress = height > before.height && before.height < before.lastHeight;
-  const state = { ...before, resubmitHeight, heardMs: nowMs, ...(isProgress && { height, progressMs: nowMs }) };
-  if (height >= state.lastHeight) return atLastHeight(state);
+  const progress = height > before.height && { height, progressMs: nowMs };
+  const state = { ...before, ...progress, searchedTo: isPruned ? null : height, resubmitHeight, heardMs: nowMs };
+  if (height >= state.lastHeight) return { state, action: conclude(state, isPruned) };
   // The node that accepted it may be gone, or may have dropped it.
   if (needsSubmission(state) && height >= resubmitHeight) return { state, action: { type: 'resubmit', height } };
   return endRound(state);

@@ -89,11 +89,7 @@ const governance = z
       }),
     ),
     state_size: stateSize,
-    block_interval_ms: z
-      .int()
-      .min(1)
-      .optional()
-      .describe('The time between blocks under load, from the genesis file. Absent before 0.8.0.'),
+    block_interval_ms: z.int().min(1).describe('The time between blocks under load, from the genesis file.'),
     parameters: z.array(parameter).describe('By name, including the owner parameters.'),
   })
   .describe('The protocol version, features and parameters at a height. Extension of V1.');

@@ -55,7 +55,7 @@ export const getValidatorStake = defineRoute({
       total: amount.describe('The uPOKT of the validators in any status.'),
       active: amount.describe('The uPOKT of those that are neither paused nor unstaking.'),
     })
-    .describe('Sums of stake. Nodes up to version 0.7.0 respond with 404.'),
+    .describe('Sums of stake.'),
 });
 
 export const PERFORMANCE_DAYS = 7;

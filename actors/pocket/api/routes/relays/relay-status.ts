@@ -24,7 +24,7 @@ export const servicerReadinessSchema = z
       }),
     ),
     servicers: z.record(z.string(), z.object({ state: z.string(), services: z.array(z.string()) })),
-    low_balance: z.array(z.string()).optional().describe('The keys that will soon be unable to pay their fees.'),
+    low_balance: z.array(z.string()).describe('The keys that will soon be unable to pay their fees.'),
   })
   .meta({ title: 'ServicerReadiness' });
 export type ServicerReadiness = z.infer<typeof servicerReadinessSchema>;

@@ -31,10 +31,7 @@ const session = z
     num_session_blocks: integer('Session length in blocks.'),
     chain: z.string().describe('Relay chain.'),
     geozone: z.string().describe('Geo zone of the application, or empty.'),
-    // Released nodes of protocol version 1 report no service: a call costs one unit, and every relay counts.
-    service: lenient(serviceSettingsSchema)
-      .default({ compute_units: 1, methods: [], target: '', probability: 1 })
-      .describe('Prices and difficulty in this session. Extension of V1.'),
+    service: lenient(serviceSettingsSchema).describe('Prices and difficulty in this session. Extension of V1.'),
     application: stakedActor,
     servicers: z.array(stakedActor).describe('Servicers assigned to the application.'),
     fishermen: z.array(stakedActor),

@@ -82,7 +82,7 @@ export const broadcastTxCommit = defineRoute({
           'The transaction in its block, where it may have failed. If it is absent and the code is 0, 35 or 95, the node has accepted the transaction and stopped waiting: look it up, or submit the same bytes again.',
         ),
     })
-    .describe('Result of the submission and of the wait. Nodes up to version 0.7.0 respond with 404.'),
+    .describe('Result of the submission and of the wait.'),
   errors: [400, 413, 415, 503, 504],
 });
 
@@ -92,7 +92,7 @@ export const broadcastTxsSync = defineRoute({
   path: '/v1/client/broadcast_txs_sync',
   summary: 'Submit up to 1000 transactions. After a 503 or 504, resubmit the same bytes. Extension of V1.',
   request: z.strictObject({ raw_hex_bytes: hexList }),
-  binaryRequest: `1 to ${MAX_BATCH} transactions, each after its length as 4 big-endian bytes. Nodes before version 0.7.0 respond with 415.`,
+  binaryRequest: `1 to ${MAX_BATCH} transactions, each after its length as 4 big-endian bytes.`,
   response: z
     .object({ results: z.array(submitResult).describe('In the order of the request.') })
     .describe('Result for each transaction. Extension of V1.'),

@@ -19,7 +19,7 @@ const dryRunResult = z
       .object({ result_code: z.int(), error: z.string() })
       .optional()
       .describe(
-        "For a referendum's submission or execution: the result of its messages on this state, as if it had passed. Nodes of 0.7.0 omit it.",
+        "For a referendum's submission or execution: the result of its messages on this state, as if it had passed.",
       ),
     ...paymentFields,
   })

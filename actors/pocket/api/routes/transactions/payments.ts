@@ -11,7 +11,7 @@ const payment = z
   .meta({ title: 'Payment' });
 export type Payment = z.infer<typeof payment>;
 
-/** Who was paid, in a committed transaction and in its event. Nodes before 0.7.0 send neither field. */
+/** Who was paid, in a committed transaction and in its event. */
 export const paymentFields = {
   payments: z
     .array(payment)

@@ -12,7 +12,6 @@ import {
   paged,
   pageFields,
   prunedBelow,
-  recentField,
   searchedHeights,
   shortWithEffects,
   sortedListRequest,
@@ -57,7 +56,7 @@ export const committedTx = z
   .object({
     height: integer('Height.'),
     index: z.int().describe('Index in the block.'),
-    timestamp_ms: recentField(integer('Time of its block, in milliseconds since 1970. Extension of V1.')),
+    timestamp_ms: integer('Time of its block, in milliseconds since 1970. Extension of V1.'),
     result_code: z.int().describe('0 on success, otherwise the error code. A failed transaction still pays its fee.'),
     signer_addr: hex('Signer.'),
     recipient_addr: hex(
@@ -75,7 +74,7 @@ export const committedTx = z
     cost: cost
       .optional()
       .describe(
-        'All that the signer paid, apart from amounts, stakes and deposits. `txMsg.fee` is only its fixed part. Absent from nodes before 0.7.0, and for a MessageService that this node executed before 0.6.0. Extension of V1.',
+        'All that the signer paid, apart from amounts, stakes and deposits. `txMsg.fee` is only its fixed part. Absent for a MessageService that this node executed before 0.6.0. Extension of V1.',
       ),
     effects: effects.optional().describe('Present if the request has `with_effects`. Extension of V1.'),
     tx: transaction,
@@ -84,11 +83,7 @@ export const committedTx = z
   .meta({ title: 'CommittedTx' });
 export type CommittedTx = z.infer<typeof committedTx>;
 
-/** With the code TX_NOT_FOUND, nodes after version 0.5.0 say what they searched. */
-const txNotFound = errorResponse
-  .extend({ searched: recentField(searchedHeights) })
-  .describe('Error.')
-  .meta({ title: 'TxNotFound' });
+const txNotFound = errorResponse.extend({ searched: searchedHeights }).describe('Error.').meta({ title: 'TxNotFound' });
 
 export const getTx = defineRoute({
   operationId: 'getTx',

@@ -139,7 +139,7 @@ export function findServicerProblems({
   store,
   services,
   servicers,
-  low_balance = [],
+  low_balance,
 }: ServicerReadiness): RelayProblem[] {
   const problems: RelayProblem[] = [];
   if (!node.ready) {

@@ -26,7 +26,9 @@ const HALT_CODES: ReadonlySet<string> = new Set(['NO_BLOCK_FOR', 'NO_PEERS_FOR']
 export type ProbeResult<T> = { readonly answer: T } | { readonly code: string; readonly detail?: string };
 
 /** The response of `/v1/health` before its reasons are rendered. */
-export type NodeHealth = Omit<Serializable<Health>, 'reasons'> & { readonly reasons: readonly HealthReason[] };
+export type NodeHealth = Omit<Serializable<Health>, 'reasons' | 'network_id' | 'address_prefix'> & {
+  readonly reasons: readonly HealthReason[];
+};
 
 export interface LatestBlock {
   readonly height: bigint;

@@ -57,26 +57,18 @@ function convertSchemas(value: unknown, io: 'input' | 'output'): unknown {
   );
 }
 
-/** What this version sends or accepts. Our clients accept more: see `recentField` and `txMessage`. */
+/** What this version sends or accepts. Our clients accept more: see `txMessage`. */
 function jsonSchema(schema: z.core.$ZodType, io: 'input' | 'output'): JsonSchema {
-  const metaOf = (inner: z.core.$ZodType) => z.globalRegistry.get(inner) ?? {};
   const { $schema: _, ...converted } = z.toJSONSchema(schema, {
     io,
     unrepresentable: 'any',
     override({ zodSchema, jsonSchema: json }) {
-      const { documentedAs } = metaOf(zodSchema);
+      const { documentedAs } = z.globalRegistry.get(zodSchema) ?? {};
       if (documentedAs instanceof z.ZodType) Object.assign(json, jsonSchema(documentedAs, io));
-      if (zodSchema instanceof z.ZodObject && json.required) {
-        const { shape } = zodSchema;
-        json.required = Object.keys(shape).filter(
-          (key) => json.required!.includes(key) || metaOf(shape[key]).isAlwaysSent,
-        );
-      }
       // Without a format, many generators choose 32 bits, which hold no time in ms.
       if (json.type === 'integer' && json.maximum === Number.MAX_SAFE_INTEGER) json.format = 'int64';
       if (io === 'output' && json.type === 'number') json.format = 'double';
       delete json.documentedAs;
-      delete json.isAlwaysSent;
     },
   });
   return converted as JsonSchema;

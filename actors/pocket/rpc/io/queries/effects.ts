@@ -133,7 +133,7 @@ function atSamePosition(exits: readonly Exit[], { height, delegator, validator }
 /** Adds the fee and the amount of a MessageSend, which no release records. */
 function withTransfer(transaction: Rendered, recorded: Change[] | undefined): Change[] | undefined {
   if (transaction.message_type !== 'utility.MessageSend') return recorded;
-  const { height, index, timestamp_ms = 0, result_code, signer_addr, recipient_addr, tx } = transaction;
+  const { height, index, timestamp_ms, result_code, signer_addr, recipient_addr, tx } = transaction;
   const derived = transferChanges({
     height: BigInt(height),
     index: Number(index),
