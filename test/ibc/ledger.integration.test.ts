@@ -80,7 +80,7 @@ test('a chain passes the activation height, and proposals, runs and replays on t
 
   const stored = IBC_TREES.flatMap((tree) => [...chain.values[tree]].map(([key, value]) => ({ tree, key, value })));
   const expected = stored.filter(({ key }) => !/^(acks|packet)\//.test(key));
-  const { entries } = await proposer.persistence.ask.ibc({ at: null, keys: expected, series: [] });
+  const entries = (await proposer.persistence.ask.read({ ibc: { keys: expected, series: [] } })).ibc!;
   assert.deepEqual(
     entries.map(({ value }) => toHex(value)),
     expected.map(({ value }) => toHex(value)),
@@ -137,7 +137,7 @@ test('a rate limit holds after a snapshot, a rollback and pruning, and the token
   const keys = [denom, 'upokt'].map((one) => ({ tree: 'token' as const, key: rateLimitKey(b.channelId, one) }));
   const followAndCompare = async (ledger: RealLedger): Promise<void> => {
     for (const block of blocks.slice(Number(snapshot))) await ledger.follow(block);
-    const { entries } = await ledger.persistence.ask.ibc({ at: null, keys, series: [] });
+    const entries = (await ledger.persistence.ask.read({ ibc: { keys, series: [] } })).ibc!;
     assert.deepEqual(
       entries.map(({ value }) => toHex(value)),
       keys.map(({ key }) => toHex(chain.values.token.get(key)!)),

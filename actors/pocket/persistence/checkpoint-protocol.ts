@@ -14,6 +14,4 @@ export const CHECKPOINT_REQUESTS = {
   voters: request<{ height: bigint }, { voters: Uint8Array }>('normal', 10_000),
   /** A page of the heights that change the validator set and lack their checkpoint. Continue at `next`, if set. */
   missedChanges: request<{ from: bigint }, { heights: bigint[]; next: bigint | null }>('bulk', 10_000),
-  /** The digest of the checkpoint of the tip (`at` is null) or of a staged block. @throws PARENT_UNKNOWN */
-  checkpointDigest: request<{ at: Uint8Array | null }, { height: bigint; digest: Uint8Array }>('high', 10_000),
 };

@@ -69,7 +69,7 @@ test('the API and SQL show the epoch and the powers that consensus gets, at ever
   for (let height = 0; height <= 10; height++) {
     if (height > 0) await api.ledger.advance(blocks[height]);
     const tip = await api.ledger.persistence.ask.tip({});
-    const { epoch } = await api.ledger.persistence.ask.validators({ at: null });
+    const { epoch } = (await api.ledger.persistence.ask.read({ validators: true })).validators!;
     assert.deepEqual(await post('query/epoch', {}), { ...epochJson(epoch!), height });
     const { validators } = await post('query/validators', {});
     for (const { address, voting_power, leader_weight, leads_from } of validators) {

@@ -8,8 +8,9 @@ import { canChangePowers } from './core/forecast/power-changes.ts';
 import type { QuorumGuard } from './core/forecast/quorum-guard.ts';
 import type { TipView } from './core/mempool/admission.ts';
 import type { PreparedTransaction } from './core/prepared-transaction.ts';
+import { readForTrial } from './core/reads/views.ts';
 import type { LedgerRules } from './core/rules.ts';
-import { readView } from './reads/read-view.ts';
+import { loadState } from './state-loader.ts';
 
 /** Makes the forecasts for admission. It reads the validators once for each height, and other state only if it must. */
 export class Forecaster {
@@ -20,17 +21,22 @@ export class Forecaster {
     this.#persistence = persistence;
   }
 
-  /** By index. @param others as for `readTip` */
+  /** By index. @param others as in `BatchPart` @throws PARENT_UNKNOWN if a commit has replaced `tip` */
   async forecast(
     batch: TransactionBatch,
     others: readonly number[],
-    tip: TipView,
+    tip: TipView & { readonly blockHash: Uint8Array },
     rules: LedgerRules,
   ): Promise<Map<number, Forecast>> {
     const terms = { rules, height: tip.height + 1n };
+    const load = (transactions: readonly PreparedTransaction[]): Promise<NextBlock> =>
+      loadState(this.#persistence, tip.blockHash, readForTrial(transactions, terms));
     const changing = new Set(others.filter((index) => canChangePowers(batch.decode(index).transaction.message)));
     const [first] = changing;
-    const guard = first === undefined ? null : await this.#guardAt(terms, batch.decode(first));
+    // The view of any transaction that can change voting powers has the bonds that a guard needs.
+    if (first !== undefined && this.#latest?.height !== terms.height)
+      this.#latest = { height: terms.height, guard: beginBlock(await load([batch.decode(first)])).guard };
+    const guard = this.#latest?.guard ?? null;
     const balances = viewOf(tip.balances);
     const forecasts = new Map<number, Forecast>();
     const unknown: number[] = [];
@@ -42,16 +48,8 @@ export class Forecaster {
     }
     if (unknown.length === 0) return forecasts;
     const transactions = unknown.map((index) => batch.decode(index));
-    const next = await readView(this.#persistence, null, transactions, terms);
+    const next = await load(transactions);
     for (const [at, forecast] of forecastEach(transactions, next).entries()) forecasts.set(unknown[at]!, forecast);
     return forecasts;
-  }
-
-  /** @param changing any transaction that can change voting powers. Its view has the bonds that a guard needs. */
-  async #guardAt(terms: Pick<NextBlock, 'rules' | 'height'>, changing: PreparedTransaction): Promise<QuorumGuard> {
-    if (this.#latest?.height === terms.height) return this.#latest.guard;
-    const { guard } = beginBlock(await readView(this.#persistence, null, [changing], terms));
-    this.#latest = { height: terms.height, guard };
-    return guard;
   }
 }

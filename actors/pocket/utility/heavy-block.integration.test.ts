@@ -10,6 +10,7 @@ import { HeldValues } from '../persistence/held-values.ts';
 import { seedOf } from '../persistence/testing/harness.ts';
 import { BlockSpace } from './core/block-space.ts';
 import { DelegatorOverlay } from './core/overlays/delegator-overlay.ts';
+import { NO_KEYS } from './core/reads/read-state.ts';
 import { testDatabase } from './testing/database.ts';
 import { genesisText, SHORT_SESSIONS, signMessage } from './testing/fixtures.ts';
 import { batchMessageOf, delegateOf, POKT, profileOf, withdrawOf } from './testing/holders.ts';
@@ -43,10 +44,8 @@ function largeDelegators(): ReturnType<DelegatorOverlay['changes']> {
 
 async function read({ persistence }: LedgerNode) {
   const stakes = { validators: [VALIDATOR.hex], delegators: HOLDERS.map(({ hex }) => hex), referenda: [], block: null };
-  return {
-    stakes: (await persistence.ask('validators', { at: null, stakes })).stakes!,
-    stateBytes: (await persistence.ask('params', { at: null })).stateBytes,
-  };
+  const reply = await persistence.ask('read', { ...NO_KEYS, at: null, stakes });
+  return { stakes: reply.stakes!, stateBytes: reply.stateBytes };
 }
 
 test('a proposer ignores the budget of weight, and names hundreds of large delegators', async (t) => {

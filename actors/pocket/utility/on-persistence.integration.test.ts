@@ -48,7 +48,7 @@ it('validators stake, unstake and are slashed; a restarted node and a node that 
   const [, before] = await ledger.balances(dave, owner);
   blocks.push(await ledger.advance([], [carol]));
   blocks.push(await ledger.advance());
-  const { actors } = await ledger.persistence.ask.validators({ at: null });
+  const { actors } = (await ledger.persistence.ask.read({ validators: true })).validators!;
   assert.deepEqual(
     actors.map(({ address, pausedHeight, unstakingHeight }) => [toHex(address), pausedHeight, unstakingHeight]),
     [

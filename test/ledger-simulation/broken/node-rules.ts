@@ -19,9 +19,10 @@ export const BROKEN_NODE_RULES = {
   'unseen-outage': rule('a node takes every validator to be running', 'outsider', 'quorum', {
     node: {
       store: (real) => ({
-        async validators(...request) {
-          const reply = await real.validators(...request);
-          return { ...reply, actors: reply.actors.map((one) => ({ ...one, missedBlocks: 0n })) };
+        async read(...request) {
+          const { validators, ...reply } = await real.read(...request);
+          const actors = validators?.actors.map((one) => ({ ...one, missedBlocks: 0n })) ?? [];
+          return { ...reply, validators: validators && { ...validators, actors } };
         },
       }),
     },

@@ -1,6 +1,5 @@
-import { hexHashes, joinHashes } from '../../../actors/pocket/chain/encoding/hash-list.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { packAmounts, packBalances } from '../../../actors/pocket/chain/state/balance-list.ts';
+import { joinHashes } from '../../../actors/pocket/chain/encoding/hash-list.ts';
+import { packBalances } from '../../../actors/pocket/chain/state/balance-list.ts';
 import { type PersistenceProtocol, persistenceProtocol } from '../../../actors/pocket/persistence/protocol.ts';
 import type { Behaviour } from '../../../runtime/actor/actor.ts';
 import type { MessageOf } from '../../../runtime/messaging/protocol.ts';
@@ -8,7 +7,7 @@ import { unasked } from '../../../runtime/testing/actors/unasked.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import type { Chain, Executed } from '../world/chain.ts';
 
-/** Presents a chain to the utility actor as persistence would. Every read is at the tip, and IBC is not served. */
+/** Presents a chain to the utility actor as persistence would. Every read is at the tip. */
 
 export type Store = Behaviour<PersistenceProtocol>['ask'];
 
@@ -26,33 +25,9 @@ export function tipOf(chain: Chain) {
 export function storeOf(chain: Chain): Store {
   return {
     ...unasked(persistenceProtocol),
-    tip: () => ({ ...tipOf(chain), commitQc: null, voters: [], validators: [...chain.validators.active.list] }),
     catchUp: () => ({ isCatchingUp: false }),
     params: () => ({ ...tipOf(chain), params: [...chain.params] }),
-    read({ accounts, pools, replayKeys }) {
-      const addresses = toHex(accounts).match(/.{40}/g) ?? [];
-      return {
-        ...tipOf(chain),
-        amounts: packAmounts(addresses.map((hex) => chain.accounts.get(hex) ?? 0n)),
-        stored: Uint8Array.from(addresses, (hex) => Number(chain.accounts.has(hex))),
-        pools: pools.map((address) => ({ address, amount: chain.pools.get(toHex(address)) ?? 0n })),
-        replayed: hexHashes(replayKeys).flatMap((key, index) => (chain.hasCommitted(key) ? index : [])),
-      };
-    },
-    validators: ({ stakes }) => ({
-      actors: [...chain.validators.actors],
-      voters: chain.voters.map((hex) => fromHex(hex)),
-      epoch: chain.validators.epoch,
-      stakes: stakes && chain.readStakes(stakes),
-    }),
-    relays: (request) => chain.relays.answer(request, chain.beacon),
-    // Through `this`, so that it follows a handler that a broken rule has replaced.
-    async readParent(this: Store, request, envelope) {
-      const validators = await this.validators(request, envelope);
-      const relays = request.relays && chain.relays.answer(request.relays, chain.beacon);
-      return { ...(await this.read(request, envelope)), validators, relays };
-    },
-    groups: (request) => chain.relays.groups(request),
+    read: (request) => ({ ...tipOf(chain), ...chain.read(request) }),
     // The chain executes the block again, as another validator would.
     stage: ({ header }) => ({ header, blockHash: hashAt(chain.height), hashMs: 0 }),
     journaled: ({ after }) => ({ transactions: [], last: after }),

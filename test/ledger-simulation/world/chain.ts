@@ -7,27 +7,24 @@ import type { Params } from '../../../actors/pocket/chain/governance/protocol-st
 import { checkpointDigest, checkpointSignBytes } from '../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
 import { amountsByAddress } from '../../../actors/pocket/chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../../actors/pocket/chain/state/actor.ts';
-import {
-  type StakeRecords,
-  type StakeRequest,
-  selectStakeRecords,
-} from '../../../actors/pocket/chain/state/stake-records.ts';
+import { selectStakeRecords } from '../../../actors/pocket/chain/state/stake-records.ts';
 import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { genesisEpoch } from '../../../actors/pocket/persistence/core/genesis/genesis-state.ts';
 import { sizeOfActors } from '../../../actors/pocket/persistence/core/state-size.ts';
 import { Validators, validatorRules } from '../../../actors/pocket/persistence/core/validators.ts';
-import type { AccountRow, ChangeSet } from '../../../actors/pocket/persistence/protocol.ts';
+import type {
+  AccountRow,
+  ChangeSet,
+  RecordReply,
+  RecordRequest,
+  StateReply,
+  StateRequest,
+} from '../../../actors/pocket/persistence/protocol.ts';
 import { RelaySource } from '../../../actors/pocket/persistence/testing/relay-source.ts';
-import { type CheckpointView, checkpointKeys } from '../../../actors/pocket/utility/core/checkpoints/record.ts';
-import { stakeRequest } from '../../../actors/pocket/utility/core/delegation/stake-overlay.ts';
-import { IbcReader } from '../../../actors/pocket/utility/core/ibc/reads.ts';
-import { groupRequest } from '../../../actors/pocket/utility/core/overlays/group-view.ts';
-import { getFalseVote, type PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
-import { relayRequest, relayView } from '../../../actors/pocket/utility/core/relays/relay-view.ts';
+import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
 import { type LedgerRules, ledgerRules } from '../../../actors/pocket/utility/core/rules.ts';
 import { RulesCache } from '../../../actors/pocket/utility/core/rules-cache.ts';
-import { touchedPools } from '../../../actors/pocket/utility/core/state-view.ts';
 import { NETWORK } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import { IbcSource } from '../../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
 import {
@@ -40,6 +37,7 @@ import {
 } from '../../../actors/pocket/utility/testing/ledger.ts';
 import type { HolderRecords } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
 import { holderRecordsOf } from '../../../actors/pocket/utility/testing/model/real-records.ts';
+import { lookUp, viewForBlock } from '../../../actors/pocket/utility/testing/reads.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { hexOf, memoize } from '../../simulation/memoize.ts';
 import { openChannel } from './channel.ts';
@@ -163,13 +161,10 @@ export class Chain {
     return this.#replayed.has(hexReplayKey);
   }
 
-  readStakes(request: StakeRequest): StakeRecords {
-    const { actors, epoch } = this.validators;
-    const delegator = (key: string) => this.relays.delegator(key);
-    return selectStakeRecords(
-      { actors, epoch, record: (tree, key) => this.relays.record(tree, key), delegator },
-      request,
-    );
+  /** Answers as persistence would. */
+  read(request: StateRequest): Omit<StateReply, 'blockHash' | 'height' | 'timestamp_ms' | 'stateHash' | 'stateBytes'> {
+    const { accounts, pools } = this;
+    return { ...lookUp(request, { accounts, pools, replayed: this.#replayed }), ...this.#readRecords(request) };
   }
 
   leader(election: Election, height: bigint, round: number): string {
@@ -259,40 +254,37 @@ export class Chain {
 
   /** Reads what a node reads for this block. */
   #read(draft: Draft): MapState {
-    const { transactions } = draft;
-    const { rules } = this;
-    const relays = relayRequest(transactions, rules, this.height);
-    const groups = groupRequest(transactions, rules);
-    const ibcReads = IbcReader.of(transactions, rules)?.read();
-    let ibc = ibcReads?.next();
-    while (ibc !== undefined && !ibc.done) ibc = ibcReads!.next(this.#ibc.answer(ibc.value));
-    const pools = touchedPools(true, ibc !== undefined).map(toHex);
-    const stakes = stakeRequest(transactions, rules, { height: this.height, proposer: fromHex(draft.proposer) });
-    const view: MapState = {
-      accounts: this.accounts,
+    const { accounts, pools, voters, height } = this;
+    const state = {
+      accounts,
+      pools,
       replayed: this.#replayed,
-      pools: new Map(pools.map((pool) => [pool, this.pools.get(pool) ?? 0n])),
       validators: this.actors,
-      voters: this.voters,
+      voters,
       epoch: this.validators.epoch,
-      stakes: stakes && this.readStakes(stakes),
-      relays: relayView(relays, this.relays.answer(relays, this.beacon), rules),
-      groups: groups === null ? undefined : { request: groups, found: this.relays.groups(groups) },
-      ibc: ibc?.value,
-      checkpoints: rules.ibc === null ? undefined : this.#readCheckpoints(transactions),
     };
+    const block = { height, proposer: fromHex(draft.proposer), transactions: draft.transactions };
+    const view = viewForBlock(state, block, this.rules, (request) => this.#readRecords(request));
     return this.#tampering.view?.(view, draft, this) ?? view;
   }
 
-  #readCheckpoints(transactions: readonly PreparedTransaction[]): CheckpointView {
+  #readRecords({ validators, stakes, relays, groups, ibc, checkpoints }: RecordRequest): RecordReply {
+    const { actors, epoch } = this.validators;
+    const delegator = (key: string) => this.relays.delegator(key);
     const height = this.height - 1n;
-    const votes = transactions.flatMap((one) => getFalseVote(one) ?? []);
-    const entries = checkpointKeys(height, votes).flatMap(({ tree, key }) => {
-      const value = this.#ibc.values[tree].get(key);
-      return value === undefined ? [] : { tree, key, value };
-    });
-    const digest = checkpointDigest(checkpointSignBytes(NETWORK, checkpointAt(height, 'decided')));
-    return { parent: { height, digest }, entries };
+    return {
+      validators: validators ? { actors, epoch, voters: this.voters.map((hex) => fromHex(hex)) } : undefined,
+      stakes:
+        stakes &&
+        selectStakeRecords({ actors, epoch, record: (tree, key) => this.relays.record(tree, key), delegator }, stakes),
+      relays: relays && this.relays.answer(relays, this.beacon),
+      groups: groups && this.relays.groups(groups),
+      ibc: ibc && this.#ibc.answer(ibc),
+      checkpoints: checkpoints && {
+        parent: { height, digest: checkpointDigest(checkpointSignBytes(NETWORK, checkpointAt(height, 'decided'))) },
+        entries: this.#ibc.answer({ keys: checkpoints, series: [] }),
+      },
+    };
   }
 }
 

@@ -1,8 +1,6 @@
 import type { Behaviour } from '../../../../runtime/actor/actor.ts';
 import { encodeHeader } from '../../chain/blocks/block.ts';
 import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
-import { checkpointOf, checkpointSet } from '../../chain/ibc/checkpoint.ts';
-import { checkpointDigest } from '../../chain/ibc/checkpoint-vote.ts';
 import { isIbcEnabled } from '../../chain/ibc/ibc-feature.ts';
 import type { CHECKPOINT_REQUESTS } from '../checkpoint-protocol.ts';
 import {
@@ -45,11 +43,6 @@ export function checkpointHandlers(store: () => Store): Handlers {
     missedChanges({ from }, { deadlineMs }) {
       const { database, rules } = store();
       return database.run(deadlineMs, (sql) => readMissedChanges(sql, from, rules));
-    },
-    checkpointDigest({ at }) {
-      const { header, voters, validators } = store().chain.state.view(at);
-      const { signBytes } = checkpointOf(header, checkpointSet(voters), checkpointSet(validators.active));
-      return { height: header.height, digest: checkpointDigest(signBytes) };
     },
   };
 }

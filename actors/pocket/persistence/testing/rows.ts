@@ -29,9 +29,15 @@ export type RowsRead = Omit<Reply<'read'>, 'amounts' | 'replayed'> & { accounts:
 /** The request `read` with an object for each address and key. */
 export async function readRows(
   read: (request: Request<'read'>) => Promise<Reply<'read'>>,
-  { at = null, accounts = [], pools = [], replayKeys = new Uint8Array() }: ReadRows,
+  { at = null, accounts = [], pools = [], replayKeys = new Uint8Array(), ...records }: ReadRows,
 ): Promise<RowsRead> {
-  const { amounts, replayed, ...rest } = await read({ at, pools, replayKeys, accounts: Buffer.concat(accounts) });
+  const { amounts, replayed, ...rest } = await read({
+    ...records,
+    at,
+    pools,
+    replayKeys,
+    accounts: Buffer.concat(accounts),
+  });
   const rows = accounts.map((address, i) => ({ address, amount: amountAt(viewOf(amounts), i * AMOUNT_BYTES) }));
   return {
     ...rest,

@@ -1,28 +1,21 @@
 import { viewOf } from '../../../../wasm/slices.ts';
 import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { decodeTokenAmount } from '../../chain/ibc/values.ts';
 import type { BalanceCause } from '../../chain/state/balance-changes.ts';
 import { AMOUNT_BYTES, setAmount } from '../../chain/state/balance-list.ts';
-import { POOL_DAO } from '../../chain/state/pools.ts';
 import { requireKeyProof, stakesNeedingProof } from '../../chain/transactions/key-proof.ts';
 import { parseCreated } from '../../chain/transactions/receipts.ts';
 import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
 import { decodeSignBytes, encodeWithBlankSignature } from '../../chain/transactions/transaction.ts';
 import type { DryRunReply } from '../protocol.ts';
 import { TransactionBatch } from './batch/transaction-batch.ts';
-import { beginBlock, forecastEach, type NextBlock } from './forecast/forecast.ts';
+import { beginBlock, forecastEach } from './forecast/forecast.ts';
 import { forecastExecution } from './forecast/referendum.ts';
 import { Admission, type TipView } from './mempool/admission.ts';
 import type { Mempool } from './mempool/mempool.ts';
-import { voucherSpending } from './mempool/pending-vouchers.ts';
-import { groupOverlay } from './overlays/group-view.ts';
-import { RelayOverlay } from './relays/relay-overlay.ts';
+import { type TrialBlock, tipRecords } from './reads/views.ts';
 import { toResult } from './result-codes.ts';
 import { feeOf } from './rules.ts';
-
-/** `replayed` is empty unless the transaction is in the replay window. */
-export type DryRunBlock = NextBlock & { readonly replayed: readonly number[] };
 
 /** A batch of one transaction, as if its payer had signed it. @throws TX_* */
 export function assumeSigned(signBytes: Uint8Array, networkId: string): TransactionBatch {
@@ -36,7 +29,7 @@ export function assumeSigned(signBytes: Uint8Array, networkId: string): Transact
  * Admits a transaction as a node would, and applies it as the first of a block that is never ended.
  * @param scratch an empty mempool, which is empty again afterwards
  */
-export function dryRun(batch: TransactionBatch, next: DryRunBlock, scratch: Mempool): DryRunReply {
+export function dryRun(batch: TransactionBatch, next: TrialBlock, scratch: Mempool): DryRunReply {
   const { height, rules, accounts, replayed } = next;
   const prepared = batch.decode(0);
   const balance = accounts.get(prepared.sender);
@@ -80,7 +73,7 @@ export function dryRun(batch: TransactionBatch, next: DryRunBlock, scratch: Memp
 }
 
 /** The steps of `BatchAdmitter`, without the signature. */
-function admit(batch: TransactionBatch, next: DryRunBlock, scratch: Mempool): Admission {
+function admit(batch: TransactionBatch, next: TrialBlock, scratch: Mempool): Admission {
   const { rules, height } = next;
   const admission = new Admission(batch, 'submit', scratch, rules.token);
   admission.precheck(rules, height);
@@ -96,27 +89,18 @@ function admit(batch: TransactionBatch, next: DryRunBlock, scratch: Mempool): Ad
   return admission;
 }
 
-function tipViewOf(batch: TransactionBatch, next: DryRunBlock): TipView {
+function tipViewOf(batch: TransactionBatch, next: TrialBlock): TipView {
   const { height, rules, view, accounts, replayed } = next;
   const prepared = batch.decode(0);
   const { message } = prepared.transaction;
   const balances = new Uint8Array(AMOUNT_BYTES);
   setAmount(viewOf(balances), 0, accounts.get(prepared.sender));
   const hasRecipient = message.type !== 'utility.MessageSend' || accounts.exists(toHex(message.to));
-  const voucher = voucherSpending(prepared);
-  const held = voucher && view.ibc?.token.get(voucher.key);
   return {
-    height: height - 1n,
-    validators: view.validators,
-    epoch: view.epoch,
-    stakes: view.stakes,
+    ...tipRecords(view, [prepared], rules, height - 1n),
     balances,
     hasRecipient: Uint8Array.of(Number(hasRecipient)),
     forecasts: new Map(forecastEach([prepared], next).entries()),
     replayed: new Set(replayed),
-    relays: view.relays && new RelayOverlay(view.relays, rules.relays!, height),
-    groups: groupOverlay(view.groups),
-    daoBalance: view.pools.get(toHex(POOL_DAO)) ?? 0n,
-    vouchers: new Map(held ? [[voucher.key, decodeTokenAmount(held)]] : []),
   };
 }

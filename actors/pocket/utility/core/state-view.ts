@@ -1,5 +1,4 @@
 import { toHex } from '../../chain/encoding/hex.ts';
-import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
 import type { Epoch } from '../../chain/state/epoch.ts';
 import {
@@ -14,7 +13,6 @@ import {
   POOL_VALIDATOR_STAKE,
 } from '../../chain/state/pools.ts';
 import type { StakeRecords } from '../../chain/state/stake-records.ts';
-import type { AccountRow, ValidatorsReply } from '../../persistence/protocol.ts';
 import type { CheckpointView } from './checkpoints/record.ts';
 import type { IbcView } from './ibc/overlay.ts';
 import type { GroupsRead } from './overlays/group-view.ts';
@@ -57,22 +55,6 @@ export interface StateView {
 export function touchedPools(withRelays: boolean, withIbc = false): Uint8Array[] {
   const pools = [POOL_FEE_COLLECTOR, POOL_DAO, POOL_VALIDATOR_STAKE];
   return [...pools, ...(withRelays ? POOLS_OF_RELAYS : []), ...(withIbc ? [POOL_IBC_ESCROW] : [])];
-}
-
-/** Builds the view from what persistence read. */
-export function stateView(
-  pools: readonly AccountRow[],
-  { actors, voters, epoch, stakes }: ValidatorsReply,
-  relays: RelayView | null,
-): StateView {
-  return {
-    pools: amountsByAddress(pools),
-    validators: validatorsByAddress(actors),
-    voters: voters.map(toHex).sort(),
-    epoch,
-    stakes,
-    relays,
-  };
 }
 
 export function validatorsByAddress(actors: readonly Actor[]): Map<string, Actor> {

@@ -1,15 +1,16 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
 import { findHaltReason } from '../../chain/activation/halt.ts';
 import { max } from '../../chain/encoding/bigint.ts';
 import { persistenceProtocol } from '../../persistence/protocol.ts';
 import type { TransactionBatch } from '../core/batch/transaction-batch.ts';
-import { assumeSigned, type DryRunBlock, dryRun } from '../core/dry-run.ts';
+import { assumeSigned, dryRun } from '../core/dry-run.ts';
 import { withExecution } from '../core/forecast/referendum.ts';
 import { Mempool } from '../core/mempool/mempool.ts';
+import { readForTrial, type TrialBlock } from '../core/reads/views.ts';
 import { type LedgerRules, rulesAt } from '../core/rules.ts';
 import type { UtilityContext } from '../mempool-sync.ts';
 import type { DryRunReply } from '../protocol.ts';
-import { readView } from '../reads/read-view.ts';
+import { loadParams, loadState, nullIfTipMoved } from '../state-loader.ts';
 import { SpareTime } from './spare-time.ts';
 
 /** A commit can come between two reads. Only on a syncing node does that happen several times in a row. */
@@ -44,28 +45,27 @@ export class DryRunner {
     });
   }
 
-  async #readNextBlock(batch: TransactionBatch): Promise<DryRunBlock> {
+  async #readNextBlock(batch: TransactionBatch): Promise<TrialBlock> {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      try {
-        return await this.#readAtTip(batch);
-      } catch (error) {
-        if (!hasCode(error, 'PARENT_UNKNOWN')) throw error;
-      }
+      const next = await this.#readAtTip(batch).catch(nullIfTipMoved);
+      if (next !== null) return next;
     }
     throw new CodedError('NOT_READY', 'The state changes too fast for a dry run. Retry when the node is in sync.');
   }
 
-  async #readAtTip(batch: TransactionBatch): Promise<DryRunBlock> {
+  async #readAtTip(batch: TransactionBatch): Promise<TrialBlock> {
     const { clock, config } = this.#context;
     const persistence = this.#context.peer(persistenceProtocol);
-    const tip = await persistence.ask('tip', {});
-    const stored = await persistence.ask('params', { at: tip.blockHash });
-    const [params, height] = [new Map(stored.params), tip.height + 1n];
+    const { blockHash, params, stateBytes, ...tip } = await loadParams(persistence, null);
+    const height = tip.height + 1n;
     const halt = findHaltReason(params, height, config);
     if (halt !== null) throw new CodedError('NOT_READY', halt.message);
-    const rules = rulesAt(this.#genesisRules, params, height, stored.stateBytes);
-    const timestampMs = max(BigInt(Math.floor(clock.now())), tip.timestamp_ms + 1n);
-    const next = await readView(persistence, tip.blockHash, withExecution(batch.decode(0)), { rules, height });
-    return { ...next, timestampMs };
+    const rules = rulesAt(this.#genesisRules, params, height, stateBytes);
+    const next = await loadState(
+      persistence,
+      blockHash,
+      readForTrial(withExecution(batch.decode(0)), { rules, height }),
+    );
+    return { ...next, timestampMs: max(BigInt(Math.floor(clock.now())), next.timestampMs) };
   }
 }

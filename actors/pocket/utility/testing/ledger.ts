@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { compareBytes } from '../../../../wasm/bytes.ts';
 import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
-import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { STAKE_POOLS } from '../../chain/genesis/genesis.ts';
 import { sumAmounts } from '../../chain/state/account.ts';
 import { ACTOR_APP, ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { AccountHistory } from '../../chain/state/balance-changes.ts';
-import { packAmounts, unpackBalances } from '../../chain/state/balance-list.ts';
+import { unpackBalances } from '../../chain/state/balance-list.ts';
 import type { Bond } from '../../chain/state/bond.ts';
 import { decodeDelegator } from '../../chain/state/delegation/delegator.ts';
 import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
@@ -23,12 +22,12 @@ import type { BlockLimits } from '../core/block-space.ts';
 import { IbcReader } from '../core/ibc/reads.ts';
 import { BlockLedger, type BlockTerms } from '../core/ledger.ts';
 import type { PreparedTransaction } from '../core/prepared-transaction.ts';
-import { dueDepositors } from '../core/referenda/end-referenda.ts';
-import { relayPayees } from '../core/relays/relay-view.ts';
+import { endOfBlockPayees } from '../core/reads/views.ts';
 import { feeOf, type LedgerRules } from '../core/rules.ts';
-import { dueActors, rewardAddress } from '../core/staking.ts';
+import { rewardAddress } from '../core/staking.ts';
 import type { StateView } from '../core/state-view.ts';
 import { NETWORK } from './fixtures.ts';
+import { lookUp } from './reads.ts';
 
 /** A whole state in maps, by hex address and hex replay key. */
 export interface MapState extends StateView {
@@ -64,7 +63,7 @@ export function batchOf(transactions: readonly PreparedTransaction[], networkId 
 
 /** The hex addresses that a node would read for these transactions. */
 export function touchedAccounts(transactions: readonly PreparedTransaction[], proposer: Uint8Array): string[] {
-  return unreadOf(new BlockBalances(batchOf(transactions), proposer));
+  return toHex(new BlockBalances(batchOf(transactions), proposer).unread()).match(/.{40}/g) ?? [];
 }
 
 /** Applies a block as a node does. Using an account that a node would not read is an error. */
@@ -186,19 +185,9 @@ export function attempt(apply: () => BlockRows): BlockRows | string {
 /** A ledger that has read what a node would. */
 export function ledgerOf(state: MapState, batch: TransactionBatch, terms: BlockTerms, rules: LedgerRules): BatchLedger {
   const accounts = new BlockBalances(batch, rewardAddress(rules, state.validators, terms.proposer));
-  for (const { output } of dueActors(state.validators.values(), terms.height)) accounts.touch(output);
-  for (const payee of state.relays === null ? [] : relayPayees(state.relays, terms.height)) accounts.touch(payee);
   for (const payee of IbcReader.of(batch.decodeOthers(), rules)?.accounts() ?? []) accounts.touch(payee);
-  for (const depositor of dueDepositors(state, terms.height)) accounts.touch(depositor);
-  const addresses = unreadOf(accounts);
-  accounts.load({
-    amounts: packAmounts(addresses.map((address) => state.accounts.get(address) ?? 0n)),
-    stored: Uint8Array.from(addresses, (address) => Number(state.accounts.has(address))),
-  });
-  const replayed = hexHashes(batch.replayKeys).flatMap((key, index) => (state.replayed.has(key) ? [index] : []));
-  return new BatchLedger(batch, { ...state, accounts, replayed }, rules, terms);
-}
-
-function unreadOf(accounts: BlockBalances): string[] {
-  return toHex(accounts.unread()).match(/.{40}/g) ?? [];
+  for (const payee of endOfBlockPayees(state, rules, terms)) accounts.touch(payee);
+  const found = lookUp({ accounts: accounts.unread(), pools: [], replayKeys: batch.replayKeys }, state);
+  accounts.load(found);
+  return new BatchLedger(batch, { ...state, accounts, replayed: found.replayed }, rules, terms);
 }

@@ -13,7 +13,7 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import type { Actor } from '../../chain/state/actor.ts';
-import { packAmounts, unpackBalances } from '../../chain/state/balance-list.ts';
+import { unpackBalances } from '../../chain/state/balance-list.ts';
 import { transactionHash } from '../../chain/transactions/transaction.ts';
 import { consensusProtocol } from '../../consensus/protocol.ts';
 import { p2pProtocol } from '../../p2p/protocol.ts';
@@ -23,6 +23,7 @@ import { utilityConfigSchema } from '../config.ts';
 import utility from '../index.ts';
 import { type SubmitResult, submitResults, type UtilityProtocol, utilityProtocol } from '../protocol.ts';
 import { TestDisk } from './disk.ts';
+import { lookUp } from './reads.ts';
 import { submitted } from './submit.ts';
 
 type Asks = (typeof persistenceProtocol)['ask'];
@@ -72,30 +73,20 @@ export class Store {
     this.states.set(toHex(this.tip.hash), this.tip);
   }
 
-  read({ at, accounts, pools, replayKeys }: RequestOf<Asks['read']>): ReplyOf<Asks['read']> {
+  read({ at, ...request }: RequestOf<Asks['read']>): ReplyOf<Asks['read']> {
     this.#mayFail('read');
     this.reads++;
     const state = at === null ? this.tip : this.#state(at);
-    const rows = (keys: Uint8Array[], from: ReadonlyMap<string, bigint>) =>
-      keys.flatMap((address) => {
-        const amount = from.get(toHex(address));
-        return amount === undefined ? [] : [{ address, amount }];
-      });
-    const addresses = toHex(accounts).match(/.{40}/g) ?? [];
+    const voters = this.validators.map(({ address }) => address);
     return {
+      blockHash: state.hash,
       height: state.height,
       timestamp_ms: state.timestamp_ms,
       stateHash: stateHash(state),
       stateBytes: 0,
-      amounts: packAmounts(addresses.map((hex) => state.accounts.get(hex) ?? 0n)),
-      stored: Uint8Array.from(addresses, (hex) => Number(state.accounts.has(hex))),
-      pools: rows(pools, state.pools),
-      replayed: hexHashes(replayKeys).flatMap((key, index) => (state.replayed.has(key) ? [index] : [])),
+      ...lookUp(request, state),
+      validators: request.validators ? { actors: this.validators, voters } : undefined,
     };
-  }
-
-  readValidators(): ReplyOf<Asks['validators']> {
-    return { actors: this.validators, voters: this.validators.map(({ address }) => address) };
   }
 
   stage(request: Stage): ReplyOf<Asks['stage']> {
@@ -190,10 +181,8 @@ function persistenceOf(store: Store) {
             validators: [],
           };
         },
-        params: () => ({ height: store.tip.height, params: store.params, stateBytes: 0 }),
+        params: () => ({ blockHash: store.tip.hash, height: store.tip.height, params: store.params, stateBytes: 0 }),
         read: (request) => store.read(request),
-        validators: () => store.readValidators(),
-        readParent: (request) => ({ ...store.read(request), validators: store.readValidators(), relays: null }),
         prehash: () => ({ hashMs: 0 }),
         stage: async (request) => {
           if (store.flushMs > 0) await sleep(context.clock, store.flushMs);

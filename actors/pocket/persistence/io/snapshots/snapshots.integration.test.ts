@@ -94,7 +94,7 @@ const BLOCKS: Parameters<typeof draft>[1][] = [
 /** The externally visible state of a node at its tip. */
 async function stateOf(actor: TestActor) {
   const { voters, commitQc: _, ...tip } = await actor.ask.tip({});
-  const { actors } = await actor.ask.validators({ at: tip.blockHash });
+  const { actors } = (await actor.ask.read({ at: tip.blockHash, validators: true })).validators!;
   const keys = BLOCKS.flatMap((options, index) =>
     draft({ height: BigInt(index), blockHash: new Uint8Array(32) }, options).receipts.map(({ replayKey }) => replayKey),
   );
@@ -221,12 +221,8 @@ describe('snapshots', () => {
     const { blockHash: staged } = await fresh.actor.ask.stage(draft(tip, IBC_HISTORY[4]));
     fresh = await restart(fresh);
     const present = async (at: Uint8Array | null) => {
-      const { entries } = await fresh.actor.ask.ibc({
-        at,
-        keys: keys.map((key) => ({ tree: 'ibc', key })),
-        series: [],
-      });
-      return entries.map(({ key }) => key);
+      const ibc = { keys: keys.map((key) => ({ tree: 'ibc' as const, key })), series: [] };
+      return (await fresh.actor.ask.read({ at, ibc })).ibc!.map(({ key }) => key);
     };
     assert.deepEqual([await present(null), await present(staged)], [keys.slice(1), keys.slice(2)]);
     await fresh.actor.ask.commit({ blockHash: staged, commitQc: qcOf(staged, HEIGHT + 1n) });

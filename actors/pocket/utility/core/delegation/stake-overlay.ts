@@ -1,39 +1,13 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
 import { type Bond, emptyBond } from '../../../chain/state/bond.ts';
 import type { Delegator } from '../../../chain/state/delegation/delegator.ts';
-import type { StakeRecords, StakeRequest } from '../../../chain/state/stake-records.ts';
+import type { StakeRecords } from '../../../chain/state/stake-records.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
-import { canChangePowers, MISSED_TO_HOLD } from '../forecast/power-changes.ts';
 import { DelegatorOverlay } from '../overlays/delegator-overlay.ts';
 import { ALL_KEYS } from '../overlays/overlay.ts';
 import { RecordOverlay } from '../overlays/record-overlay.ts';
 import { ReferendumOverlay } from '../overlays/referendum-overlay.ts';
 import type { WriteJournal } from '../overlays/write-journal.ts';
-import { type PreparedTransaction, readsOfAll } from '../prepared-transaction.ts';
-import type { LedgerRules } from '../rules.ts';
-
-/** What to read for these transactions. Undefined before protocol version 5. @param block null for the mempool */
-export function stakeRequest(
-  transactions: readonly PreparedTransaction[],
-  rules: LedgerRules,
-  block: { readonly height: bigint; readonly proposer: Uint8Array } | null,
-): StakeRequest | undefined {
-  if (!hasRule(rules.version, 'delegation')) return undefined;
-  const named = (part: 'bonds' | 'delegators' | 'referenda', ...more: Uint8Array[]): string[] => {
-    const keys = readsOfAll(transactions, part);
-    return [...new Set([...keys, ...more].map(toHex))];
-  };
-  const changesPowers = block !== null && transactions.some(({ transaction }) => canChangePowers(transaction.message));
-  return {
-    // A block counts one more miss before its transactions.
-    ...(changesPowers && { allBondsFromMissed: MISSED_TO_HOLD - 1n }),
-    validators: block ? named('bonds', block.proposer) : named('bonds'),
-    delegators: named('delegators'),
-    referenda: named('referenda'),
-    block: block && { height: block.height, missedLimit: rules.maximumMissedBlocks },
-  };
-}
 
 /** The bonds, profiles, delegators and referenda that a block has read, with its changes. */
 export class StakeOverlay {

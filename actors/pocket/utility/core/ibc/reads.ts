@@ -47,6 +47,11 @@ export class IbcReader {
     );
   }
 
+  /** Reads only these keys of the trie `token`. Null if there is none. */
+  static ofTokenKeys(keys: readonly string[]): IbcReader | null {
+    return keys.length === 0 ? null : new IbcReader([{ keys: keys.map((key) => ({ tree: 'token', key })) }]);
+  }
+
   private constructor(reaches: readonly Reach[]) {
     this.#reaches = reaches;
   }

@@ -1,12 +1,9 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
 import { type Group, isMember } from '../../../chain/state/groups/group.ts';
 import { groupOf } from '../../../chain/transactions/message-kinds.ts';
 import type { MemberMessage } from '../../../chain/transactions/messages.ts';
 import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
-import { type PreparedTransaction, readsOfAll } from '../prepared-transaction.ts';
-import type { LedgerRules } from '../rules.ts';
 import { RecordOverlay } from './record-overlay.ts';
 import type { WriteJournal } from './write-journal.ts';
 
@@ -32,19 +29,6 @@ export function groupOverlay(
     groups: new RecordOverlay('group', found.groups, new Set(request.groups.map(toHex)), journal),
     proposals: new RecordOverlay('proposal', found.proposals, new Set(request.proposals.map(toHex)), journal),
   };
-}
-
-/** The groups and proposals that these transactions name. Null if there is nothing to read. */
-export function groupRequest(
-  transactions: readonly PreparedTransaction[],
-  { version }: LedgerRules,
-): GroupRequest | null {
-  if (!hasRule(version, 'groups')) return null;
-  const request: GroupRequest = {
-    groups: readsOfAll(transactions, 'groups'),
-    proposals: readsOfAll(transactions, 'proposals'),
-  };
-  return request.groups.length === 0 ? null : request;
 }
 
 /**
