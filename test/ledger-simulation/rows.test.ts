@@ -30,7 +30,7 @@ import type { Message, PowerChange } from '../../actors/pocket/chain/transaction
 import { toJson } from '../../actors/pocket/rpc/core/json.ts';
 import { validatorsChangedBy } from '../../actors/pocket/utility/core/forecast/power-changes.ts';
 import { costOf } from '../../actors/pocket/utility/core/ledger.ts';
-import { WriteJournal } from '../../actors/pocket/utility/core/overlays/write-journal.ts';
+import { UndoLog } from '../../actors/pocket/utility/core/overlays/undo-log.ts';
 import type { PreparedTransaction } from '../../actors/pocket/utility/core/prepared-transaction.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { addressUsesOf } from '../../sdk/client/review/addresses.ts';
@@ -181,7 +181,7 @@ function variantsOf(prepared: PreparedTransaction, world: World): PreparedTransa
 }
 
 test("every row's traits agree with what the ledger does", async (t) => {
-  const measured = t.mock.getter(WriteJournal.prototype, 'growth').mock;
+  const measured = t.mock.getter(UndoLog.prototype, 'growth').mock;
   const succeeded = new Set<string>();
   const check = (prepared: PreparedTransaction, chain: Chain): void => {
     const draft = { proposer: PROPOSER, signers: new Set(chain.voters), transactions: [prepared] };

@@ -6,7 +6,7 @@ import type { StakeOverlay } from './delegation/stake-overlay.ts';
 import type { IbcOverlay } from './ibc/overlay.ts';
 import type { ActorOverlay } from './overlays/actor-overlay.ts';
 import type { GroupOverlay } from './overlays/group-view.ts';
-import type { WriteJournal } from './overlays/write-journal.ts';
+import type { UndoLog } from './overlays/undo-log.ts';
 import type { RecordedAccounts } from './recorded-accounts.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
@@ -17,7 +17,7 @@ export interface BlockState {
   readonly height: bigint;
   readonly timestamp_ms: bigint;
   /** An overlay that a paying message can write to must report to it. */
-  readonly journal: WriteJournal;
+  readonly undoLog: UndoLog;
   /** The parameters that this block has changed so far. */
   readonly changedParams: Map<string, string>;
   readonly accounts: RecordedAccounts;

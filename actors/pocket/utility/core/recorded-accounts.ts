@@ -1,18 +1,18 @@
 import { type BalanceCause, type BalanceChange, NO_TRANSACTION } from '../../chain/state/balance-changes.ts';
 import type { Funds } from './balances.ts';
-import type { WriteJournal } from './overlays/write-journal.ts';
+import type { UndoLog } from './overlays/undo-log.ts';
 
 /** The balances of accounts during a block. No balance changes without a reason, so every history adds up. */
 export class RecordedAccounts {
   readonly changes: BalanceChange[] = [];
   readonly #funds: Funds;
-  readonly #journal: WriteJournal;
+  readonly #undoLog: UndoLog;
   #index = NO_TRANSACTION;
   #isSend = false;
 
-  constructor(funds: Funds, journal: WriteJournal) {
+  constructor(funds: Funds, undoLog: UndoLog) {
     this.#funds = funds;
-    this.#journal = journal;
+    this.#undoLog = undoLog;
   }
 
   /** Attributes the following changes to a transaction, or to the block itself. */
@@ -50,7 +50,7 @@ export class RecordedAccounts {
     const { reason, counterparty = '', detail = '', burned = 0n, packet } = cause;
     const change = { index: this.#index, address, amount, reason, counterparty, detail, burned };
     this.changes.push(packet ? { ...change, packet } : change);
-    this.#journal.record(() => this.changes.pop());
+    this.#undoLog.record(() => this.changes.pop());
   }
 }
 

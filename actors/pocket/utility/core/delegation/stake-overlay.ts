@@ -7,7 +7,7 @@ import { DelegatorOverlay } from '../overlays/delegator-overlay.ts';
 import { ALL_KEYS } from '../overlays/overlay.ts';
 import { RecordOverlay } from '../overlays/record-overlay.ts';
 import { ReferendumOverlay } from '../overlays/referendum-overlay.ts';
-import type { WriteJournal } from '../overlays/write-journal.ts';
+import type { UndoLog } from '../overlays/undo-log.ts';
 
 /** The bonds, profiles, delegators and referenda that a block has read, with its changes. */
 export class StakeOverlay {
@@ -17,13 +17,13 @@ export class StakeOverlay {
   readonly #delegators: DelegatorOverlay;
 
   /** @param read undefined before protocol version 5, where these tries are empty */
-  constructor(read: StakeRecords | undefined, height: bigint, journal: WriteJournal) {
+  constructor(read: StakeRecords | undefined, height: bigint, undoLog: UndoLog) {
     const keysOf = (part: keyof StakeRecords) => (read ? new Set(read[part].keys) : ALL_KEYS);
-    this.#bonds = new RecordOverlay('bond', read?.bonds.found ?? [], keysOf('bonds'), journal);
-    this.profiles = new RecordOverlay('profile', read?.profiles.found ?? [], keysOf('profiles'), journal);
-    this.#delegators = new DelegatorOverlay(read?.delegators.found ?? [], keysOf('delegators'), journal);
-    const referenda = new RecordOverlay('referendum', read?.referenda.found ?? [], keysOf('referenda'), journal);
-    this.referenda = new ReferendumOverlay(referenda, height, journal);
+    this.#bonds = new RecordOverlay('bond', read?.bonds.found ?? [], keysOf('bonds'), undoLog);
+    this.profiles = new RecordOverlay('profile', read?.profiles.found ?? [], keysOf('profiles'), undoLog);
+    this.#delegators = new DelegatorOverlay(read?.delegators.found ?? [], keysOf('delegators'), undoLog);
+    const referenda = new RecordOverlay('referendum', read?.referenda.found ?? [], keysOf('referenda'), undoLog);
+    this.referenda = new ReferendumOverlay(referenda, height, undoLog);
   }
 
   hasBond(validator: Uint8Array): boolean {

@@ -14,7 +14,7 @@ import type { BlockState } from '../block-state.ts';
 import { powerChangesRunBy, validatorsChangedBy } from './power-changes.ts';
 import { Ranking, type Votes } from './ranking.ts';
 
-type GuardedState = Pick<BlockState, 'rules' | 'changedParams' | 'validators' | 'stakes' | 'epoch' | 'journal'>;
+type GuardedState = Pick<BlockState, 'rules' | 'changedParams' | 'validators' | 'stakes' | 'epoch' | 'undoLog'>;
 
 interface VotingRules {
   readonly weight: VoteWeight;
@@ -77,11 +77,11 @@ export class QuorumGuard {
    */
   protect<T>(message: Message, apply: () => T): T {
     if (this.#absent.size === 0) return apply();
-    const { journal } = this.#state;
+    const { undoLog } = this.#state;
     const before = this.#comingVotes();
-    return journal.atomically(() => {
+    return undoLog.atomically(() => {
       // Recorded first, so that it runs after the message's writes are undone.
-      journal.record(() => this.#follow(message));
+      undoLog.record(() => this.#follow(message));
       const result = apply();
       this.#follow(message);
       const lost = this.#comingVotes().find((votes, at) => !isQuorum(votes) && isSmallerShare(votes, before[at]!));

@@ -4,10 +4,10 @@ import type { ValueChange } from '../../../persistence/protocol.ts';
 import type { BlockState } from '../block-state.ts';
 
 /** Changes a parameter from the next block on. A referendum whose later message fails undoes it. */
-export function setParam({ changedParams, journal }: BlockState, name: string, value: string): void {
+export function setParam({ changedParams, undoLog }: BlockState, name: string, value: string): void {
   const before = changedParams.get(name);
   changedParams.set(name, value);
-  journal.record(() => (before === undefined ? changedParams.delete(name) : changedParams.set(name, before)));
+  undoLog.record(() => (before === undefined ? changedParams.delete(name) : changedParams.set(name, before)));
 }
 
 /** The block's changes to the parameter trie. */

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { StateSpace } from '../../../chain/state/state-size.ts';
-import type { WriteJournal } from '../overlays/write-journal.ts';
+import type { UndoLog } from '../overlays/undo-log.ts';
 
 /**
  * The room that a block has left below `max_state_bytes`, and its price. What a block frees is available from the next
@@ -8,11 +8,11 @@ import type { WriteJournal } from '../overlays/write-journal.ts';
  */
 export class GrowthBudget {
   readonly #bytePrice: bigint;
-  readonly #journal: WriteJournal;
+  readonly #undoLog: UndoLog;
   #freeBytes: number;
 
-  constructor(space: StateSpace | null, journal: WriteJournal) {
-    this.#journal = journal;
+  constructor(space: StateSpace | null, undoLog: UndoLog) {
+    this.#undoLog = undoLog;
     this.#bytePrice = space?.bytePrice ?? 0n;
     this.#freeBytes = space?.freeBytes ?? Number.POSITIVE_INFINITY;
   }
@@ -33,7 +33,7 @@ export class GrowthBudget {
 
   take(bytes: number): void {
     this.#freeBytes -= bytes;
-    this.#journal.record(() => {
+    this.#undoLog.record(() => {
       this.#freeBytes += bytes;
     });
   }

@@ -82,7 +82,7 @@ export function updateClient(context: IbcContext, { clientId, clientMessage }: M
   if (stored !== null && equalBytes(stored, encodeConsensusState(next))) return 'updated';
   const heights = context.store.heightsAround(client.id, height);
   if (stored !== null || isOutOfOrder(context, client, heights, height, next)) {
-    context.journal.exempt(() => saveClient(context, client, { frozenHeight: FROZEN_HEIGHT }));
+    context.undoLog.exempt(() => saveClient(context, client, { frozenHeight: FROZEN_HEIGHT }));
     return 'frozen';
   }
   const add = (): void => {
@@ -91,7 +91,7 @@ export function updateClient(context: IbcContext, { clientId, clientMessage }: M
     saveClient(context, client, { latestHeight: create(HeightSchema, heightOf(client.state.chainId, height)) });
   };
   // One exemption covers both steps. Otherwise the room of the replaced state could be used twice.
-  const isReplacement = context.journal.exempt(() => {
+  const isReplacement = context.undoLog.exempt(() => {
     const hasRoom = makeRoom(context, client, heights);
     if (hasRoom) add();
     return hasRoom;

@@ -6,7 +6,7 @@ import type { BlockState } from '../block-state.ts';
 import type { IbcOverlay } from './overlay.ts';
 
 /** What the handler of an IBC transaction works on. */
-export interface IbcContext extends Pick<BlockState, 'rules' | 'height' | 'accounts' | 'pools' | 'journal'> {
+export interface IbcContext extends Pick<BlockState, 'rules' | 'height' | 'accounts' | 'pools' | 'undoLog'> {
   readonly store: IbcOverlay;
   /** The time of the block. */
   readonly nowNs: bigint;
@@ -14,8 +14,8 @@ export interface IbcContext extends Pick<BlockState, 'rules' | 'height' | 'accou
   readonly created: string[];
 }
 
-export function ibcContextOf({ rules, height, accounts, pools, journal, ibc, timestamp_ms }: BlockState): IbcContext {
-  return { rules, height, accounts, pools, journal, store: ibc!, nowNs: timestamp_ms * NS_PER_MS, created: [] };
+export function ibcContextOf({ rules, height, accounts, pools, undoLog, ibc, timestamp_ms }: BlockState): IbcContext {
+  return { rules, height, accounts, pools, undoLog, store: ibc!, nowNs: timestamp_ms * NS_PER_MS, created: [] };
 }
 
 /** Assigns the next ID of a client, connection or channel. */

@@ -20,7 +20,7 @@ import { blockLimits } from '../../testing/mempool.ts';
 import { Admission } from '../mempool/admission.ts';
 import { Mempool } from '../mempool/mempool.ts';
 import { groupOverlay } from '../overlays/group-view.ts';
-import { WriteJournal } from '../overlays/write-journal.ts';
+import { UndoLog } from '../overlays/undo-log.ts';
 import { IbcOverlay } from './overlay.ts';
 
 const [a] = withChannel();
@@ -145,7 +145,7 @@ test('the mempool counts what pending transfers spend, in uPOKT and in vouchers'
 
 test('a key that was not read is an internal error, never an absent value', () => {
   const clients = new Map([['07-tendermint-0', { heights: [], around: new Set([5n]) }]]);
-  const store = new IbcOverlay({ ibc: new Map([['read', null]]), token: new Map(), clients }, new WriteJournal());
+  const store = new IbcOverlay({ ibc: new Map([['read', null]]), token: new Map(), clients }, new UndoLog());
   assert.equal(store.ibc.get('read'), null);
   assert.throws(() => store.ibc.get('unread'), { code: 'INTERNAL_ERROR' });
   assert.throws(() => store.heightsAround('07-tendermint-0', 6n), { code: 'INTERNAL_ERROR' });

@@ -44,7 +44,7 @@ const EXEMPT_FROM_GROWTH: ReadonlySet<IbcMessage['$typeName']> = new Set([
  */
 export function applyIbcMessage(state: BlockState, message: IbcTransactionMessage): string[] {
   const context = ibcContextOf(state);
-  state.journal.atomically(() => {
+  state.undoLog.atomically(() => {
     if (message.type === 'utility.MessageIbc') applyInner(context, message);
     else if (message.type === 'utility.MessageTransfer') sendPacket(context, message);
     else sendVoucher(context, message);
@@ -56,7 +56,7 @@ function applyInner(context: IbcContext, { messages, signer }: MessageIbc): void
   for (const message of messages) {
     const handle = HANDLERS[message.$typeName] as Handler<IbcMessage>;
     const apply = (): unknown => handle(context, message, signer);
-    const result = EXEMPT_FROM_GROWTH.has(message.$typeName) ? context.journal.exempt(apply) : apply();
+    const result = EXEMPT_FROM_GROWTH.has(message.$typeName) ? context.undoLog.exempt(apply) : apply();
     // The next messages would fail on the frozen client, and so undo the freeze.
     if (result === 'frozen') return;
   }

@@ -2,7 +2,7 @@ import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { IbcChange, IbcTree } from '../../../chain/ibc/entries.ts';
 import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
 import { missedRead } from '../overlays/overlay.ts';
-import type { WriteJournal } from '../overlays/write-journal.ts';
+import type { UndoLog } from '../overlays/undo-log.ts';
 
 /** The values that were read, by key. Null means that the key was read and is absent. */
 export type TrieView = ReadonlyMap<string, Uint8Array | null>;
@@ -26,12 +26,12 @@ export class TrieOverlay {
   readonly #tree: IbcTree;
   readonly #parent: Map<string, Uint8Array | null>;
   readonly #written = new Map<string, Uint8Array | null>();
-  readonly #journal: WriteJournal;
+  readonly #undoLog: UndoLog;
 
-  constructor(tree: IbcTree, parent: TrieView, journal: WriteJournal) {
+  constructor(tree: IbcTree, parent: TrieView, undoLog: UndoLog) {
     this.#tree = tree;
     this.#parent = new Map(parent);
-    this.#journal = journal;
+    this.#undoLog = undoLog;
   }
 
   get(key: string): Uint8Array | null {
@@ -49,7 +49,7 @@ export class TrieOverlay {
   /** @param value null deletes the key */
   set(key: string, value: Uint8Array | null): void {
     const before = this.#written.get(key);
-    this.#journal.record(
+    this.#undoLog.record(
       () => (before === undefined ? this.#written.delete(key) : this.#written.set(key, before)),
       () => ibcEntryBytes(key, value) - ibcEntryBytes(key, before === undefined ? this.#parent.get(key) : before),
     );
@@ -79,12 +79,12 @@ export class IbcOverlay {
   readonly #clients: IbcView['clients'];
   /** The ascending heights of the consensus states read or written, by client ID. Some may be deleted since. */
   readonly #heights = new Map<string, bigint[]>();
-  readonly #journal: WriteJournal;
+  readonly #undoLog: UndoLog;
 
-  constructor(view: IbcView, journal: WriteJournal) {
-    this.#journal = journal;
-    this.ibc = new TrieOverlay('ibc', view.ibc, journal);
-    this.token = new TrieOverlay('token', view.token, journal);
+  constructor(view: IbcView, undoLog: UndoLog) {
+    this.#undoLog = undoLog;
+    this.ibc = new TrieOverlay('ibc', view.ibc, undoLog);
+    this.token = new TrieOverlay('token', view.token, undoLog);
     this.#clients = view.clients;
   }
 
@@ -101,7 +101,7 @@ export class IbcOverlay {
     const at = heights.findLastIndex((other) => other < height) + 1;
     if (heights[at] === height) return;
     heights.splice(at, 0, height);
-    this.#journal.record(() => heights.splice(at, 1));
+    this.#undoLog.record(() => heights.splice(at, 1));
   }
 
   changes(): IbcChange[] {

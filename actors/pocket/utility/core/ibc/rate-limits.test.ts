@@ -15,7 +15,7 @@ import { changeOf, featureOf } from '../../testing/fixtures.ts';
 import { executionOf, REFERENDUM, submitOf, voteOf } from '../../testing/holders.ts';
 import { type Endpoint, escrowAt, linkChains, voucherAt, withChannel } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
-import { WriteJournal } from '../overlays/write-journal.ts';
+import { UndoLog } from '../overlays/undo-log.ts';
 import type { IbcContext } from './context.ts';
 import { IbcOverlay } from './overlay.ts';
 import { admitInflow, reserveOutflow, setRateLimit, settleOutflow } from './rate-limits.ts';
@@ -180,10 +180,10 @@ function limiter(max: bigint, windowMs: bigint) {
   ];
   const key = rateLimitKey(token.channelId, token.denom);
   const ibc = new Map([channelKey(end), nextSequenceSendKey(end)].map((one) => [one, encodeUint64(1n)]));
-  const journal = new WriteJournal();
-  const store = new IbcOverlay({ ibc, token: new Map([[key, null]]), clients: new Map() }, journal);
+  const undoLog = new UndoLog();
+  const store = new IbcOverlay({ ibc, token: new Map([[key, null]]), clients: new Map() }, undoLog);
   const clock = { nowMs: 1_800_000_000_000n };
-  const context = () => ({ store, journal, nowNs: clock.nowMs * NS_PER_MS }) as IbcContext;
+  const context = () => ({ store, undoLog, nowNs: clock.nowMs * NS_PER_MS }) as IbcContext;
   const set = (windowMs: bigint): void =>
     setRateLimit(context(), {
       type: 'utility.MessageRateLimit',
@@ -197,7 +197,7 @@ function limiter(max: bigint, windowMs: bigint) {
   set(windowMs);
   return {
     clock,
-    journal,
+    undoLog,
     set,
     bytes: () => ibcEntryBytes(key, store.token.get(key)),
     receive: (amount: bigint) => admitInflow(context(), { ...token, amount }),
@@ -264,7 +264,7 @@ test('an entry stays small under steady traffic and changing windows, and no sen
   const limit = limiter(MAX_AMOUNT, 24_000n);
   const amount = MAX_AMOUNT / 10_000n;
   let largest = 0;
-  limit.journal.atomically(() => {
+  limit.undoLog.atomically(() => {
     for (let step = 1; step <= 600; step++) {
       limit.clock.nowMs += 250n;
       assert.ok(limit.send(amount));
@@ -274,7 +274,7 @@ test('an entry stays small under steady traffic and changing windows, and no sen
       if (step % 150 === 0) limit.set(step % 300 === 0 ? 24_000n : 12_001n);
       largest = Math.max(largest, limit.bytes());
     }
-    assert.ok(limit.journal.growth <= 0);
+    assert.ok(limit.undoLog.growth <= 0);
   });
   assert.ok(largest > 1_024 && largest <= 3_500, String(largest));
 });

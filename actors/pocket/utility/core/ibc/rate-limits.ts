@@ -141,8 +141,8 @@ function read(context: IbcContext, { channelId, denom }: Token): RateLimit | nul
 }
 
 /** No sender pays for this growth: only governance creates an entry, and its slots are bounded. */
-function write({ store, journal }: IbcContext, { channelId, denom }: Token, limit: RateLimit | null): void {
-  journal.exempt(() => store.token.set(rateLimitKey(channelId, denom), limit && encodeRateLimit(limit)));
+function write({ store, undoLog }: IbcContext, { channelId, denom }: Token, limit: RateLimit | null): void {
+  undoLog.exempt(() => store.token.set(rateLimitKey(channelId, denom), limit && encodeRateLimit(limit)));
 }
 
 function nowMsOf({ nowNs }: IbcContext): bigint {

@@ -3,7 +3,7 @@ import { type Actor, encodeActor, isActive } from '../../../chain/state/actor.ts
 import { actorBytes } from '../../../chain/state/state-size.ts';
 import type { ChangeSet } from '../../../persistence/protocol.ts';
 import { Overlay, type ReadKeys } from './overlay.ts';
-import type { WriteJournal } from './write-journal.ts';
+import type { UndoLog } from './undo-log.ts';
 
 /** A block's changes to the actors of one type, overlaid on the parent's state. Keyed by hex address. */
 export class ActorOverlay extends Overlay<Actor> {
@@ -11,8 +11,8 @@ export class ActorOverlay extends Overlay<Actor> {
   #active: number;
 
   /** @param staked the total in the parent's state, of which the map may hold only some */
-  constructor(parent: ReadonlyMap<string, Actor>, read: ReadKeys, staked: number, journal?: WriteJournal) {
-    super('actor', parent, read, journal);
+  constructor(parent: ReadonlyMap<string, Actor>, read: ReadKeys, staked: number, undoLog?: UndoLog) {
+    super('actor', parent, read, undoLog);
     this.#staked = staked;
     this.#active = [...parent.values()].filter(isActive).length;
   }
@@ -53,7 +53,7 @@ export class ActorOverlay extends Overlay<Actor> {
     const before = this.get(address);
     const activated = Number(actor !== undefined && isActive(actor)) - Number(before !== undefined && isActive(before));
     this.#active += activated;
-    this.journal?.record(() => {
+    this.undoLog?.record(() => {
       this.#active -= activated;
     });
     this.write(address, actor, actorBytes);

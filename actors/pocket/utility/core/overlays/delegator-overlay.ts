@@ -4,15 +4,15 @@ import { addressOfDelegator } from '../../../chain/state/delegation/outline.ts';
 import { encodedDelegatorBytes } from '../../../chain/state/state-size.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
 import { Overlay, type ReadKeys } from './overlay.ts';
-import type { WriteJournal } from './write-journal.ts';
+import type { UndoLog } from './undo-log.ts';
 
 /** A block's delegators. They stay encoded, so only a message that runs pays for decoding one. */
 export class DelegatorOverlay extends Overlay<Uint8Array> {
   /** A message uses one delegator several times. */
   #latest: { readonly encoded: Uint8Array; readonly delegator: Delegator } | null = null;
 
-  constructor(parent: readonly Uint8Array[], read: ReadKeys, journal: WriteJournal) {
-    super('delegator', new Map(parent.map((encoded) => [addressOfDelegator(encoded), encoded])), read, journal);
+  constructor(parent: readonly Uint8Array[], read: ReadKeys, undoLog: UndoLog) {
+    super('delegator', new Map(parent.map((encoded) => [addressOfDelegator(encoded), encoded])), read, undoLog);
   }
 
   decode(address: Uint8Array): Delegator | undefined {

@@ -5,7 +5,7 @@ import { groupOf } from '../../../chain/transactions/message-kinds.ts';
 import type { MemberMessage } from '../../../chain/transactions/messages.ts';
 import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
 import { RecordOverlay } from './record-overlay.ts';
-import type { WriteJournal } from './write-journal.ts';
+import type { UndoLog } from './undo-log.ts';
 
 /** The groups and proposals that a block has read, with its changes. */
 export interface GroupOverlay {
@@ -23,11 +23,11 @@ const NONE = { groups: [], proposals: [] };
 
 export function groupOverlay(
   { request, found }: GroupsRead = { request: NONE, found: NONE },
-  journal?: WriteJournal,
+  undoLog?: UndoLog,
 ): GroupOverlay {
   return {
-    groups: new RecordOverlay('group', found.groups, new Set(request.groups.map(toHex)), journal),
-    proposals: new RecordOverlay('proposal', found.proposals, new Set(request.proposals.map(toHex)), journal),
+    groups: new RecordOverlay('group', found.groups, new Set(request.groups.map(toHex)), undoLog),
+    proposals: new RecordOverlay('proposal', found.proposals, new Set(request.proposals.map(toHex)), undoLog),
   };
 }
 

@@ -1,5 +1,5 @@
 import { CodedError, INTERNAL_ERROR } from '../../../../../runtime/errors.ts';
-import { type WriteJournal, writeEntry } from './write-journal.ts';
+import { type UndoLog, writeEntry } from './undo-log.ts';
 
 /** The hex keys that were looked up in the parent's state. One that has no value there is known to be absent. */
 export type ReadKeys = Pick<ReadonlySet<string>, 'has'>;
@@ -22,15 +22,15 @@ export abstract class Overlay<V> {
   readonly #read: ReadKeys;
   readonly #now: Map<string, V>;
   readonly #written = new Set<string>();
-  protected readonly journal: WriteJournal | undefined;
+  protected readonly undoLog: UndoLog | undefined;
 
   /** @param name of a value, for errors */
-  constructor(name: string, parent: ReadonlyMap<string, V>, read: ReadKeys, journal?: WriteJournal) {
+  constructor(name: string, parent: ReadonlyMap<string, V>, read: ReadKeys, undoLog?: UndoLog) {
     this.#name = name;
     this.#parent = parent;
     this.#read = read;
     this.#now = new Map(parent);
-    this.journal = journal;
+    this.undoLog = undoLog;
   }
 
   /** The number of values that the block has added, less those that it has removed. */
@@ -56,7 +56,7 @@ export abstract class Overlay<V> {
   }
 
   protected write(key: string, value: V | undefined, bytesOf: (value: V | undefined) => number): void {
-    writeEntry(this.journal, { values: this.#now, written: this.#written }, [key, value], bytesOf);
+    writeEntry(this.undoLog, { values: this.#now, written: this.#written }, [key, value], bytesOf);
   }
 
   /** Ordered by key. `now` is undefined for a removal. */

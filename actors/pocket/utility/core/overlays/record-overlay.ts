@@ -3,16 +3,16 @@ import { RECORD_KINDS, type RecordKind, type RecordTree, type RecordTypes } from
 import { recordBytes } from '../../../chain/state/state-size.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
 import { Overlay, type ReadKeys } from './overlay.ts';
-import type { WriteJournal } from './write-journal.ts';
+import type { UndoLog } from './undo-log.ts';
 
 /** A block's changes to the records of one trie, overlaid on those that it read. Keyed by hex key. */
 export class RecordOverlay<T extends RecordTree> extends Overlay<RecordTypes[T]> {
   readonly #tree: T;
   readonly #kind: RecordKind<RecordTypes[T]>;
 
-  constructor(tree: T, parent: readonly RecordTypes[T][], read: ReadKeys, journal?: WriteJournal) {
+  constructor(tree: T, parent: readonly RecordTypes[T][], read: ReadKeys, undoLog?: UndoLog) {
     const kind = RECORD_KINDS[tree];
-    super(tree, new Map(parent.map((record) => [toHex(kind.key(record)), record])), read, journal);
+    super(tree, new Map(parent.map((record) => [toHex(kind.key(record)), record])), read, undoLog);
     this.#tree = tree;
     this.#kind = kind;
   }

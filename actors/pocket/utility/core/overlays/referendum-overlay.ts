@@ -11,7 +11,7 @@ import {
 import type { ReferendumEvent } from '../../../chain/state/referenda/referendum-event.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
 import type { RecordOverlay } from './record-overlay.ts';
-import type { WriteJournal } from './write-journal.ts';
+import type { UndoLog } from './undo-log.ts';
 
 const INDEX_KEY = toHex(REFERENDUM_INDEX_KEY);
 const EMPTY_INDEX: ReferendumIndex = { kind: 'index', lastId: 0n, open: [] };
@@ -23,12 +23,12 @@ export class ReferendumOverlay {
   readonly failed = new Set<bigint>();
   readonly #records: RecordOverlay<'referendum'>;
   readonly #height: bigint;
-  readonly #journal: WriteJournal;
+  readonly #undoLog: UndoLog;
 
-  constructor(records: RecordOverlay<'referendum'>, height: bigint, journal: WriteJournal) {
+  constructor(records: RecordOverlay<'referendum'>, height: bigint, undoLog: UndoLog) {
     this.#records = records;
     this.#height = height;
-    this.#journal = journal;
+    this.#undoLog = undoLog;
   }
 
   get index(): ReferendumIndex {
@@ -72,7 +72,7 @@ export class ReferendumOverlay {
 
   record(event: ReferendumEvent): void {
     this.events.push(event);
-    this.#journal.record(() => this.events.pop());
+    this.#undoLog.record(() => this.events.pop());
   }
 
   changes(): ValueChange[] {

@@ -88,7 +88,7 @@ function voteAsValidator(
   const bond = state.stakes.bond(validator);
   const votes = withVote(bond.votes, { ...bondVote(bond, id), option });
   // This may create the bond. The limit on validators bounds that.
-  state.journal.exempt(() => state.stakes.putBond({ ...bond, votes }));
+  state.undoLog.exempt(() => state.stakes.putBond({ ...bond, votes }));
 }
 
 function voteAsDelegator({ stakes }: BlockState, { id, option, signer }: MessageReferendumVote): void {
@@ -110,7 +110,7 @@ function voteAsDelegator({ stakes }: BlockState, { id, option, signer }: Message
 /** @throws REFERENDUM_UNKNOWN, REFERENDUM_NOT_EXECUTABLE, PROPOSAL_MISMATCH, and the errors of its messages */
 function executeReferendum(state: BlockState, execution: MessageReferendumExecute): string[] {
   const { id, messages } = execution;
-  const { journal } = state;
+  const { undoLog } = state;
   const { referenda } = state.stakes;
   const { executable } = referenda.heightsOf(id);
   if (!hasMessages(referenda.get(id), messages))
@@ -121,7 +121,7 @@ function executeReferendum(state: BlockState, execution: MessageReferendumExecut
   if (referenda.failed.has(id))
     throw refuse('REFERENDUM_NOT_EXECUTABLE', id, 'has already failed in this block. Retry in a later one');
   try {
-    journal.atomically(() => journal.exempt(() => mapMessages(messages, (one) => applyGovernanceMessage(state, one))));
+    undoLog.atomically(() => undoLog.exempt(() => mapMessages(messages, (one) => applyGovernanceMessage(state, one))));
   } catch (error) {
     referenda.failed.add(id);
     throw error;

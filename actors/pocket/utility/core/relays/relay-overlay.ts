@@ -24,7 +24,7 @@ import type { Quota } from '../block-space.ts';
 import { ActorOverlay } from '../overlays/actor-overlay.ts';
 import type { ReadKeys } from '../overlays/overlay.ts';
 import { RecordOverlay } from '../overlays/record-overlay.ts';
-import type { WriteJournal } from '../overlays/write-journal.ts';
+import type { UndoLog } from '../overlays/undo-log.ts';
 
 /** The part of the parent's relay state that a block needs. */
 export interface RelayView {
@@ -78,19 +78,19 @@ export class RelayOverlay {
   readonly #serviceKeys = new Map<string, string>();
 
   /** Begins the block. It may start a session, and the parent's beacon may become another session's proof seed. */
-  constructor(view: RelayView, rules: RelayRules, height: bigint, journal?: WriteJournal) {
+  constructor(view: RelayView, rules: RelayRules, height: bigint, undoLog?: UndoLog) {
     this.rules = rules;
     this.#view = view;
     this.actors = new Map(
       [...view.actors].map(([type, actors]) => [
         type,
-        new ActorOverlay(actors, view.read.actors.get(type)!, view.staked.get(type) ?? 0, journal),
+        new ActorOverlay(actors, view.read.actors.get(type)!, view.staked.get(type) ?? 0, undoLog),
       ]),
     );
     this.#sessions = new Map(view.sessions.map((one) => [one.height, one]));
     this.claims = new RecordOverlay('claim', view.claims, view.read.claims);
     this.reports = new RecordOverlay('report', view.reports, view.read.reports);
-    this.services = new RecordOverlay('service', view.services, view.read.services, journal);
+    this.services = new RecordOverlay('service', view.services, view.read.services, undoLog);
     this.cards = new RecordOverlay('card', view.cards, view.read.cards);
     const started = sessionStartedAt(height, view.beacon, view.sessions.at(-1), rules);
     this.startsSession = started !== null;

@@ -21,6 +21,6 @@ export function setRevenueShares(state: BlockState, { servicer: address, shares,
   requireNotUnstaking(servicer);
   // Settlement creates the accounts of these addresses, and is never refused.
   const isNamed = (address: Uint8Array) => servicer.revenueShares?.some((old) => equalBytes(old.address, address));
-  state.journal.prepay(ENTRY_BYTES * shares.filter(({ address }) => !isNamed(address)).length);
+  state.undoLog.prepay(ENTRY_BYTES * shares.filter(({ address }) => !isNamed(address)).length);
   servicers.put({ ...servicer, revenueShares: shares.length === 0 ? undefined : shares });
 }

@@ -2,8 +2,8 @@
  * The writes of the message that is being applied. Every overlay reports its writes here, so any message can be
  * measured and undone, whatever it changes. Writes outside `atomically` are not recorded.
  */
-export class WriteJournal {
-  readonly #undoLog: (() => void)[] = [];
+export class UndoLog {
+  readonly #undos: (() => void)[] = [];
   #depth = 0;
   #growth = 0;
 
@@ -15,7 +15,7 @@ export class WriteJournal {
   /** @param measure returns the size of the entry after the write, less its size before */
   record(undo: () => void, measure?: () => number): void {
     if (this.#depth === 0) return;
-    this.#undoLog.push(undo);
+    this.#undos.push(undo);
     this.#growth += measure?.() ?? 0;
   }
 
@@ -30,7 +30,7 @@ export class WriteJournal {
   }
 
   #run<T>(apply: () => T, keepsSuccess: boolean): T {
-    const [mark, growth] = [this.#undoLog.length, this.#growth];
+    const [mark, growth] = [this.#undos.length, this.#growth];
     let isKept = false;
     this.#depth++;
     try {
@@ -39,10 +39,10 @@ export class WriteJournal {
       return result;
     } finally {
       if (!isKept) {
-        for (const undo of this.#undoLog.splice(mark).reverse()) undo();
+        for (const undo of this.#undos.splice(mark).reverse()) undo();
         this.#growth = growth;
       }
-      if (--this.#depth === 0) [this.#undoLog.length, this.#growth] = [0, 0];
+      if (--this.#depth === 0) [this.#undos.length, this.#growth] = [0, 0];
     }
   }
 
@@ -66,9 +66,9 @@ export class WriteJournal {
   }
 }
 
-/** Sets or deletes a value, marks its key as written, and records both in the journal. */
+/** Sets or deletes a value, marks its key as written, and records both in the log. */
 export function writeEntry<V>(
-  journal: WriteJournal | undefined,
+  undoLog: UndoLog | undefined,
   { values, written }: { values: Map<string, V>; written: Set<string> },
   [key, value]: [string, V | undefined],
   bytesOf: (value: V | undefined) => number,
@@ -81,5 +81,5 @@ export function writeEntry<V>(
     put(before);
     if (!wasWritten) written.delete(key);
   };
-  journal?.record(undo, () => bytesOf(value) - bytesOf(before));
+  undoLog?.record(undo, () => bytesOf(value) - bytesOf(before));
 }
