@@ -5,8 +5,8 @@ import { p2pProtocol } from '../p2p/protocol.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
 import { DEFER_MS, type Gossip, type TakenGossip } from './core/mempool/gossip-queue.ts';
 import { isAlwaysInvalid } from './core/result-codes.ts';
-import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
+import type { PendingTransactions, UtilityContext } from './pending-transactions.ts';
 
 /** A proposer admits gossip in steps of this many, which bounds the delay from invalid signatures. */
 const PROPOSAL_STEP = 2_000;
@@ -18,7 +18,7 @@ const EARLY_TRANSFERS = 128;
 /** Queues the transactions of other nodes, admits them, and forwards or reports them. */
 export class GossipIntake {
   readonly #context: UtilityContext;
-  readonly #mempoolSync: MempoolSync;
+  readonly #pending: PendingTransactions;
   readonly #admitter: BatchAdmitter;
   readonly #metrics: UtilityMetrics;
   readonly #onDue: () => void;
@@ -29,39 +29,39 @@ export class GossipIntake {
   /** @param onDue is called when `hasDue` or `canAdmitEarly` may have become true */
   constructor(
     context: UtilityContext,
-    mempoolSync: MempoolSync,
+    pending: PendingTransactions,
     admitter: BatchAdmitter,
     metrics: UtilityMetrics,
     onDue: () => void,
   ) {
     this.#context = context;
-    this.#mempoolSync = mempoolSync;
+    this.#pending = pending;
     this.#admitter = admitter;
     this.#metrics = metrics;
     this.#onDue = onDue;
   }
 
   get hasDue(): boolean {
-    return this.#mempoolSync.gossip.hasDue(this.#context.clock.monotonicMs());
+    return this.#pending.gossip.hasDue(this.#context.clock.monotonicMs());
   }
 
   /** Deferring saves CPU time, but leaves the work to the block. Spare cores do it beforehand. */
   get canAdmitEarly(): boolean {
-    const { gossip } = this.#mempoolSync;
+    const { gossip } = this.#pending;
     return this.#admitter.hasPool && !gossip.isEmpty && gossip.deferred >= EARLY_TRANSFERS;
   }
 
   receive(gossip: Gossip): void {
     this.#metrics.gossipIn.inc(countItems(gossip.transactions));
-    const isGrowthFree = !this.#mempoolSync.rules.space?.isScarce;
-    const dropped = this.#mempoolSync.gossip.add(gossip, this.#context.clock.monotonicMs(), isGrowthFree);
+    const isGrowthFree = !this.#pending.rules.space?.isScarce;
+    const dropped = this.#pending.gossip.add(gossip, this.#context.clock.monotonicMs(), isGrowthFree);
     if (dropped > 0) this.#metrics.gossipDropped.inc({ reason: 'in_full' }, dropped);
-    this.#mempoolSync.announce();
+    this.#pending.announce();
     this.#check();
   }
 
   async admitDue(limit: number): Promise<void> {
-    const { gossip } = this.#mempoolSync;
+    const { gossip } = this.#pending;
     const { deferred } = gossip;
     const nowMs = this.#context.clock.monotonicMs();
     const taken = gossip.takeDue(limit, nowMs);
@@ -72,12 +72,12 @@ export class GossipIntake {
 
   /** Admits a step of deferred gossip before it is due. */
   async admitEarly(): Promise<void> {
-    await this.#admitDeferred(this.#mempoolSync.gossip.takeDeferred(PROPOSAL_STEP, this.#context.clock.monotonicMs()));
+    await this.#admitDeferred(this.#pending.gossip.takeDeferred(PROPOSAL_STEP, this.#context.clock.monotonicMs()));
   }
 
   /** Admits deferred gossip until the mempool can fill a proposal of this weight. */
   async admitForProposal(transactions: number): Promise<void> {
-    const { mempool, gossip, journal } = this.#mempoolSync;
+    const { mempool, gossip, journal } = this.#pending;
     // Those transfers have left the queue, and are not in the mempool yet.
     if (this.#admitting !== null && mempool.proposableWeight(transactions) < transactions) await this.#admitting;
     // Twice as many may be read, because some are refused.
@@ -105,7 +105,7 @@ export class GossipIntake {
   /** One timer serves all deferred batches, so that they are admitted together. */
   #check(): void {
     this.#onDue();
-    if (this.#mempoolSync.gossip.isEmpty) return;
+    if (this.#pending.gossip.isEmpty) return;
     this.#cancelCheck ??= this.#context.clock.after(DEFER_MS / 4, () => {
       this.#cancelCheck = null;
       this.#check();
@@ -131,13 +131,13 @@ export class GossipIntake {
         { error: toErrorRecord(error), transactions: count },
         'failed to validate gossiped transactions',
       );
-      this.#mempoolSync.announce();
+      this.#pending.announce();
       return null;
     }
   }
 
   #blame(peerId: string, isValidator: boolean): void {
-    if (isValidator) this.#mempoolSync.gossip.suspect(peerId, this.#context.clock.monotonicMs());
+    if (isValidator) this.#pending.gossip.suspect(peerId, this.#context.clock.monotonicMs());
     else this.#context.peer(p2pProtocol).tell('worthless', { peerId });
   }
 }

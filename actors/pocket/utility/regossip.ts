@@ -3,8 +3,8 @@ import { toHex } from '../chain/encoding/hex.ts';
 import type { Genesis } from '../chain/genesis/genesis.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
-import type { MempoolSync } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
+import type { PendingTransactions } from './pending-transactions.ts';
 
 /** Time for gossip with a new peer to start, and for more peers to connect. */
 const SETTLE_MS = 2_000;
@@ -23,7 +23,7 @@ const STEP_BYTES = 512 * 1024;
  */
 export class Regossip {
   readonly #clock: Clock;
-  readonly #mempoolSync: MempoolSync;
+  readonly #pending: PendingTransactions;
   readonly #admitter: BatchAdmitter;
   readonly #metrics: UtilityMetrics;
   /** Hex addresses. */
@@ -35,9 +35,9 @@ export class Regossip {
   /** The checks in a row that found transactions waiting, since the last block. */
   #idleChecks = 0;
 
-  constructor(clock: Clock, mempoolSync: MempoolSync, admitter: BatchAdmitter, metrics: UtilityMetrics) {
+  constructor(clock: Clock, pending: PendingTransactions, admitter: BatchAdmitter, metrics: UtilityMetrics) {
     this.#clock = clock;
-    this.#mempoolSync = mempoolSync;
+    this.#pending = pending;
     this.#admitter = admitter;
     this.#metrics = metrics;
   }
@@ -50,7 +50,7 @@ export class Regossip {
     const periodMs = genesis.blockInterval_ms + IDLE_CHECK_MS;
     if (genesis.emptyBlockInterval_ms <= periodMs) return;
     this.#cancelIdleCheck = this.#clock.after(periodMs, () => {
-      const { mempool } = this.#mempoolSync;
+      const { mempool } = this.#pending;
       this.#idleChecks = mempool.hasUrgent ? this.#idleChecks + 1 : 0;
       if (this.#idleChecks > 1 && Number.isInteger(Math.log2(this.#idleChecks))) {
         mempool.offers.onIdle();
@@ -73,14 +73,14 @@ export class Regossip {
     this.#cancelConnect = this.#clock.after(delayMs, () => {
       this.#cancelConnect = null;
       this.#nextConnectMs = this.#clock.monotonicMs() + CONNECT_INTERVAL_MS;
-      this.#mempoolSync.mempool.offers.onPeerConnected();
+      this.#pending.mempool.offers.onPeerConnected();
       this.#sendDue();
     });
   }
 
   #sendDue(): void {
-    if (this.#cancelPause !== null || this.#mempoolSync.isCatchingUp) return;
-    const { mempool } = this.#mempoolSync;
+    if (this.#cancelPause !== null || this.#pending.isCatchingUp) return;
+    const { mempool } = this.#pending;
     const due = mempool.dueForOffer();
     if (due.length === 0) return;
     let bytes = 0;

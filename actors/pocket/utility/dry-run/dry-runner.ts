@@ -8,7 +8,7 @@ import { withExecution } from '../core/forecast/referendum.ts';
 import { Mempool } from '../core/mempool/mempool.ts';
 import { readForTrial, type TrialBlock } from '../core/reads/views.ts';
 import { type LedgerRules, rulesAt } from '../core/rules.ts';
-import type { UtilityContext } from '../mempool-sync.ts';
+import type { UtilityContext } from '../pending-transactions.ts';
 import type { DryRunReply } from '../protocol.ts';
 import { loadParams, loadState, nullIfTipMoved } from '../state-loader.ts';
 import { SpareTime } from './spare-time.ts';

@@ -44,8 +44,11 @@ const MAX_READS = 8;
 /** Staged blocks whose slots are remembered until they commit. A forgotten one costs a reconciliation. */
 const REMEMBERED_BLOCKS = 64;
 
-/** Keeps the mempool in step with the chain. */
-export class MempoolSync {
+/**
+ * Owns the transactions that wait for a block (the mempool, its journal and the gossip queue), and keeps them in
+ * step with the chain.
+ */
+export class PendingTransactions {
   readonly mempool: Mempool;
   /** It also has transfers that are not pending, such as deferred gossip. */
   readonly recent = new RecentTransfers();
@@ -212,21 +215,20 @@ export class MempoolSync {
   /** Checks the first of these transactions, up to STEP_WEIGHT. Returns the replay keys of the others. */
   async #checkPage(replayKeys: HashList): Promise<HashList> {
     const { store } = this.mempool;
-    const pending: number[] = [];
+    const found: number[] = [];
     let end = 0;
     for (let weight = 0; weight < STEP_WEIGHT && end * HASH_BYTES < replayKeys.length; end++) {
       const entry = store.find(replayKeys, end);
       if (entry === ABSENT) continue;
-      pending.push(end);
+      found.push(end);
       weight += weightOf(store.other(entry));
     }
-    const entries = (): Entry[] =>
-      pending.map((index) => store.find(replayKeys, index)).filter((one) => one !== ABSENT);
+    const entries = (): Entry[] => found.map((index) => store.find(replayKeys, index)).filter((one) => one !== ABSENT);
     this.#left('outdated', dropOutdated(this.mempool, this.#rules, this.nextHeight, entries()));
     const batch = store.toBatch(entries());
     if (batch.count > 0)
       await this.withTip(batch, { others: batch.others }, { use: (tip) => this.#compare(batch, tip) });
-    else if (pending.length > 0) await sleep(this.#context.clock, 0);
+    else if (found.length > 0) await sleep(this.#context.clock, 0);
     return replayKeys.subarray(end * HASH_BYTES);
   }
 
