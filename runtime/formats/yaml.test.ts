@@ -4,12 +4,15 @@ import { parseYamlStrings } from './yaml.ts';
 
 const source = { name: 'a.yaml', code: 'A_INVALID' };
 
-test('YAML beyond a limit, or with a repeated key, is refused with its line', () => {
+test('YAML beyond a limit, or that would be misread, is refused with its line', () => {
   const cases: [string, RegExp][] = [
     [`a: 1\nb: ${'['.repeat(10_000)}`, /line 2, .* nested more than 100 levels/],
     ['- '.repeat(10_000), /line 1, .* nested more than 100 levels/],
     [`a: [${','.repeat(250_000)}]`, /line 1, .* more than 250000 tokens/],
-    [`- &a 1\n${'- *a\n'.repeat(5_001)}`, /line 5002, .* more than 5000 aliases/],
+    [`- &a 1\n${'- *a\n'.repeat(5_000)}`, /line 5001, .* more than 5000 anchors and aliases/],
+    ['a: 1\n[b]: 2', /line 2, .* a key is a list or a map/],
+    ['a: !!omap [b: 1]', /line 1, .* tag resolve failed/],
+    ['a:\u00a01\nb: 2', /line 1, .* a key needs a colon and an ordinary space/],
     ['a:\n  b: 1\n  "b": 2', /line 3, column 3 .* duplicate key/],
     ['a: [{b: 1, b: 2}]', /line 1, column 12 .* duplicate key/],
   ];

@@ -1,5 +1,6 @@
 import {
   type Document,
+  isCollection,
   isNode,
   isScalar,
   isSeq,
@@ -25,7 +26,7 @@ const QUOTES_FIX = '. If a value has a colon or begins with punctuation, put it 
 /** Each takes up to 1 kB while it is parsed. The entries of 1,000 founders have about 70,000. */
 const MAX_TOKENS = 250_000;
 /** The library searches all anchors and aliases for each alias. */
-const MAX_ALIASES = 5_000;
+const MAX_ANCHORS_AND_ALIASES = 5_000;
 
 interface Entry {
   readonly key: unknown;
@@ -64,6 +65,8 @@ function parseYaml(text: string, { name, code }: Source, options: SchemaOptions 
     ...options,
     // The library would compare each key with every other one.
     uniqueKeys: false,
+    // Tags such as !!omap and !!set give objects that would be read as empty.
+    resolveKnownTags: false,
     merge: true,
     prettyErrors: false,
     logLevel: 'error',
@@ -72,6 +75,7 @@ function parseYaml(text: string, { name, code }: Source, options: SchemaOptions 
   const [fault] = [...document.errors, ...document.warnings];
   if (fault !== undefined) {
     const cause = fault.code.toLowerCase().replaceAll('_', ' ');
+    if (cause === 'multiline implicit key') throw invalid(fault.pos[0], 'a key needs a colon and an ordinary space');
     throw invalid(fault.pos[0], NEEDS_QUOTES.includes(cause) ? cause + QUOTES_FIX : cause);
   }
   const keys = indexKeys(document, invalid);
@@ -118,8 +122,8 @@ function checkLimits(text: string, lineCounter: LineCounter, invalid: Invalid): 
     if (parser.stack.length > MAX_DEPTH)
       throw invalid(parser.offset, `it is nested more than ${MAX_DEPTH} levels deep`);
     if (++tokens > MAX_TOKENS) throw invalid(parser.offset, `it has more than ${MAX_TOKENS} tokens`);
-    if (token.startsWith('*') && ++aliases > MAX_ALIASES)
-      throw invalid(parser.offset, `it has more than ${MAX_ALIASES} aliases`);
+    if (/^[&*]/.test(token) && ++aliases > MAX_ANCHORS_AND_ALIASES)
+      throw invalid(parser.offset, `it has more than ${MAX_ANCHORS_AND_ALIASES} anchors and aliases`);
   }
 }
 
@@ -130,6 +134,7 @@ function indexKeys(document: Document, invalid: Invalid): Map<unknown, Map<unkno
     Map(_, map) {
       const entries = new Map<unknown, Entry>();
       for (const entry of map.items) {
+        if (isCollection(entry.key)) throw invalid(entry.key.range![0], `a key is a list or a map${QUOTES_FIX}`);
         if (!isScalar(entry.key)) continue;
         if (entries.has(entry.key.value)) throw invalid(entry.key.range![0], 'duplicate key');
         entries.set(entry.key.value, entry);
