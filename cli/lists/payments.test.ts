@@ -131,6 +131,7 @@ test('an amount is neither guessed nor rounded', () => {
   ]) {
     assert.throws(() => parseCellAmount(text, 'pokt'), { code: 'AMOUNT_INVALID' }, text);
   }
+  assert.throws(() => parseCellAmount(`1.${'0'.repeat(300)}1`, 'pokt'), /"1\.0+…" is not valid/);
   assert.throws(() => parseCellAmount('1.5', 'upokt'), /fraction of a uPOKT/);
   assert.throws(() => parseCellAmount('1.5', 'pokt', 'comma'), /decimal comma/);
 });

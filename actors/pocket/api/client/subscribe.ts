@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { type EventName, isChainEvent, subscribeEvents, type TransactionFilter } from '../routes/events.ts';
-import { type Abortable, abortedError, type Signal, sleep } from './abort.ts';
+import { type Abortable, abortedError, onAbort, type Signal, sleep } from './abort.ts';
 import { Channel, canReconnect, RECONNECT_MS } from './channel.ts';
 import type { Connection } from './connection.ts';
 import { checkArgument, checkTimeout, isOutage } from './errors.ts';
@@ -59,8 +59,7 @@ export async function* subscribe<Name extends EventName>(
     const channel = channels.get(node)![isFarBehind ? 'past' : 'live'];
     const leave = (): void => channel.remove(subscriber);
     subscriber.lastHeight = isFarBehind ? tip : Number.POSITIVE_INFINITY;
-    if (signal?.aborted) throw abortedError(signal);
-    signal?.addEventListener('abort', leave);
+    const stopWatching = onAbort(signal, leave);
     channel.add(subscriber);
     try {
       for await (const event of subscriber.read()) {
@@ -69,7 +68,7 @@ export async function* subscribe<Name extends EventName>(
         yield event as Extract<Event, { event: Name }>;
       }
     } finally {
-      signal?.removeEventListener('abort', leave);
+      stopWatching();
       leave();
     }
     tip = Number(await node.height({ signal }).catch(() => tip));

@@ -62,8 +62,9 @@ export function splitUnit(text: string): { numeral: string; unit: string } {
  */
 export function parseTokens(text: string, notation: AmountNotation = {}): bigint {
   const value = text.slice(0, 80);
+  const shown = value === text ? value : `${value}…`;
   const invalid = (reason: string): CodedError =>
-    new CodedError('AMOUNT_INVALID', `the amount "${value}" ${withTokenName(reason)}`, { value, length: text.length });
+    new CodedError('AMOUNT_INVALID', `the amount "${shown}" ${withTokenName(reason)}`, { value, length: text.length });
   const { numeral, unit: word } = splitUnit(text);
   const unit = word === '' ? notation.unit : parseUnit(word);
   if (word !== '' && unit === undefined)
