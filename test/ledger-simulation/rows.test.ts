@@ -11,7 +11,7 @@ import { MAX_AMOUNT } from '../../actors/pocket/chain/encoding/amounts.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { isActive } from '../../actors/pocket/chain/state/actor.ts';
 import { decodeBond } from '../../actors/pocket/chain/state/bond.ts';
-import { DELEGATOR_BYTES, POSITION_BYTES } from '../../actors/pocket/chain/state/state-size.ts';
+import { DELEGATOR_BYTES, ENTRY_BYTES, POSITION_BYTES } from '../../actors/pocket/chain/state/state-size.ts';
 import {
   canFreeState,
   carriedBy,
@@ -54,6 +54,8 @@ const RUNS = Array.from({ length: 20 }, (_, n) => [
 const RETRY_BLOCKS = 8n;
 const SELF_FUNDED = messageTypes((row) => row.isSelfFunded);
 const WITH_IDS = messageTypes((row) => row.hasReceiptIds === true);
+/** The state decides how much a stake rises, and whether a service is new and pays `add_service_fee`. */
+const SPENDS_BY_STATE = ['utility.MessageEditStake', 'utility.MessageService'];
 /** A mistyped gateway gets no tokens and can be removed. A withdrawal from a mistyped validator fails. */
 const UNREVIEWED = ['utility.MessageDelegate', 'utility.MessageUndelegate', 'utility.MessageStakeWithdraw'];
 
@@ -124,13 +126,15 @@ function checkGrowth({ message, growth }: Trial): void {
     assert.ok(growth <= DELEGATOR_BYTES + POSITION_BYTES, 'it adds more than a position');
 }
 
-function checkFunds({ prepared, message, chain, empty, block }: Trial): void {
+function checkFunds({ prepared, message, chain, empty, block, growth }: Trial): void {
   const balanceAfter = ({ changes }: Executed, address: string): bigint =>
     changes.accounts.find((row) => toHex(row.address) === address)?.amount ?? chain.accounts.get(address) ?? 0n;
   const gainOf = (address: string): bigint => balanceAfter(block, address) - balanceAfter(empty, address);
-  if (SELF_FUNDED.includes(message.type)) {
-    const cost = costOf(prepared, chain.rules) + chain.rules.space!.bytePrice * BigInt(estimateGrowth(message));
-    assert.ok(-gainOf(prepared.sender) <= cost, 'it isSelfFunded, but takes more than it `spends`');
+  const bytes = message.type === 'utility.MessageSend' ? ENTRY_BYTES : Math.max(0, growth);
+  const cost = costOf(prepared, chain.rules) + chain.rules.space!.bytePrice * BigInt(bytes);
+  if (-gainOf(prepared.sender) > cost) {
+    const isExcused = messagesRunBy(message).some(({ type }) => SPENDS_BY_STATE.includes(type));
+    assert.ok(isExcused && !SELF_FUNDED.includes(message.type), 'it takes more from its signer than it `spends`');
   }
   // Whom a packet pays depends on its proof, and the ledger checks that payee itself.
   if (messagesRunBy(message).some(({ type }) => type === 'utility.MessageIbc')) return;

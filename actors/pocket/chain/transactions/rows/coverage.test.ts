@@ -88,7 +88,8 @@ test('the command of every message type exists', async () => {
   for (const line of Object.values(COMMANDS).filter((one) => one !== null)) {
     const words = line.split(' ');
     let command = await program(words[0]);
-    for (const word of words) command = command.commands.find((one) => one.name() === word) ?? assert.fail(line);
+    for (const word of words)
+      command = command.commands.find((one) => one.name() === word) ?? assert.fail(`there is no command ${line}`);
   }
 });
 
