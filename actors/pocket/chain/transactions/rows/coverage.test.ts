@@ -97,3 +97,12 @@ test('the specification and the reference name every message type', () => {
   assertNamed(messageTypes(), 'docs/protocol', /\.md$/, (name) => `\\bMessage${name}\\b|\\| \`${name}\`|, \`${name}\``);
   assertNamed(messageTypes(), 'docs/reference', /^transactions\.md$/, (name) => `\`Message${name}\``);
 });
+
+test("the client's declarations, which include the rows, name no package", () => {
+  const files = readdirSync('dist/types', { recursive: true, encoding: 'utf8' }).filter((one) => one.endsWith('.d.ts'));
+  assert.ok(files.some((file) => file.endsWith('traits.d.ts')));
+  const naming = files.filter((file) =>
+    /(from |import\()['"][^.]/.test(readFileSync(join('dist/types', file), 'utf8')),
+  );
+  assert.deepEqual(naming, [], 'an export of a row file has a type from row.ts or gen/. Annotate it');
+});

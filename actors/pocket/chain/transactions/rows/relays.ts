@@ -10,7 +10,7 @@ import {
 import { ACTOR_APP, ACTOR_SERVICER } from '../../state/actor.ts';
 import { CLAIM_ROOT_BYTES, type ClaimId, claimIdOf } from '../../state/relays/claim.ts';
 import { bySigner, checkAddress, checkOnClaim, keepsPowers, RECORD_GROWTH, rowsOf, sameFields } from './row.ts';
-import type { Reads } from './traits.ts';
+import type { MessageTraits, Reads } from './traits.ts';
 
 interface MessageOnGateway<T extends string> {
   type: T;
@@ -80,14 +80,17 @@ const onGateway = {
 };
 
 /** What claims, reports and their proofs share. They expire, so they pay for no growth. */
-export const SUBMISSION = {
+export const SUBMISSION: { kind: 'submission' } & Pick<
+  MessageTraits<{ signer: Uint8Array }, never>,
+  'signer' | 'powerChanges' | 'growth' | 'canFreeState' | 'isSelfFunded'
+> = {
   kind: 'submission',
   signer: bySigner,
   powerChanges: keepsPowers,
   growth: 'none',
   canFreeState: false,
   isSelfFunded: true,
-} as const;
+};
 
 const claim = row('utility.MessageClaim', MessageClaimSchema, {
   ...SUBMISSION,
