@@ -42,7 +42,8 @@ export function potorooDialect(): Dialect {
       const code = MISSING[path];
       if (code !== undefined && JSON.parse(path === getTx.path ? latest.body : body).height > height) {
         const headers = { ...latest.headers, [HEIGHT_HEADER]: String(height) };
-        return { ...jsonReply({ code, message: 'The node does not have it.' }, 404), headers };
+        const searched = path === getTx.path && { searched: { from: 1, to: height } };
+        return { ...jsonReply({ code, message: 'The node does not have it.', ...searched }, 404), headers };
       }
       return earlier.find((reply) => heightOf(reply) >= height) ?? earlier.at(-1) ?? latest;
     },
