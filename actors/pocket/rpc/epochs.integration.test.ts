@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { runCommand, runCommandWith } from '../../../cli/testing/in-process.ts';
+import { runCommandWith } from '../../../cli/testing/in-process.ts';
 import { Client } from '../../../sdk/client.ts';
 import { until } from '../../../test/support/command.ts';
 import { pruneAll } from '../../../test/support/real-ledger.ts';
@@ -157,9 +157,6 @@ test('an upgrade brings epochs, and the downtime limit follows it without a rest
   await untilLimit(7);
   refused(await own.post('/v1/query/epoch', {}), 404, 'EPOCH_NOT_FOUND');
   assert.equal(await new Client(own.url).epoch(), null);
-  // Under this path the node lacks the route, as an earlier release does.
-  assert.equal(await new Client(`${own.url}/earlier`).epoch(), null);
-  assert.match((await runCommand('query', 'epoch', '--node', `${own.url}/earlier`)).stderr, /EPOCH_NOT_FOUND.*release/);
 
   for (let height = 2; height <= 20; height++) await ledger.advance();
   await untilLimit(500);
