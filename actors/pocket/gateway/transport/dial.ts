@@ -32,7 +32,6 @@ export async function dialServicer<T>(
       ...CHANNEL_OPTIONS,
       maxPayload: MAX_FRAME_BYTES,
       followRedirects: false,
-      // A servicer of 1.0.0 sends close reasons only if it is asked to.
       headers: { [MAX_ANSWER_HEADER]: String(config.max_answer_bytes), [CLOSE_REASONS_HEADER]: '1' },
       // The handshake uses the connection that the guard has allowed, and opens no other.
       createConnection: (() => socket) as never,

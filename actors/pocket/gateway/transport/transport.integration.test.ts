@@ -233,7 +233,7 @@ test('a socket carries messages in order with their boundaries and kinds, and ea
   await until('empty buffers', () => sender.bufferedBytes === 0);
 });
 
-test('a gateway gets the reason of a close, and its own invalid close is made valid', async (t) => {
+test('a gateway that does not ask for close reasons gets none, and its invalid close is made valid', async (t) => {
   const { world, servicer, arrivals } = await start(t);
   const peer = new FramePeer(new WebSocket(servicer.url + RELAYS_PATH, SUBPROTOCOL));
   await once(peer.socket, 'open');
@@ -245,7 +245,7 @@ test('a gateway gets the reason of a close, and its own invalid close is made va
   };
   (await open(1)).close(4_321, 'a reason');
   const { value, data } = await peer.next(FRAME.END);
-  assert.deepEqual([value, Buffer.from(data.subarray(SIGNATURE_BYTES)).toString()], [4_321, 'a reason']);
+  assert.deepEqual([value, data.length], [4_321, SIGNATURE_BYTES]);
   for (const [i, code] of [0, 1_000, 1_015, 70_000].entries()) {
     const backend = await open(2 + i);
     peer.socket.send(encodeFrame(FRAME.CANCEL, 2 + i, code, Buffer.alloc(100, 0xff)));

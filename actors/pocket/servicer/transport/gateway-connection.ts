@@ -29,6 +29,7 @@ export interface ConnectionOptions {
   readonly socket: Duplex;
   /** The largest answer that the gateway accepts. */
   readonly maxAnswerBytes: number;
+  readonly acceptsCloseReasons: boolean;
   /** Called at the first valid batch. */
   onAuthenticated(): void;
 }
@@ -47,7 +48,10 @@ export class GatewayConnection {
   #isAuthenticated = false;
   #idleTicks = 0;
 
-  constructor(options: TransportOptions, { webSocket, socket, maxAnswerBytes, onAuthenticated }: ConnectionOptions) {
+  constructor(
+    options: TransportOptions,
+    { webSocket, socket, maxAnswerBytes, acceptsCloseReasons, onAuthenticated }: ConnectionOptions,
+  ) {
     this.#options = options;
     this.#onAuthenticated = onAuthenticated;
     this.closed = new Promise((resolve) => {
@@ -58,7 +62,7 @@ export class GatewayConnection {
       onTick: () => this.#onTick(),
       onClose: (end) => this.#onClose(end),
     });
-    this.#tasks = new RelayTasks(options, this.#channel, {
+    this.#tasks = new RelayTasks({ ...options, acceptsCloseReasons }, this.#channel, {
       maxAnswerBytes,
       onIdle: () => this.#closeIfDone(),
     });

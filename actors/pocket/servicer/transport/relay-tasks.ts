@@ -9,7 +9,7 @@ import { AnswerQueue } from './answer-queue.ts';
 import { BackendSocket, pipeBody } from './backend-streams.ts';
 import { LargeAnswer } from './large-answer.ts';
 import type { TransportOptions } from './options.ts';
-import { OutboundStream } from './outbound-stream.ts';
+import { OutboundStream, type StreamOptions } from './outbound-stream.ts';
 
 const NOTHING = new Uint8Array();
 
@@ -34,7 +34,7 @@ interface Result {
 
 /** Runs the relays of one connection independently of each other. */
 export class RelayTasks {
-  readonly #options: TransportOptions;
+  readonly #options: TransportOptions & StreamOptions;
   readonly #channel: FrameChannel;
   readonly #answers: AnswerQueue;
   readonly #maxAnswerBytes: number;
@@ -43,7 +43,7 @@ export class RelayTasks {
   #isDraining = false;
 
   constructor(
-    options: TransportOptions,
+    options: TransportOptions & StreamOptions,
     channel: FrameChannel,
     { maxAnswerBytes, onIdle }: { maxAnswerBytes: number; onIdle(): void },
   ) {

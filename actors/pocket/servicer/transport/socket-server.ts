@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
 import { CHANNEL_OPTIONS } from '../../../../runtime/io/http/frame-channel.ts';
 import { isWebSocketHandshake, onUpgrade } from '../../../../runtime/io/http/upgrades.ts';
-import { MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '../../relay/wire/frames.ts';
+import { CLOSE_REASONS_HEADER, MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '../../relay/wire/frames.ts';
 import { readAnswerLimit } from './answer-limit.ts';
 import { GatewayConnection } from './gateway-connection.ts';
 import type { TransportOptions } from './options.ts';
@@ -45,6 +45,7 @@ export class SocketServer {
         webSocket,
         socket,
         maxAnswerBytes: readAnswerLimit(request),
+        acceptsCloseReasons: request.headers[CLOSE_REASONS_HEADER] === '1',
         onAuthenticated: () => this.#unauthenticated.delete(connection),
       });
       this.#connections.add(connection);
