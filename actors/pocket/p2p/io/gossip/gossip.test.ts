@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { TopicValidatorResult } from '@libp2p/gossipsub';
+import { multiaddr } from '@multiformats/multiaddr';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { EARLY_BLOCKS } from '../../../chain/consensus/early-blocks.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
@@ -12,6 +15,8 @@ import {
   until,
   untilValidators,
 } from '../../testing/network.ts';
+import { startPeer } from '../../testing/scripted-peer.ts';
+import { gossipTopic } from './topics.ts';
 
 const TRANSACTION = Uint8Array.of(1, 2, 3);
 const BATCH = joinByteList([TRANSACTION]);
@@ -96,4 +101,22 @@ test('a full node sends a batch to its block source and one more validator, a re
   full.network.gossip(joinByteList([Uint8Array.of(9)]), true);
   await until(() => holders(9).length === 3, 'the repeat');
   assert.deepEqual([holders(7).length, holders(8).length], [0, 2]);
+});
+
+test("a peer that has received a full node's batch can publish its bare transactions", async (t) => {
+  const [origin] = (await line(t, [10])) as [TestNode];
+  const peer = await startPeer(t, { msgIdFn: ({ data }) => sha256(data) });
+  const { pubsub } = peer.services;
+  const topic = gossipTopic('test');
+  const { promise: received, resolve } = Promise.withResolvers<void>();
+  pubsub.topicValidators.set(topic, () => {
+    resolve();
+    return TopicValidatorResult.Ignore;
+  });
+  pubsub.subscribe(topic);
+  await peer.dial(multiaddr(origin.address));
+  origin.network.gossip(BATCH);
+  await received;
+  await until(() => pubsub.getSubscribers(topic).length === 1, 'the subscription');
+  assert.equal((await pubsub.publish(topic, BATCH)).recipients.length, 1);
 });

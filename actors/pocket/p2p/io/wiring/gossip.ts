@@ -20,7 +20,19 @@ export function buildGossip(
   { subscriptions }: Sync,
   events: NetworkEvents,
 ): Gossiping {
-  const { genesis, clock, log, signals, metrics, host, sessions, offences, isPublicValidator } = base;
+  const {
+    genesis,
+    clock,
+    log,
+    signals,
+    metrics,
+    host,
+    sessions,
+    offences,
+    validators,
+    certificates,
+    isPublicValidator,
+  } = base;
   const { proposals } = router.streams.sender.compact;
   const checkpoints = new CheckpointGossip(host, {
     topic: checkpointTopic(genesis.networkId),
@@ -41,6 +53,7 @@ export function buildGossip(
       isNearLeaders: () => isPublicValidator() && !sessions.all.some(({ isDistant }) => isDistant),
       ready: () => events.transactionsWanted(),
       transactions: (...batch) => events.transactions(...batch),
+      isSelfValidator: () => validators.isCurrent(certificates.address),
       admitsOther: (peerId) => checkpoints.admits(peerId),
       isValidator: (peerId) => sessions.get(peerId)?.isValidator ?? false,
       offence: (peerId, what, error) => offences.count(peerId, what, error),
