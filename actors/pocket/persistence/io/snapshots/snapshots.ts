@@ -41,7 +41,7 @@ export class Snapshots {
   #listedFrom = 0n;
   /** 0 until `open` has checked the snapshots. */
   #tip = 0n;
-  /** Set to the first stored block while there is no snapshot at or above it. */
+  /** Set to the first stored block while there is no snapshot that the stored blocks continue. */
   #lacksSnapshotFrom: bigint | null = null;
 
   constructor(options: SnapshotsOptions) {
@@ -64,14 +64,13 @@ export class Snapshots {
     const { stateFrom, blocksFrom } = await database.run(deadlineMs, readExtent);
     this.#tip = tip;
     this.#scheduler.catchUp(tip, stateFrom);
-    if (blocksFrom > 0n && !this.#store.heights.some((height) => height >= blocksFrom))
-      this.#lacksSnapshotFrom = blocksFrom;
+    if (blocksFrom > 0n && this.#usableWith(blocksFrom).length === 0) this.#lacksSnapshotFrom = blocksFrom;
     this.#makeJoinable(tip);
   }
 
   /**
    * Without the first blocks, this node admits new ones only through a snapshot. A restore from a file or a rollback
-   * may leave it none, and releases up to 0.5.0 do not use the one that it restored, which lies below its first block.
+   * may leave it none.
    */
   #makeJoinable(tip: bigint): void {
     if (this.#lacksSnapshotFrom === null || tip <= this.#lacksSnapshotFrom) return;
@@ -114,6 +113,10 @@ export class Snapshots {
       await this.#store.list().catch(() => undefined);
       this.#listedFrom = blocksFrom;
     }
+    return this.#usableWith(blocksFrom);
+  }
+
+  #usableWith(blocksFrom: bigint): bigint[] {
     return this.#store.heights.filter((height) => height + 1n >= blocksFrom);
   }
 
@@ -180,7 +183,7 @@ export class Snapshots {
           });
         const state = await database.transaction(deadlineMs, work, LONG_ATTEMPT_MS);
         await this.#adopt();
-        this.#lacksSnapshotFrom = height + 1n;
+        this.#lacksSnapshotFrom = this.#store.heights.includes(height) ? null : height + 1n;
         const tookMs = clock.monotonicMs() - beganMs;
         metrics.restoreSeconds.set(tookMs / 1_000);
         log.info(

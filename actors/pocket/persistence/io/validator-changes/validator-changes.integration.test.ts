@@ -186,10 +186,7 @@ describe('the record of validator set changes', () => {
       assert.deepEqual(await faultsOf(schema), []);
       parent = child;
     }
-    // Release 0.5.0 asks for one kept header at a time, and needs a snapshot at or above the first block.
     assert.deepEqual(heightsOf((await parent.ask.headers({ from: 4n, count: 2 })).headers), [6n]);
-    await grow(parent, SNAPSHOT + 2n);
-    await untilSnapshot(parent, SNAPSHOT + 1n);
   });
 
   it('travels with an exported snapshot, and is verified when that is restored', async () => {
@@ -209,6 +206,10 @@ describe('the record of validator set changes', () => {
     writeFileSync(file, intact);
     await restoreCopy();
     assert.deepEqual(await recorded('copied'), ['3', '6', '9', '12']);
+    // The restore left no snapshot for peers, so the node makes one outside its schedule.
+    const restarted = await start('copied', { interval: 1_000 });
+    await grow(restarted, 22n);
+    await untilSnapshot(restarted, 21n);
   });
 
   it('keeps a set that was replaced by its predecessor when an exported snapshot is restored', async () => {
