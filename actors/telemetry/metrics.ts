@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { Counter, type Registry } from 'prom-client';
 import { metricFactory } from '../../runtime/metrics/metric-factory.ts';
+import { attempt } from '../../runtime/util/attempt.ts';
 
 const START_TIME_S = Math.round(Date.now() / 1_000 - process.uptime());
 
@@ -37,11 +38,7 @@ function cpuCounter(registry: Registry, kind: 'user' | 'system', help: string): 
 }
 
 function openDescriptors(): number {
-  try {
-    return readdirSync('/proc/self/fd').length;
-  } catch {
-    return 0;
-  }
+  return attempt(() => readdirSync('/proc/self/fd').length) ?? 0;
 }
 
 /** Tracing metrics, registered only if tracing is enabled. */

@@ -15,6 +15,7 @@ import { CodedError } from '../../runtime/errors.ts';
 import { shellWord } from '../../runtime/formats/shell.ts';
 import { httpUrl } from '../../runtime/io/http/listen.ts';
 import { HIDDEN } from '../../runtime/logging/secrets.ts';
+import { attempt } from '../../runtime/util/attempt.ts';
 import { splitUrls } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { readPublishedUrl } from '../process/run-files.ts';
@@ -88,11 +89,7 @@ export function defaultHome(): string {
 
 /** A container may run under a uid that has neither HOME nor a passwd entry. Docker sets HOME to / for such a user. */
 function userHome(): string {
-  try {
-    return homedir();
-  } catch {
-    return '/';
-  }
+  return attempt(() => homedir()) ?? '/';
 }
 
 /** True if the default home exists. */

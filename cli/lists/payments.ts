@@ -90,10 +90,6 @@ export function readRows(table: Table, notation: Notation, take: (payment: Liste
   if (count > 0) throw invalidPayments(problems.join('; '));
 }
 
-export function totalOf(payments: readonly Payment[]): bigint {
-  return payments.reduce((sum, { amount }) => sum + amount, 0n);
-}
-
 function rowParser(
   { header, rows, separator, hasUnreadableText }: Table,
   notation: Notation,

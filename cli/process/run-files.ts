@@ -1,6 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import type { HomeLayout } from '../../actors/home-layout.ts';
 import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
+import { attempt } from '../../runtime/util/attempt.ts';
 
 /** The addresses of a running node. */
 export interface Endpoints {
@@ -25,9 +26,5 @@ export function removeRunFiles({ nodeFile, rpcAddress, metricsAddress, adminSock
 
 /** Reads the URL that an actor has published. Returns null if the actor is not listening. */
 export function readPublishedUrl(file: string): string | null {
-  try {
-    return readFileSync(file, 'utf8').trim();
-  } catch {
-    return null;
-  }
+  return attempt(() => readFileSync(file, 'utf8').trim()) ?? null;
 }

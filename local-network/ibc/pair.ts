@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
-import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
+import { newKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { readKeyInfo } from '../../actors/pocket/keys/keystore.ts';
-import { newDevnetKey } from '../../config/devnet.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { acquireLock } from '../../runtime/io/files/file-lock.ts';
 import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
@@ -75,7 +74,7 @@ function requireOwnDirectory(layout: IbcLocalnetLayout): void {
 /** Creates the key on first use, and returns its address. */
 async function openRelayerKey(path: string): Promise<string> {
   if (!existsSync(path)) {
-    writeFileAtomically(path, await encodeKeyFile(newDevnetKey().seed, { unencrypted: true }), 0o600);
+    writeFileAtomically(path, await newKeyFile(), 0o600);
   }
   return (await readKeyInfo(path)).address;
 }

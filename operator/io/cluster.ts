@@ -11,6 +11,7 @@ import {
 } from '@kubernetes/client-node';
 import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
+import { attempt } from '../../runtime/util/attempt.ts';
 import { NETWORK_LABEL } from '../core/names.ts';
 import { API_VERSIONS, type Manifest, type ObjectKind } from '../core/objects.ts';
 import { type KubernetesObject, objectSchema } from '../core/parse-objects.ts';
@@ -169,9 +170,5 @@ async function request<T>(purpose: string, call: Promise<T>): Promise<T> {
 
 /** The client returns the body of an error as text or as parsed JSON, depending on the call. */
 function describeRefusal(body: unknown): string | undefined {
-  try {
-    return statusSchema.parse(typeof body === 'string' ? JSON.parse(body) : body).message;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => statusSchema.parse(typeof body === 'string' ? JSON.parse(body) : body).message);
 }

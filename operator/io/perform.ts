@@ -1,5 +1,4 @@
-import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
-import { systemRandom } from '../../runtime/random.ts';
+import { newKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { renderGenesis } from '../core/genesis.ts';
 import { podName, sharedName, validatorName } from '../core/names.ts';
 import * as objects from '../core/objects.ts';
@@ -8,8 +7,6 @@ import type { Network } from '../core/resource.ts';
 import type { Action } from '../core/step.ts';
 import type { Cluster } from './cluster.ts';
 import type { Snapshot } from './observe.ts';
-
-const SEED_BYTES = 32;
 
 /** Performs one action of the planner. */
 export async function perform(cluster: Cluster, network: Network, snapshot: Snapshot, action: Action): Promise<void> {
@@ -64,8 +61,4 @@ export async function perform(cluster: Cluster, network: Network, snapshot: Snap
     case 'submit':
       return snapshot.chain.submit(action.transaction);
   }
-}
-
-function newKeyFile(): Promise<string> {
-  return encodeKeyFile(systemRandom.bytes(SEED_BYTES), { unencrypted: true });
 }

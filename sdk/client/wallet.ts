@@ -1,9 +1,9 @@
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { SIGNATURE_BYTES } from '../../actors/pocket/chain/encoding/sizes.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { addressOfKey, type Signer } from './signer.ts';
 
-const SIGNATURE_BYTES = 64;
 const CHALLENGE_BYTES = 8;
 const MAX_REASON_LENGTH = 200;
 

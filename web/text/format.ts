@@ -155,3 +155,7 @@ export function shortenBech32(address: string): string {
 export function formatEstimatedUptime(share: number): string {
   return `${Math.min(99, Math.round(100 * share))} % (estimate)`;
 }
+
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -1,4 +1,5 @@
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
+import { capitalize } from './format.ts';
 
 type Suffix<Type> = Type extends `utility.Message${infer Rest}` ? Rest : never;
 
@@ -60,7 +61,7 @@ export function fieldName(field: string): string {
     .replaceAll('_', ' ')
     .replaceAll(/\baddr\b/g, 'address')
     .replaceAll(/\b(?:url|id|ibc|dao)\b/g, (word) => word.toUpperCase());
-  return words.charAt(0).toUpperCase() + words.slice(1);
+  return capitalize(words);
 }
 
 const REASONS: Readonly<Record<string, string>> = {

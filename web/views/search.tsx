@@ -8,7 +8,7 @@ import { readValidators } from '../data/holders/validators.ts';
 import { acceptsWallets, addressPrefix } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { openWallet } from '../data/wallet.ts';
-import { formatCount, formatNumber } from '../text/format.ts';
+import { capitalize, formatCount, formatNumber } from '../text/format.ts';
 import { isNameMatch } from '../text/names.ts';
 
 /** All validators, in any status, whose name contains the parameter `name`. */
@@ -51,7 +51,7 @@ function ForeignAddress({ form }: { form: string }) {
   return (
     <div class="notice" role="status">
       <strong>This is not an address of this network.</strong>
-      <p>{form.charAt(0).toUpperCase() + form.slice(1)}.</p>
+      <p>{capitalize(form)}.</p>
       {acceptsWallets.value && (
         <p>
           <button type="button" onClick={() => openWallet()}>

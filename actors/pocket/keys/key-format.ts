@@ -72,6 +72,11 @@ export async function encodeKeyFile(seed: Uint8Array, protection: Protection): P
   return `${JSON.stringify(file, null, 2)}\n`;
 }
 
+/** The text of an unencrypted key file with a new random key. */
+export function newKeyFile(): Promise<string> {
+  return encodeKeyFile(Uint8Array.from(randomBytes(KEY_BYTES)), { unencrypted: true });
+}
+
 /**
  * The seed in the file, after checking that the public key and address match it.
  * @throws CodedError KEY_PASSWORD_MISSING, KEY_PASSWORD_WRONG, KEY_FILE_INVALID

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { readText } from '../../../runtime/io/files/file.ts';
 import { HttpClient } from '../../../runtime/io/http/client.ts';
+import { attempt } from '../../../runtime/util/attempt.ts';
 
 /** Where Kubernetes mounts the token, the certificate authority and the namespace of a pod. */
 export const SERVICE_ACCOUNT_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -90,9 +91,5 @@ export class KubernetesApi {
 }
 
 function parseObject(body: Uint8Array): { message?: string } | null {
-  try {
-    return JSON.parse(Buffer.from(body).toString());
-  } catch {
-    return null;
-  }
+  return attempt(() => JSON.parse(Buffer.from(body).toString())) ?? null;
 }

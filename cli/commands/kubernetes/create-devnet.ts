@@ -1,5 +1,5 @@
-import { encodeKeyFile, parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
-import { devnetGenesis, newDevnetKey } from '../../../config/devnet.ts';
+import { newKeyFile, parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
+import { devnetGenesis } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -140,10 +140,7 @@ async function readAndProtect(api: Api, path: string): Promise<StoredObject | nu
 /** The key in a Secret, or a new key if there is no such Secret. */
 async function loadMember(api: Api, base: string, secret: string, serviceUrl: string): Promise<Member> {
   const stored = await readAndProtect(api, `${base}/secrets/${secret}`);
-  const text =
-    stored === null
-      ? await encodeKeyFile(newDevnetKey().seed, { unencrypted: true })
-      : Buffer.from(stored.data?.[KEY_ENTRY] ?? '', 'base64').toString();
+  const text = stored === null ? await newKeyFile() : Buffer.from(stored.data?.[KEY_ENTRY] ?? '', 'base64').toString();
   const { address, publicKey } = parseKeyFile(text, `${KEY_ENTRY} in Secret ${secret}`);
   return { secret, address, publicKey, serviceUrl, unsaved: stored === null ? text : null };
 }

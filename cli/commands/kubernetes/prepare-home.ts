@@ -3,14 +3,13 @@ import { join, resolve } from 'node:path';
 import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { fromBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { encodeKeyFile, parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
+import { newKeyFile, parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
 import { applyEnvironment, type Environment } from '../../../config/environment.ts';
 import { checkConfig, parseConfigText, readConfigText } from '../../../config/load.ts';
 import { type NodeConfigInput, nodeConfigSchema } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { readText } from '../../../runtime/io/files/file.ts';
-import { systemRandom } from '../../../runtime/random.ts';
 import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { resolveNodeUrl } from '../../client/resolve-node.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from '../init/genesis.ts';
@@ -22,7 +21,6 @@ import { tryWrite, tryWriteWithReserve, writeIfChanged } from './volume-writes.t
 
 /** A key file is about 500 bytes. */
 const MAX_KEY_BYTES = 16 * 1024;
-const SEED_BYTES = 32;
 const STALE_WARNING =
   'The volume is full, so the earlier configuration stays. Run `potoroo db prune` in maintenance or enlarge the claim, then delete the pod';
 
@@ -217,10 +215,6 @@ function readKey(name: string | undefined): MountedKey | undefined {
   if (name === undefined) return undefined;
   const text = readText({ name, code: 'KEY_FILE_INVALID', maxBytes: MAX_KEY_BYTES });
   return { text, address: parseKeyFile(text, name).address };
-}
-
-function newKeyFile(): Promise<string> {
-  return encodeKeyFile(systemRandom.bytes(SEED_BYTES), { unencrypted: true });
 }
 
 function writeKey(text: string, directory: string, name: string): void {

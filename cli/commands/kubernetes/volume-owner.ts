@@ -5,6 +5,7 @@ import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { type FoundRecord, RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import type { NodeConfig } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { attempt } from '../../../runtime/util/attempt.ts';
 import { writeIfChanged } from './volume-writes.ts';
 
 /** A node's volume names its pod. Nothing else shows that it is a clone, because a clone keeps even inode numbers. */
@@ -65,17 +66,9 @@ export function writeOwner({ home }: HomeLayout, { pod, isValidator }: VolumeUse
 
 /** A damaged file counts as none, here and below: the pod must start, so that it can be repaired. */
 function readOwner(home: string): z.output<typeof ownerSchema> | null {
-  try {
-    return ownerSchema.parse(JSON.parse(readFileSync(join(home, OWNER_FILE), 'utf8')));
-  } catch {
-    return null;
-  }
+  return attempt(() => ownerSchema.parse(JSON.parse(readFileSync(join(home, OWNER_FILE), 'utf8')))) ?? null;
 }
 
 function readRecord(file: string): FoundRecord | null {
-  try {
-    return RecordFile.inspect(file);
-  } catch {
-    return null;
-  }
+  return attempt(() => RecordFile.inspect(file)) ?? null;
 }

@@ -4,12 +4,13 @@ import { MAX_BATCH_MESSAGES } from '../../../actors/pocket/chain/transactions/ro
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { batch } from '../../../sdk/client/transactions/messages.ts';
 import { signerAddress } from '../../../sdk/client/transactions/sign.ts';
+import { invalidFile } from '../../../sdk/client/transactions/transaction-file.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { confirmSigning, note, usageError } from '../../terminal/terminal.ts';
 import { NONCE_MARK } from '../account/send-many/plan.ts';
 import { describeMessage } from './describe.ts';
-import { invalidFile, readParts } from './read-file.ts';
+import { readParts } from './read-file.ts';
 
 interface Flags extends SubmitFlags {
   key?: string;

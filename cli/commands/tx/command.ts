@@ -1,6 +1,6 @@
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client/transactions/sign.ts';
-import { isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
+import { invalidFile, isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
 import { tokenOption } from '../../client/amount.ts';
 import { openKey, withKeys } from '../../client/find-key.ts';
 import { learnTokenOffline } from '../../client/network/token.ts';
@@ -19,7 +19,7 @@ import { Command } from '../../command.ts';
 import { confirmSigning, note } from '../../terminal/terminal.ts';
 import { batchCommand } from './batch-command.ts';
 import { describeTransaction } from './describe.ts';
-import { invalidFile, readTransaction } from './read-file.ts';
+import { readTransaction } from './read-file.ts';
 
 interface SignFlags extends CommonFlags, ReviewFlags {
   networkId?: string;

@@ -1,10 +1,9 @@
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError } from '../../../runtime/errors.ts';
 import { parseJson } from '../../../runtime/formats/text.ts';
 import { readText } from '../../../runtime/io/files/file.ts';
 import { checkMemos } from '../../../sdk/client/transactions/check-memos.ts';
 import type { SignedTransaction } from '../../../sdk/client/transactions/sign.ts';
-import { isSigned, parseTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
+import { invalidFile, isSigned, parseTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
 
 /** The largest transaction twice in hex, as UTF-16, with room to spare. */
 const MAX_FILE_BYTES = 16 * 2 ** 20;
@@ -31,8 +30,4 @@ export function readParts(names: readonly string[], networkId: string | undefine
     if (first < index) throw refuse(`repeats ${names[first]}. To send a message twice, generate it twice`);
   }
   return parts;
-}
-
-export function invalidFile(message: string): CodedError {
-  return new CodedError('TX_FILE_INVALID', message);
 }

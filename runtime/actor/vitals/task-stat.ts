@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { attempt } from '../../util/attempt.ts';
 
 /** Linux reports CPU time in ticks of 10 ms, regardless of the kernel's tick rate. */
 const TICK_MS = 10;
@@ -30,11 +31,7 @@ export function readTaskStat(id?: number): TaskStat | null {
 }
 
 export function isAnyThreadWaitingForDisk(): boolean {
-  try {
-    return readdirSync('/proc/self/task').some((id) => readTaskStat(Number(id))?.state === 'D');
-  } catch {
-    return false;
-  }
+  return attempt(() => readdirSync('/proc/self/task').some((id) => readTaskStat(Number(id))?.state === 'D')) ?? false;
 }
 
 /** The CPU time of the calling thread in seconds, or 0 if the system does not report it. */

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { hasCode } from '../../errors.ts';
+import { attempt } from '../../util/attempt.ts';
 
 const PS_TIMEOUT_MS = 2_000;
 
@@ -93,17 +94,9 @@ function statOf(pid: number): { state: string; started: string } | undefined {
 }
 
 function bootId(): string {
-  try {
-    return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
-  } catch {
-    return '';
-  }
+  return attempt(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()) ?? '';
 }
 
 function ownSpace(): string {
-  try {
-    return readlinkSync('/proc/self/ns/pid');
-  } catch {
-    return hostname();
-  }
+  return attempt(() => readlinkSync('/proc/self/ns/pid')) ?? hostname();
 }

@@ -3,6 +3,7 @@ import type { Server as HttpServer } from 'node:http';
 import type { Server } from 'node:net';
 import { CodedError } from '../../errors.ts';
 import { writeFileAtomically } from '../../util/atomic-write.ts';
+import { attempt } from '../../util/attempt.ts';
 
 /** The address that an actor listens on, and where it is configured. */
 export interface ListenAddress {
@@ -48,11 +49,7 @@ export function writeAddressFile(path: string, url: string): void {
  * restart, so that clients can keep using the same address.
  */
 export function publishedPort(path: string): number {
-  try {
-    return path === '' ? 0 : Number(new URL(readFileSync(path, 'utf8').trim()).port);
-  } catch {
-    return 0;
-  }
+  return attempt(() => (path === '' ? 0 : Number(new URL(readFileSync(path, 'utf8').trim()).port))) ?? 0;
 }
 
 /** The listen address of a TCP or HTTP server. Port 0 picks a free port, preferring the previous one. */

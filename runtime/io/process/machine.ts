@@ -3,6 +3,7 @@ import { accessSync, constants, readFileSync, statfsSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
 import * as z from 'zod';
 import { CodedError } from '../../errors.ts';
+import { attempt } from '../../util/attempt.ts';
 import { cgroupLimits } from './cgroup.ts';
 
 const machineSchema = z.strictObject({
@@ -58,11 +59,7 @@ function measureMachine(): Machine {
 }
 
 function readOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return attempt(() => readFileSync(path, 'utf8')) ?? '';
 }
 
 /** Zero if /dev/shm is missing or read-only. */

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { readThreadStats } from '../../actor/vitals/flight-recorder.ts';
 import { isAnyThreadWaitingForDisk, readTaskStat } from '../../actor/vitals/task-stat.ts';
+import { attempt } from '../../util/attempt.ts';
 import type { ThreadUsage } from '../limits/own-time.ts';
 
 /** The smallest size of a page. */
@@ -33,9 +34,5 @@ export function readUsageWithAsyncIo(box: SharedArrayBuffer): ThreadUsage {
 
 /** Returns 0 if the kernel was built without scheduler statistics. */
 function readQueuedMs(taskId: number): number {
-  try {
-    return Number(readFileSync(`/proc/self/task/${taskId}/schedstat`, 'utf8').split(' ')[1]) / 1e6;
-  } catch {
-    return 0;
-  }
+  return attempt(() => Number(readFileSync(`/proc/self/task/${taskId}/schedstat`, 'utf8').split(' ')[1]) / 1e6) ?? 0;
 }

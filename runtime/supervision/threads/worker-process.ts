@@ -1,6 +1,7 @@
 /** What worker threads need from the process that they run in. */
 import { realpathSync } from 'node:fs';
 import { totalmem } from 'node:os';
+import { attempt } from '../../util/attempt.ts';
 
 const HEAP_SIZE = /--max[-_](?:old[-_]space|heap)[-_]size=\d+/g;
 /** Node.js turns this option into `--max-old-space-size`. */
@@ -33,11 +34,7 @@ export function leaveDeletedDirectory(): void {
 
 /** The resident memory of this process, or null while it has no descriptor left with which to read that. */
 export function residentBytes(): number | null {
-  try {
-    return process.memoryUsage.rss();
-  } catch {
-    return null;
-  }
+  return attempt(() => process.memoryUsage.rss()) ?? null;
 }
 
 /** A worker inherits `--input-type`, with which Node.js refuses a file as its entry point. Importing the file works. */

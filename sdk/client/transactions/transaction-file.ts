@@ -69,12 +69,12 @@ export function toTransactionFile(transaction: UnsignedTransaction | SignedTrans
 export function parseTransactionFile(json: unknown): UnsignedTransaction | SignedTransaction {
   const file = fileSchema.safeParse(json).data;
   if (file === undefined)
-    throw invalid(`this is not a transaction file of the format ${FORMAT}. Create one with --generate-only`);
+    throw invalidFile(`this is not a transaction file of the format ${FORMAT}. Create one with --generate-only`);
   const transaction = decodeBytes(file);
   const expected: Record<string, unknown> = { ...toTransactionFile(transaction), bytes: file.bytes };
   const edited = Object.keys({ ...expected, ...file }).find((key) => !isSame(expected[key], file[key]));
   if (edited === undefined) return transaction;
-  throw invalid(
+  throw invalidFile(
     `the field ${edited.slice(0, 80)} differs from the transaction's bytes. Generate the file again instead of editing it`,
   );
 }
@@ -89,7 +89,7 @@ function decodeBytes({ signed, bytes }: z.infer<typeof fileSchema>): UnsignedTra
     return signed ? decodeTransaction(bytes) : decodeSignBytes(toBytes('the transaction', bytes));
   } catch (error) {
     const { code, message } = toErrorRecord(error);
-    throw invalid(`its bytes are not a transaction that this version can read (${code}: ${message})`);
+    throw invalidFile(`its bytes are not a transaction that this version can read (${code}: ${message})`);
   }
 }
 
@@ -125,6 +125,6 @@ function isSame(expected: unknown, given: unknown): boolean {
   );
 }
 
-function invalid(message: string): CodedError {
+export function invalidFile(message: string): CodedError {
   return new CodedError('TX_FILE_INVALID', message);
 }

@@ -1,5 +1,6 @@
 import { listProblems, type Problem } from '../../../actors/pocket/rpc/core/health/advice.ts';
 import { connection, health, refusal } from '../../data/live.ts';
+import { capitalize } from '../../text/format.ts';
 import { fieldName } from '../../text/message.ts';
 
 /** The operator gets the node's problems with their fixes. A visitor learns only that the data may be out of date. */
@@ -24,8 +25,7 @@ export function ProblemList({ label, problems }: { label: string; problems: read
         <div key={`${index} ${reason.replaceAll(/\d+/g, '')}`}>
           <strong>{reason}</strong>
           <p role="status">
-            {todo.charAt(0).toUpperCase() + todo.slice(1).replaceAll('`', '')}.{' '}
-            <span class="soft">In the manual: {sectionName(page)}.</span>
+            {capitalize(todo).replaceAll('`', '')}. <span class="soft">In the manual: {sectionName(page)}.</span>
           </p>
         </div>
       ))}

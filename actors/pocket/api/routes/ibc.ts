@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { IBC_KEY, IBC_TREES, IDENTIFIER, NATIVE_DENOM, VOUCHER_DENOM } from '../../chain/ibc/paths.ts';
+import { decimal } from '../../chain/state/record-schema.ts';
 import { checkpoint } from './checkpoints.ts';
 import { addressHeightRequest, heightField, hex, integer, listField, nextCursor, openEnum } from './fields.ts';
 import { defineRoute } from './route.ts';
@@ -17,7 +18,6 @@ const keyPrefix = z.string().regex(new RegExp(`^$|${IBC_KEY.source}`), NOT_A_KEY
 const limit = z.int().min(1).max(MAX_ITEMS).default(100);
 const CURSOR = 'The `next_cursor` of the previous page.';
 
-const decimal = (what: string) => z.string().describe(`${what} Base 10.`);
 const denom = z.string().describe('`upokt`, or the name of a voucher: `ibc/` and the hash of its path.');
 const path = z.string().describe('The channels through which the token came, and its name on its own chain.');
 const amount = decimal("In the token's smallest unit.");

@@ -1,4 +1,4 @@
-import { max } from '../encoding/bigint.ts';
+import { divideUp, max } from '../encoding/bigint.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { explainRule, findBrokenRules, MAX_OPEN_SESSIONS, RELAY_ACTORS } from '../governance/param-rules.ts';
 import { listFeatures, type Params, pendingUpgrade } from '../governance/protocol-state.ts';
@@ -93,5 +93,5 @@ function sessionConditions(params: Params, next: RelayRules, { height, sessions 
  * @param blocks the length of that session and all later ones
  */
 export function sessionStartFrom(height: bigint, nextStart: bigint, blocks: bigint): bigint {
-  return height <= nextStart ? nextStart : nextStart + ((height - nextStart + blocks - 1n) / blocks) * blocks;
+  return height <= nextStart ? nextStart : nextStart + divideUp(height - nextStart, blocks) * blocks;
 }

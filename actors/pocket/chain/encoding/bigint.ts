@@ -1,3 +1,5 @@
+import { viewOf } from '../../../../wasm/slices.ts';
+
 export function min(a: bigint, b: bigint): bigint {
   return a < b ? a : b;
 }
@@ -9,6 +11,17 @@ export function max(a: bigint, b: bigint): bigint {
 /** Divides numbers that are not negative, and rounds up. */
 export function divideUp(dividend: bigint, divisor: bigint): bigint {
   return (dividend + divisor - 1n) / divisor;
+}
+
+/** 8 big-endian bytes, which sort as the numbers do. */
+export function encodeUint64(value: bigint): Uint8Array {
+  const bytes = new Uint8Array(8);
+  viewOf(bytes).setBigUint64(0, value);
+  return bytes;
+}
+
+export function decodeUint64(bytes: Uint8Array): bigint {
+  return viewOf(bytes).getBigUint64(0);
 }
 
 /** A big-endian integer. A DataView would first move a digest's memory off the heap, which costs as much as a hash. */

@@ -2,12 +2,12 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { concatBytes } from '../../../../wasm/slices.ts';
 import { fromBech32, HEX_ADDRESS } from '../encoding/address-text.ts';
+import { encodeUint64 } from '../encoding/bigint.ts';
 import { toHex } from '../encoding/hex.ts';
 import { hasControlCharacter } from '../encoding/text.ts';
 import type { Packet } from '../gen/ibc/channel_pb.ts';
 import { type ChannelEnd, NATIVE_DENOM, VOUCHER_DENOM } from './paths.ts';
 import { compareHeights, type IbcHeight, isZeroHeight } from './tendermint/height.ts';
-import { encodeUint64 } from './values.ts';
 
 /** Packets (ICS-04), and the data, acknowledgements and denominations of token transfers (ICS-20). */
 

@@ -1,6 +1,5 @@
 import { fromBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import { AnySchema } from '@bufbuild/protobuf/wkt';
-import { viewOf } from '../../../../wasm/slices.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
 import { encodeCanonical } from '../encoding/canonical.ts';
 import { type Channel, ChannelSchema, type Packet, PacketSchema } from '../gen/ibc/channel_pb.ts';
@@ -64,17 +63,6 @@ export function encodePacket(packet: Packet): Uint8Array {
 
 export function decodePacket(bytes: Uint8Array): Packet {
   return fromBinary(PacketSchema, bytes);
-}
-
-/** Sequences and counters are 8 bytes, big-endian. */
-export function encodeUint64(value: bigint): Uint8Array {
-  const bytes = new Uint8Array(8);
-  viewOf(bytes).setBigUint64(0, value);
-  return bytes;
-}
-
-export function decodeUint64(bytes: Uint8Array): bigint {
-  return viewOf(bytes).getBigUint64(0);
 }
 
 /** Null once the supply is zero. */

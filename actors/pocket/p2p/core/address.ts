@@ -1,6 +1,7 @@
 import { CODE_P2P, type Component, type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import { base58btc } from 'multiformats/bases/base58';
 import * as Digest from 'multiformats/hashes/digest';
+import { attempt } from '../../../../runtime/util/attempt.ts';
 
 /** Minimum digest length of a peer id. */
 const HASH_BYTES = 32;
@@ -49,9 +50,5 @@ export function peerIdOf(address: Multiaddr): string | undefined {
 
 /** True for a complete base58 multihash: a public key or the hash of one. */
 export function isPeerId(text: string): boolean {
-  try {
-    return Digest.decode(base58btc.decode(`z${text}`)).size >= HASH_BYTES;
-  } catch {
-    return false;
-  }
+  return attempt(() => Digest.decode(base58btc.decode(`z${text}`)).size >= HASH_BYTES) ?? false;
 }

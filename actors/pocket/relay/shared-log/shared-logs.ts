@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Valkey } from '../../../../runtime/io/valkey/valkey.ts';
+import { toBuffer } from '../../../../runtime/util/buffer.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { logName, parseLogName, type RelayLogId } from '../wire/log-name.ts';
 import * as scripts from './scripts.ts';
@@ -102,8 +103,4 @@ export class SharedLogs {
   #indexOf(servicer: Uint8Array): string {
     return this.#valkey.key(toHex(servicer), 'logs');
   }
-}
-
-function toBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -1,3 +1,4 @@
+import { toByteText } from '../../../../runtime/util/buffer.ts';
 import { parseJson, splitJson } from '../../relay/wire/json-text.ts';
 import { words } from '../../relay/wire/name-patterns.ts';
 
@@ -75,9 +76,4 @@ function splitAroundId(object: string, members: readonly string[]): JoinableCall
   for (let i = 0; i <= index; i++) end = object.indexOf(members[i]!, end) + members[i]!.length;
   const id = members[index]!;
   return { before: object.slice(0, end - id.length), id, after: object.slice(end) };
-}
-
-/** One character per byte, so that the text converts back to the same bytes. JSON in UTF-8 stays valid JSON. */
-function toByteText(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }

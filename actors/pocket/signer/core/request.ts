@@ -7,12 +7,12 @@ import {
   STEP_DECIDE,
   STEP_NEWROUND,
 } from '../../chain/consensus/consensus.ts';
+import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import type { SignRequest } from '../protocol.ts';
 
 /** Widths of the fields on the wire: uint64 and uint32. */
 const MAX_HEIGHT = 2n ** 64n - 1n;
 const MAX_ROUND = 2 ** 32 - 1;
-const HASH_BYTES = 32;
 
 /** A well-formed request, with its QC decoded. */
 export interface CheckedRequest extends SignRequest {

@@ -2,6 +2,7 @@ import type { DryRunResult } from '../../../../actors/pocket/api/routes/transact
 import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
 import { divideUp, max } from '../../../../actors/pocket/chain/encoding/bigint.ts';
 import { PROTOCOL_VERSION } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
+import { sumAmounts } from '../../../../actors/pocket/chain/state/account.ts';
 import { stateSpaceOf } from '../../../../actors/pocket/chain/state/state-size.ts';
 import type { Message } from '../../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
@@ -17,7 +18,7 @@ import type { PlacedHazard } from '../../../client/review/refuse-hazards.ts';
 import { settledDryRun } from '../../../client/sending/pending.ts';
 import { prepareOptionsOf, type SubmitFlags } from '../../../client/submit.ts';
 import { readAddressFormat } from '../../../client/text/display.ts';
-import { type Payment, totalOf } from '../../../lists/payments.ts';
+import type { Payment } from '../../../lists/payments.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
 import { note, progressNotes } from '../../../terminal/terminal.ts';
 import { messageOf, type Planned, prepareUnsigned, ROUND_TRANSACTIONS, type Run } from './run.ts';
@@ -120,7 +121,7 @@ export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<bi
   const [growth, limit] = [sumOf('growth'), sumOf('maxFee')];
   const fees = sumOf('fee') + growth;
   const unpaid = quotes.flatMap(({ payments }) => payments);
-  const total = totalOf(unpaid);
+  const total = sumAmounts(unpaid);
   note(
     formatColumns([
       ['run', run.name],

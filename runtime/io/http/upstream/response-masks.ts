@@ -1,3 +1,4 @@
+import { toBuffer, toByteText } from '../../../util/buffer.ts';
 import type { BackendSecrets } from './backend-secrets.ts';
 import { Redactor } from './redactor.ts';
 
@@ -33,7 +34,7 @@ export class ResponseMasks {
   /** Returns the same object if it contains no secret. @param request the body of the request, if there was one */
   body(status: number, body: Uint8Array, request?: Uint8Array): Uint8Array {
     if (status >= 300) return this.strict.bytes(body);
-    const start = toText(body.subarray(0, START_BYTES));
+    const start = toByteText(body.subarray(0, START_BYTES));
     const namesError = toBuffer(body).includes(ERROR_NAME);
     if (!namesError && RESULT_START.test(start)) return this.results.bytes(body);
     const isRpcCall = request !== undefined && toBuffer(request).includes('"jsonrpc"');
@@ -43,7 +44,7 @@ export class ResponseMasks {
     // Only a body that contains a secret is taken apart.
     if (asError === body) return body;
     if (BATCH_START.test(start)) return this.#maskBatch(body, asError, isRpcCall);
-    return this.#isError(toText(body), isRpcCall) ? asError : this.results.bytes(body);
+    return this.#isError(toByteText(body), isRpcCall) ? asError : this.results.bytes(body);
   }
 
   /** True if no client may see the header. */
@@ -59,7 +60,7 @@ export class ResponseMasks {
     return (chunk) => {
       if (isError) return asError(chunk);
       if (chunk === null || start.length === START_BYTES) return asResult(chunk);
-      start = (start + toText(chunk.subarray(0, START_BYTES))).trimStart().slice(0, START_BYTES);
+      start = (start + toByteText(chunk.subarray(0, START_BYTES))).trimStart().slice(0, START_BYTES);
       isError = mayBeginError(start);
       return isError ? asError(Buffer.concat([asResult(null), chunk])) : asResult(chunk);
     };
@@ -68,7 +69,7 @@ export class ResponseMasks {
   /** A batch can mix results and errors. */
   #maskBatch(body: Uint8Array, asErrors: Uint8Array, isRpcCall: boolean): Uint8Array {
     const masked = Buffer.from(this.results.bytes(body));
-    const text = toText(body);
+    const text = toByteText(body);
     let end = 0;
     for (const response of this.#splitJson(text.trimStart())) {
       const start = text.indexOf(response, end);
@@ -92,12 +93,4 @@ function mayBeginError(start: string): boolean {
   if (!/^[[{]/.test(start) || RESULT_START.test(start.replace(/^\[/, ''))) return false;
   const isUndecided = start.length === START_BYTES && start.includes('"jsonrpc"');
   return isUndecided || /[{,]\s*"error"\s*:\s*[^\sn]/.test(start);
-}
-
-function toBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-}
-
-function toText(bytes: Uint8Array): string {
-  return toBuffer(bytes).toString('latin1');
 }

@@ -4,6 +4,7 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { hasCode } from '../../../errors.ts';
+import { attempt } from '../../../util/attempt.ts';
 import { isRunning } from '../../files/process-identity.ts';
 import { dataPathOf } from './data-path.ts';
 import type { ServerLocation } from './location.ts';
@@ -28,11 +29,7 @@ function isLinuxServerOn(pid: number, location: ServerLocation): boolean {
 }
 
 function argumentsOf(pid: number): string[] {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
-  } catch {
-    return [];
-  }
+  return attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')) ?? [];
 }
 
 /**

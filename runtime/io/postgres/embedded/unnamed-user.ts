@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { CodedError } from '../../../errors.ts';
+import { attempt } from '../../../util/attempt.ts';
 import type { ProgramContext } from './program.ts';
 
 const NSS_WRAPPER = 'libnss_wrapper.so';
@@ -42,9 +43,5 @@ export async function withUserName(
 }
 
 function hasUserName(): boolean {
-  try {
-    return userInfo().username !== '';
-  } catch {
-    return false;
-  }
+  return attempt(() => userInfo().username !== '') ?? false;
 }

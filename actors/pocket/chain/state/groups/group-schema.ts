@@ -1,9 +1,7 @@
 import * as z from 'zod';
+import { count, hex } from '../record-schema.ts';
 
 /** The schemas of the values in group-json.ts. State proofs and the API share them. */
-
-const hex = (what: string) => z.string().describe(`${what} Hex.`);
-const count = (what: string) => z.int().min(0).describe(what);
 
 export const policySchema = z.strictObject({
   members: z.array(hex('Member address.')),

@@ -1,5 +1,6 @@
 import { ADDRESS_BYTES } from '../../encoding/address.ts';
 import { formatAmount, parseAmount } from '../../encoding/amounts.ts';
+import { encodeUint64 } from '../../encoding/bigint.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../../encoding/canonical.ts';
 import { isValidMemo } from '../../encoding/memo.ts';
 import { MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
@@ -78,9 +79,7 @@ export function requiredDeposit(referendumDeposit: bigint, open: number): bigint
 }
 
 export function referendumKey(id: bigint): Uint8Array {
-  const key = new Uint8Array(8);
-  new DataView(key.buffer).setBigUint64(0, id);
-  return key;
+  return encodeUint64(id);
 }
 
 export function referendumRecordKey(record: ReferendumRecord): Uint8Array {

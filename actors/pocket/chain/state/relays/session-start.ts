@@ -1,3 +1,4 @@
+import { encodeUint64 } from '../../encoding/bigint.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint64 } from '../../encoding/canonical.ts';
 import { HASH_BYTES } from '../../encoding/sizes.ts';
 import { SessionStartSchema } from '../../gen/state_pb.ts';
@@ -47,9 +48,7 @@ export function decodeSessionStart(bytes: Uint8Array): SessionStart {
 
 /** The session's trie key: its height in 8 big-endian bytes, so that keys sort by height. */
 export function sessionKey(height: bigint): Uint8Array {
-  const key = new Uint8Array(8);
-  new DataView(key.buffer).setBigUint64(0, height);
-  return key;
+  return encodeUint64(height);
 }
 
 function check({ height, number, blocks, seed, proofSeed }: SessionStart): void {

@@ -9,11 +9,10 @@ import { decodeTimeoutCertificate } from '../../../chain/consensus/timeout-certi
 import type { ValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
+import { SIGNATURE_BYTES } from '../../../chain/encoding/sizes.ts';
 import type { ReceivedMessage } from '../messages/forwarding-state.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { emit, type State } from '../state.ts';
-
-const SIGNATURE_BYTES = 64;
 
 /** The validator set of the tip or of the current height. Later sets are unknown, so the current one stands in. */
 export function votersAt(s: State, height: bigint): ValidatorSet {

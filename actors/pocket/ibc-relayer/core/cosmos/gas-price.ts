@@ -1,3 +1,4 @@
+import { divideUp, min } from '../../../chain/encoding/bigint.ts';
 import { GAS_PRICE } from '../../config.ts';
 
 /** The Cosmos SDK's decimals have 18 places. */
@@ -28,7 +29,7 @@ export function parseGasPrices(list: string): GasPrice[] {
 
 /** Rounded up. */
 export function feeFor(gas: bigint, price: string): bigint {
-  return (gas * parseGasPrice(price).scaled + SCALE - 1n) / SCALE;
+  return divideUp(gas * parseGasPrice(price).scaled, SCALE);
 }
 
 /**
@@ -46,5 +47,5 @@ export function raiseGasPrice(offered: string, maximum: string, gasLimit: bigint
   if (isNamed && required > feeFor(gasLimit, maximum) * SCALE) return null;
   const asked = isNamed ? (required * 11n) / (gasLimit * 10n) : 0n;
   const wanted = asked > scaled ? asked : 2n * scaled || highest / 16n || highest;
-  return formatGasPrice({ scaled: wanted < highest ? wanted : highest, denom });
+  return formatGasPrice({ scaled: min(wanted, highest), denom });
 }

@@ -12,6 +12,7 @@
  */
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { concatBytes, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
+import { encodeUint64 } from '../../../chain/encoding/bigint.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 
@@ -70,9 +71,7 @@ export function encodeCompact(id: string, proposal: Uint8Array, runs: readonly R
 }
 
 export function encodePreview(height: bigint, draft: Uint8Array, runs: readonly Run[]): Uint8Array {
-  const subject = new Uint8Array(HEIGHT_BYTES);
-  viewOf(subject).setBigUint64(0, height);
-  return encodePacket('preview', subject, shorten(draft, runs));
+  return encodePacket('preview', encodeUint64(height), shorten(draft, runs));
 }
 
 function shorten(whole: Uint8Array, runs: readonly Run[]): Uint8Array[] {

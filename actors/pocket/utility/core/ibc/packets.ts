@@ -1,6 +1,7 @@
 import { create } from '@bufbuild/protobuf';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { decodeUint64, encodeUint64 } from '../../../chain/encoding/bigint.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import {
   type MsgAcknowledgement,
@@ -30,7 +31,7 @@ import {
 } from '../../../chain/ibc/paths.ts';
 import { heightOf } from '../../../chain/ibc/tendermint/height.ts';
 import { toNs } from '../../../chain/ibc/tendermint/time.ts';
-import { decodeUint64, encodePacket, encodeUint64, RECEIPT } from '../../../chain/ibc/values.ts';
+import { encodePacket, RECEIPT } from '../../../chain/ibc/values.ts';
 import type { MessageTransfer } from '../../../chain/transactions/messages.ts';
 import { openChannel } from './channels.ts';
 import { activeClient } from './clients.ts';

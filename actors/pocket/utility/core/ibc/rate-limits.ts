@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { min } from '../../../chain/encoding/bigint.ts';
+import { decodeUint64, divideUp, min } from '../../../chain/encoding/bigint.ts';
 import { channelKey, nextSequenceSendKey, rateLimitKey, TRANSFER_PORT } from '../../../chain/ibc/paths.ts';
 import {
   availableOf,
@@ -11,7 +11,6 @@ import {
   type Slot,
 } from '../../../chain/ibc/rate-limit.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
-import { decodeUint64 } from '../../../chain/ibc/values.ts';
 import type { MessageRateLimit } from '../../../chain/transactions/messages.ts';
 import { type IbcContext, requireStored } from './context.ts';
 
@@ -131,8 +130,8 @@ function withCancelled(slots: readonly Slot[], amount: bigint): Slot[] {
 
 /** Rounds a time up, so that flow never counts for less than a window. */
 function slotEnd(timeMs: bigint, windowMs: bigint): bigint {
-  const slotMs = (windowMs + SLOTS_PER_WINDOW - 1n) / SLOTS_PER_WINDOW;
-  return ((timeMs + slotMs - 1n) / slotMs) * slotMs;
+  const slotMs = divideUp(windowMs, SLOTS_PER_WINDOW);
+  return divideUp(timeMs, slotMs) * slotMs;
 }
 
 function read(context: IbcContext, { channelId, denom }: Token): RateLimit | null {
