@@ -31,8 +31,6 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
   siege: ['effect of flooding one validator on block intervals and memory', () => import('./siege/main.ts')],
   overload: ['whether four starved validators survive three times their capacity', () => import('./overload/main.ts')],
   broadcast: ['bytes, copies and time of a broadcast to 4 to 1,000 validators', () => import('./broadcast.ts')],
-  followers: ['time for a block to reach the distant followers of a node', () => import('./followers.ts')],
-  journal: ['cost of the consensus journal per block', () => import('./journal.ts')],
   checkpoints: ['CPU time that IBC checkpoints add to a block', () => import('./checkpoints.ts')],
   byron: ['validation speed of stored Byron blocks, compared with gouroboros', () => import('./byron/main.ts')],
   kernels: [

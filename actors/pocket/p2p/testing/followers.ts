@@ -67,7 +67,6 @@ export class BlockServer {
 export class Follower {
   node!: TestNode;
   readonly announcements: Announcement[] = [];
-  onAnnouncement: (announcement: Announcement) => void = () => undefined;
 
   /** Resolves once the peer has accepted it. It is not subscribed yet. */
   static async connect(peer: string, index = 0, clock = systemClock): Promise<Follower> {
@@ -77,10 +76,7 @@ export class Follower {
       discover: false,
       peers: [peer],
       clock,
-      onAnnouncement: (_, announcement) => {
-        follower.announcements.push(announcement);
-        follower.onAnnouncement(announcement);
-      },
+      onAnnouncement: (_, announcement) => follower.announcements.push(announcement),
     });
     await until(() => follower.node.known().length === 1, 'the handshake');
     return follower;
