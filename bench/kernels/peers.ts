@@ -22,7 +22,6 @@ interface Mitata {
 }
 
 interface AsSha256 {
-  readonly simdEnabled: boolean;
   digest(data: Uint8Array): Uint8Array;
   hashInto(input: Uint8Array, output: Uint8Array): void;
 }

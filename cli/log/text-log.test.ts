@@ -13,7 +13,7 @@ function logging(paint = plain) {
     text.take(JSON.stringify({ level, time: TIME.toISOString(), actor, msg, ...fields }));
   const block = (height: number, txs = 2, age_ms = 23) =>
     log('info', 'persistence', 'block committed', { height, txs, block: HASH, proposer: HASH, age_ms, trace: 'ab' });
-  return { lines, text, log, block };
+  return { lines, log, block };
 }
 
 test('each block is one line; bursts of blocks are summarized periodically, and lines stay in order', (context) => {

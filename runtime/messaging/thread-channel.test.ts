@@ -46,7 +46,7 @@ function connect() {
       onNews = () => void (received.length >= count && resolve());
       onNews();
     });
-  return { ends, writer: writer!, reader: reader!, received, closed, until };
+  return { writer: writer!, reader: reader!, received, closed, until };
 }
 
 /** Calls `between` before each atomic operation and each use of the port, which is where two threads can interleave. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { RESULT_CODES } from '../../actors/pocket/utility/core/result-codes.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { ROOT } from '../../test/support/pages.ts';
 import { errorsReference } from './errors.ts';
 
@@ -30,9 +30,8 @@ const LINES: readonly (readonly [source: string, fault?: string])[] = [
   [`new CodedError(${template('DISK_*_FULL')}, '');`, 'DISK_*_FULL is composed from unknown parts'],
 ];
 
-test('the check of error codes reports each wrong one with its line, and nothing else', (t) => {
-  const cwd = mkdtempSync(join(tmpdir(), 'potoroo-error-codes-'));
-  t.after(() => rmSync(cwd, { recursive: true }));
+test('the check of error codes reports each wrong one with its line, and nothing else', () => {
+  const cwd = temporaryDirectory();
   mkdirSync(join(cwd, 'cli'));
   writeFileSync(join(cwd, 'cli/errors.ts'), LINES.map(([source]) => source).join('\n'));
   writeFileSync(join(cwd, 'cli/disk.test.ts'), "fail('DISK_GONE', 'ONLY_IN_TESTS');");

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, matchesGlob, posix } from 'node:path';
 import { test } from 'node:test';
 import { genesisSchema } from '../../actors/pocket/chain/genesis/genesis-schema.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { isDesktopFile } from '../../runtime/util/list-directory.ts';
 import { ROOT } from '../../test/support/pages.ts';
 import { FileSet, findLinks, readProse } from './testing/links.ts';
@@ -87,9 +87,8 @@ test('the reference of the genesis file has every key', () => {
   );
 });
 
-test('a missing file, a missing heading and a file outside the set are found', (t) => {
-  const root = mkdtempSync(join(tmpdir(), 'potoroo-links-'));
-  t.after(() => rmSync(root, { recursive: true }));
+test('a missing file, a missing heading and a file outside the set are found', () => {
+  const root = temporaryDirectory();
   const good = '[a](#from-050) [b](#from-050-1) [c](https://example.org) `[d](code)`';
   writeFileSync(join(root, 'a.md'), `# From 0.5.0\n\n## From 0.5.0\n\n${good} [e](#none) [f](b.md) [g](c.md)\n`);
   writeFileSync(join(root, 'b.md'), '');

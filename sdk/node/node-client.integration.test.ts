@@ -23,7 +23,7 @@ function connect(t: TestContext, url: string, options = {}): NodeClient {
 }
 
 test('a node behind a TLS proxy is rejected until its certificate is trusted', async (t) => {
-  const { certFile, keyFile } = createCertificate(t);
+  const { certFile, keyFile } = createCertificate();
   const server = https.createServer(
     { key: readFileSync(keyFile), cert: readFileSync(certFile) },
     ({ url }, response) => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
@@ -9,6 +8,7 @@ import { parseConfig } from '../../config/load.ts';
 import { nodeConfig } from '../../operator/core/objects.ts';
 import { podTemplate } from '../../operator/core/pod-template.ts';
 import { exampleNetwork } from '../../operator/testing/example-network.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { CACHE } from '../support/cache.ts';
 import { findProgram } from '../support/programs.ts';
 import type { Container } from './harness/objects.ts';
@@ -267,7 +267,7 @@ describe('the Helm chart', {
 
   test('alerts for each missing pod, and only for its own namespace', {
     skip: !PROMTOOL && 'promtool is missing',
-  }, (t) => {
+  }, () => {
     const monitoring = {
       serviceMonitor: { enabled: true, labels: { release: 'metrics' } },
       alerts: { disabled: ['PotorooNoPeers'] },
@@ -303,8 +303,7 @@ describe('the Helm chart', {
     ];
     const missing = [...lost, 'gateway'].map((pod) => ['PotorooPodMissing', pod] as const);
     const promql_expr_test = [firing('9m'), firing('20m', ['PotorooDown', 'full-node-0'], ...missing)];
-    const directory = mkdtempSync(join(tmpdir(), 'potoroo-rules-'));
-    t.after(() => rmSync(directory, { recursive: true }));
+    const directory = temporaryDirectory();
     writeFileSync(join(directory, 'rules.yml'), JSON.stringify(spec));
     writeFileSync(
       join(directory, 'test.yml'),

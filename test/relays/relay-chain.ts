@@ -102,9 +102,9 @@ export class RelayChain {
   }
 
   /** Advances into the next session, in which new stakes and parameters count. Returns its first height. */
-  async nextSession(beforeStep?: () => unknown): Promise<number> {
+  async nextSession(): Promise<number> {
     const start = sessionOf(await this.height()) + SESSION;
-    await this.advanceTo(start, beforeStep);
+    await this.advanceTo(start);
     return start;
   }
 

@@ -65,7 +65,7 @@ const skip = findProgram('openssl') === undefined && 'needs openssl';
 test('every failure restarts that actor alone', { skip, concurrency: true, timeout: 5 * TIMEOUT_MS }, async (t) => {
   const server = await testServer({ max_connections: '40' });
   t.after(() => server.stop());
-  const surroundings = { databaseUrl: server.url, ...createCertificate(t) };
+  const surroundings = { databaseUrl: server.url, ...createCertificate() };
   const check = (name: string, config: { holding: Holding; job?: string }, run: (fixture: Fixture) => Promise<void>) =>
     t.test(name, () => withSubject({ ...surroundings, ...config }, run));
 

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import postgres from 'postgres';
+import { listenOnFreePort } from '../../runtime/testing/free-port.ts';
 import { loop } from './failures.ts';
 
 export interface Surroundings {
@@ -28,8 +28,7 @@ export function breakServer(): void {
 const answer: RequestListener = (_, response) => (isServerBroken ? loop() : response.end());
 
 async function listen(server: Server): Promise<Held> {
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return { port: (server.address() as AddressInfo).port };
+  return { port: await listenOnFreePort(server) };
 }
 
 export const connectTo = (url: string) => postgres(url, { host: decodeURIComponent(new URL(url).hostname), max: 1 });

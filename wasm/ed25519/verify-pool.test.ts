@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { VirtualClock } from '../../runtime/testing/virtual-clock.ts';
 import { hashMany } from '../hash/hash-many.ts';
 import { concatBytes, toArrays } from '../slices.ts';
@@ -104,9 +104,8 @@ test('the worker has no default export, with which a thread that ends while it l
 });
 
 /** A worker module with this text until `repair` is called, and the real one afterwards. */
-function faultyWorker(context: TestContext, source: string) {
-  const directory = mkdtempSync(join(tmpdir(), 'verify-pool-'));
-  context.after(() => rmSync(directory, { recursive: true }));
+function faultyWorker(source: string) {
+  const directory = temporaryDirectory();
   const path = join(directory, 'worker.mjs');
   writeFileSync(path, source);
   const real = JSON.stringify(new URL('./verify-worker.js', import.meta.url).href);
@@ -125,7 +124,7 @@ const FAULTY_WORKERS: [string, string, boolean?][] = [
 for (const [how, source, isSilent] of FAULTY_WORKERS) {
   test(`if a thread ${how}, all pending work is rejected, and the pool works again after a pause`, async (context) => {
     const clock = new VirtualClock();
-    const { worker, repair } = faultyWorker(context, source);
+    const { worker, repair } = faultyWorker(source);
     const failures: string[] = [];
     const pool = poolFor(context, { worker, clock, onFailure: ({ code }) => failures.push(code) });
     // More tasks than threads, so that some wait in a queue.

@@ -7,6 +7,7 @@ import { Registry } from 'prom-client';
 import { runCommand } from '../../../cli/testing/in-process.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../../../runtime/io/postgres/embedded/embedded.ts';
+import { listenOnFreePort } from '../../../runtime/testing/free-port.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
 import { type CommittedTx, listAccountTxs } from '../api/routes/transactions/transactions.ts';
@@ -523,8 +524,7 @@ test('queries beyond the limit are refused, not queued', async () => {
 test('a database that accepts connections but never responds times out', async () => {
   const sockets = new Set<Socket>();
   const mute = createServer((socket) => sockets.add(socket.on('error', () => {})));
-  await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));
-  const { port } = mute.address() as { port: number };
+  const port = await listenOnFreePort(mute);
   const node = await start({ statement_timeout_ms: 100 }, `postgresql://a@127.0.0.1:${port}/b`);
   refused(await node.get('/v1/query/height'), 503, 'DATABASE_UNAVAILABLE');
   // A probe is answered before a query of the longest allowed time would be.

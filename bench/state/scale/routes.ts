@@ -2,6 +2,7 @@ import { type RouteSample, routeSamples } from '../../../test/support/checks/rou
 import type { TestNetwork } from '../../../test/support/networks/test-network.ts';
 import { medianOf } from '../../cluster/median.ts';
 import { coresBetween, readCpuTimes } from '../../cluster/threads.ts';
+import { sum } from '../../support/sums.ts';
 import { table } from '../../support/table.ts';
 import { commitBlocks } from './large-chain.ts';
 
@@ -30,7 +31,7 @@ async function cpuMs(pid: number, sample: RouteSample): Promise<number> {
   for (let call = 0; call < CALLS_PER_ROUND; call++) await sample.send();
   // Threads count their time in nanoseconds, and processes in hundredths of a second.
   const threads = coresBetween(before!, readCpuTimes([pid])[0]!, CALLS_PER_ROUND);
-  return 1_000 * Object.values(threads).reduce((sum, seconds) => sum + seconds, 0);
+  return 1_000 * sum(Object.values(threads));
 }
 
 /** The slowest requests, and those whose cost grew most. */

@@ -66,7 +66,7 @@ test('processes share a rate limit, and report a full or dead server until it re
 });
 
 test('TLS and a password come from the URL, and a failure is logged with its cause', { skip: NO_VALKEY }, async (t) => {
-  const { certFile, keyFile } = createCertificate(t);
+  const { certFile, keyFile } = createCertificate();
   const port = await findFreePort();
   const tls = ['--tls-port', `${port}`, '--tls-auth-clients', 'no'];
   const files = ['--tls-cert-file', certFile, '--tls-key-file', keyFile];

@@ -10,3 +10,8 @@ export function unasked<P extends Protocol>({ name, ask }: P): Behaviour<P>['ask
   };
   return Object.fromEntries(Object.keys(ask).map((one) => [one, refused(one)])) as unknown as Behaviour<P>['ask'];
 }
+
+/** Handlers that drop every one-way message. */
+export function ignored<P extends Protocol>({ tell }: P): Behaviour<P>['tell'] {
+  return Object.fromEntries(Object.keys(tell).map((type) => [type, () => undefined])) as never;
+}

@@ -27,7 +27,7 @@ import {
 } from '../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { defineProtocol, type Protocol } from '../../../runtime/messaging/protocol.ts';
-import { unasked } from '../../../runtime/testing/actors/unasked.ts';
+import { ignored, unasked } from '../../../runtime/testing/actors/unasked.ts';
 import { type HostedActor, SingleThreadHost } from '../../../runtime/testing/single-thread.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 
@@ -266,12 +266,6 @@ const PROBE = defineProtocol('probe', {});
 function stubActor<P extends Protocol>(protocol: P, ask: Partial<Behaviour<P>['ask']>) {
   const behaviour = { tell: ignored(protocol), ask: { ...unasked(protocol), ...ask }, stop: () => undefined };
   return { protocol, uses: [], listens: [], start: () => behaviour };
-}
-
-function ignored<P extends Protocol>({ tell }: P) {
-  return Object.fromEntries(
-    Object.keys(tell).map((type) => [type, () => undefined]),
-  ) as unknown as Behaviour<P>['tell'];
 }
 
 function genesisOf(validators: ValidatorSet, fields: object): string {

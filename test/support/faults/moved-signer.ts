@@ -67,10 +67,10 @@ export class MovedSigner {
     return this.process;
   }
 
-  /** Restarts the signer with newer code, by default the current one. */
-  async upgrade(bin = BIN): Promise<void> {
+  /** Restarts the signer with the current code. */
+  async upgrade(): Promise<void> {
     await this.process.end();
-    this.#bin = bin;
+    this.#bin = BIN;
     await this.serve().waitForOutput(/\/p2p\/12D3KooW/);
   }
 

@@ -1,4 +1,5 @@
 import { connect, createServer, type Socket } from 'node:net';
+import { listenOnFreePort } from '../../../runtime/testing/free-port.ts';
 
 /** Bytes are forwarded this often, which is smooth enough for timeouts of seconds. */
 const TICK_MS = 20;
@@ -48,9 +49,9 @@ export async function slowLine(target: number, bytesPerSecond: number): Promise<
     carry(near, far);
     carry(far, near);
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const port = await listenOnFreePort(server);
   return {
-    port: (server.address() as { port: number }).port,
+    port,
     carried: () => carried,
     stop: async () => {
       for (const timer of timers) clearInterval(timer);

@@ -55,8 +55,8 @@ export const SAMPLES = [
   sample(blockMessage, { type: 'end' }),
 ];
 
-export function multiplexer(magic = MAGIC): Multiplexer {
-  return new Multiplexer({ magic, peerData: encodePeerData(magic), firstNonce: 2n ** 64n - 2n });
+export function multiplexer(): Multiplexer {
+  return new Multiplexer({ magic: MAGIC, peerData: encodePeerData(MAGIC), firstNonce: 2n ** 64n - 2n });
 }
 
 /** The bytes of a peer that runs every conversation, one after the other. */

@@ -281,7 +281,7 @@ test('the address guard also applies to sockets', async (t) => {
 
 test('a failure names its cause, such as a bad certificate', async (t) => {
   const { sender, route } = await start(t);
-  const { certFile, keyFile } = createCertificate(t);
+  const { certFile, keyFile } = createCertificate();
   const server = createHttpsServer({ cert: readFileSync(certFile), key: readFileSync(keyFile) });
   t.after(() => server.close());
   const servicer = { ...route.servicer, service_url: (await listenLocally(server)).replace('http', 'https') };

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
@@ -11,6 +10,7 @@ import { QueryBalanceResponse } from 'cosmjs-types/cosmos/bank/v1beta1/query';
 import { SimulateRequest, SimulateResponse } from 'cosmjs-types/cosmos/tx/v1beta1/service';
 import { Tx } from 'cosmjs-types/cosmos/tx/v1beta1/tx';
 import { listenHttp } from '../../../../runtime/io/http/listen.ts';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { QueryConsensusStatesResponseSchema } from '../../chain/gen/cosmos/sdk_pb.ts';
 import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
 import { checkFunds } from '../check/finding.ts';
@@ -107,8 +107,7 @@ test('a node that lacks a new channel is asked again', async (context) => {
 });
 
 test('a login and headers go only to their own URL, and no error shows them', async (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-credentials-'));
-  context.after(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const [login_file, headers_file] = [join(directory, 'login'), join(directory, 'headers')];
   writeFileSync(login_file, 'me:s3cret:ü\r\n', { mode: 0o600 });
   writeFileSync(headers_file, '\ufeff# The provider\r\nX-Project:  s3cret/key \r\n', { mode: 0o600 });

@@ -16,7 +16,7 @@ async function behindBalancer(t: TestContext) {
   const balancer = await LaggingBalancer.start(synced.url, lagging.url);
   const chain = new PotorooChain('pocket', balancer.url, async () => new Uint8Array(32).fill(7));
   t.after(() => Promise.all([chain.close(), balancer.stop(), synced.stop(), lagging.stop()]));
-  return { synced, lagging, balancer, chain };
+  return { synced, balancer, chain };
 }
 
 test('a committed transaction is not taken for expired, and no later read is older than it', async (t) => {

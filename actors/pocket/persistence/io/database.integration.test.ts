@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import { describe, it } from 'node:test';
 import { pino } from 'pino';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
+import { listenOnFreePort } from '../../../../runtime/testing/free-port.ts';
 import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { silent } from '../testing/harness.ts';
@@ -60,8 +60,7 @@ describe('database', () => {
         .end('HTTP/1.1 400 Bad Request\r\n\r\n'),
     );
     t.after(() => web.close());
-    await once(web.listen(0, '127.0.0.1'), 'listening');
-    const url = `postgresql://me@127.0.0.1:${(web.address() as AddressInfo).port}/chain`;
+    const url = `postgresql://me@127.0.0.1:${await listenOnFreePort(web)}/chain`;
     assert.match((await failing(url, 'DATABASE_REFUSED')).message, /not a PostgreSQL server/);
   });
 

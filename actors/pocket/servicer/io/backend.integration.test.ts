@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { brotliCompressSync, createGzip, gzipSync } from 'node:zlib';
 import { Registry } from 'prom-client';
 import { WebSocketServer } from 'ws';
 import { closeHttp } from '../../../../runtime/io/http/listen.ts';
+import { listenOnFreePort } from '../../../../runtime/testing/free-port.ts';
 import { createCertificate } from '../../../../test/support/certificate.ts';
 import { until } from '../../../../test/support/command.ts';
 import { recordLog } from '../../../../test/support/recorded-log.ts';
@@ -36,9 +36,8 @@ async function listen(t: TestContext, answer: Answer, server: Server = createSer
     seen.push({ url: request.url!, headers: request.headers, body });
     answer(response, request, body);
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const port = await listenOnFreePort(server);
   t.after(() => closeHttp(server));
-  const { port } = server.address() as AddressInfo;
   return { host: `127.0.0.1:${port}`, port, seen, server };
 }
 
@@ -188,7 +187,7 @@ test('compressed answers are inflated within the size limit', async (t) => {
 });
 
 test('an untrusted certificate counts as down and is logged once; ca_file makes HTTP and WebSocket work', async (t) => {
-  const { certFile, keyFile } = createCertificate(t);
+  const { certFile, keyFile } = createCertificate();
   const secure = createSecureServer({ cert: readFileSync(certFile), key: readFileSync(keyFile) });
   const { host, seen } = await listen(t, (response) => response.end('ok'), secure);
   new WebSocketServer({ server: secure }).on('connection', (socket, { url, headers }) =>

@@ -62,7 +62,7 @@ async function start(t: TestContext, config: Parameters<RelayWorld['servicer']>[
     return { peer, send, relay, wait, refusal };
   };
   const arrival = async () => ((await once(arrivals, 'response')) as [ServerResponse])[0];
-  return { world, servicer, batchOf, connect, arrival, paid: () => countLoggedRelays(servicer.logs) };
+  return { servicer, batchOf, connect, arrival, paid: () => countLoggedRelays(servicer.logs) };
 }
 
 test('a frame that violates the protocol closes its connection only, and aborts its calls', async (t) => {

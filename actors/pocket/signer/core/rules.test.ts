@@ -18,14 +18,14 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { SignRequest } from '../protocol.ts';
 import { checkedDecide } from '../testing/checked-decide.ts';
 import { COMPLETE } from './guard.ts';
-import { decodeRecord, encodeRecord, type RecordContent } from './record.ts';
+import { decodeRecord, encodeRecord } from './record.ts';
 import { checkRequest } from './request.ts';
 import { type SafetyState, UNSIGNED_STATE } from './rules.ts';
 
 const owner = { address: new Uint8Array(20).fill(1), networkId: 'test' };
 const binding = { machine: null, inode: 7n };
-const encode = (sequence: bigint, state: SafetyState, rest: Partial<RecordContent> = {}) =>
-  encodeRecord({ sequence, owner, binding, guard: COMPLETE, state, ...rest });
+const encode = (sequence: bigint, state: SafetyState) =>
+  encodeRecord({ sequence, owner, binding, guard: COMPLETE, state });
 const blocks = [1, 2, 3].map((n) => new Uint8Array(32).fill(n));
 const [A, B] = blocks as [Uint8Array, Uint8Array];
 

@@ -42,8 +42,8 @@ test('repeats and headers that change nothing are harmless; old sets are forgott
 });
 
 test('a set change is rejected if it skips ahead, is not committed, or comes with the wrong validators', () => {
-  const refuse = (header: Parameters<typeof applyValidatorChange>[2], code: string, known = genesis) =>
-    assert.throws(() => applyValidatorChange(known, TEST_NETWORK, header), { code });
+  const refuse = (header: Parameters<typeof applyValidatorChange>[2], code: string) =>
+    assert.throws(() => applyValidatorChange(genesis, TEST_NETWORK, header), { code });
   refuse(shown(headerAt(4)), 'LIGHT_SET_CHANGED');
   refuse(shown(headerAt(2), all.slice(4, 8)), 'QC_UNKNOWN_SIGNER');
   refuse(shown(headerAt(2), decidersOf(2n).slice(2)), 'QC_TOO_FEW_SIGNERS');

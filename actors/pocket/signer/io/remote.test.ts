@@ -12,6 +12,7 @@ import { Registry } from 'prom-client';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
+import { listenOnFreePort } from '../../../../runtime/testing/free-port.ts';
 import { until } from '../../../../test/support/command.ts';
 import { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { proveBeacon } from '../../chain/blocks/beacon.ts';
@@ -128,12 +129,11 @@ async function tapped(port: number): Promise<{ port: number; seen: Buffer[] }> {
       from.pipe(to);
     }
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   ends.push(() => {
     for (const socket of sockets) socket.destroy();
     server.close();
   });
-  return { port: (server.address() as { port: number }).port, seen };
+  return { port: await listenOnFreePort(server), seen };
 }
 
 describe('a remote signer', () => {

@@ -1,10 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import type { JournalSettings } from '../journal/journal.ts';
 
-const ROOT = mkdtempSync(join(tmpdir(), 'potoroo-journal-'));
-process.once('exit', () => rmSync(ROOT, { recursive: true, force: true }));
+const ROOT = temporaryDirectory();
 
 /** A directory for a real journal file, whose flushes the test controls. */
 export class TestDisk {

@@ -1,8 +1,8 @@
-import { type Behaviour, defineActor, listen, type Peer } from '../../../../runtime/actor/actor.ts';
+import { defineActor, listen, type Peer } from '../../../../runtime/actor/actor.ts';
 import { sleep } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { Protocol, ReplyOf, RequestOf } from '../../../../runtime/messaging/protocol.ts';
-import { unasked } from '../../../../runtime/testing/actors/unasked.ts';
+import type { ReplyOf, RequestOf } from '../../../../runtime/messaging/protocol.ts';
+import { ignored, unasked } from '../../../../runtime/testing/actors/unasked.ts';
 import { type HostedActor, SingleThreadHost } from '../../../../runtime/testing/single-thread.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
@@ -148,11 +148,6 @@ const VALIDATORS_HASH = sha256(new TextEncoder().encode('validators'));
 function stateHash({ accounts, pools, replayed }: Omit<State, 'hash'>): Uint8Array {
   const rows = (map: ReadonlyMap<string, bigint>) => [...map].filter(([, n]) => n > 0n).sort();
   return sha256(new TextEncoder().encode(String([rows(accounts), '|', rows(pools), '|', [...replayed].sort()])));
-}
-
-/** Handlers that drop every one-way message. */
-function ignored<P extends Protocol>({ tell }: P): Behaviour<P>['tell'] {
-  return Object.fromEntries(Object.keys(tell).map((type) => [type, () => undefined])) as never;
 }
 
 function persistenceOf(store: Store) {

@@ -103,7 +103,7 @@ describe('a proxy', () => {
 
   const needsOpenssl = { skip: spawnSync('openssl', ['version']).error && 'openssl is not installed' };
   it("leaves TLS to the server, and checks the server's certificate", needsOpenssl, async (t) => {
-    const { certFile, keyFile } = createCertificate(t);
+    const { certFile, keyFile } = createCertificate();
     const ca = readFileSync(certFile, 'utf8');
     destination = createTlsServer({ cert: ca, key: readFileSync(keyFile) }, (_, response) => response.end('secure'));
     t.after(() => destination.close());

@@ -17,8 +17,8 @@ function following(...delaysMs: number[]): FollowingWorld {
   return one;
 }
 
-function assertPushed(one: FollowingWorld, lagMs = PUSH_MS) {
-  assert.deepEqual(one.grow(4), new Array(4).fill(lagMs));
+function assertPushed(one: FollowingWorld) {
+  assert.deepEqual(one.grow(4), new Array(4).fill(PUSH_MS));
   assert.deepEqual(one.world.wrong, []);
 }
 

@@ -1,10 +1,9 @@
-import { findFreePort } from '../../../../../runtime/testing/free-port.ts';
+import { findFreePort, listenOnFreePort } from '../../../../../runtime/testing/free-port.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import '../../../../../runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { subscribe } from 'node:diagnostics_channel';
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { generateKeyPair } from '@libp2p/crypto/keys';
@@ -35,10 +34,10 @@ async function listenSilently(t: TestContext, isHurried = false) {
       client.setTimeout(1);
     });
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const port = await listenOnFreePort(server);
   t.after(() => server.close());
   return {
-    address: `/ip4/127.0.0.1/tcp/${(server.address() as AddressInfo).port}`,
+    address: `/ip4/127.0.0.1/tcp/${port}`,
     accepted: () => accepted,
     timeoutsMs,
   };
@@ -59,9 +58,8 @@ async function delayHandshake(t: TestContext, port: number): Promise<string> {
       socket.on('error', () => undefined).on('close', () => [client.destroy(), peer.destroy()]);
     }
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
-  return `/ip4/127.0.0.1/tcp/${(server.address() as AddressInfo).port}`;
+  return `/ip4/127.0.0.1/tcp/${await listenOnFreePort(server)}`;
 }
 
 const DIALS = 'potoroo_p2p_dials_total';
