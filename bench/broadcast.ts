@@ -47,9 +47,9 @@ async function measureSockets(nodes: number, mode: 'always' | 'off') {
   }
 }
 
-async function simulateBlockBytes(nodes: number, ...options: string[]): Promise<number> {
-  console.error(`consensus of ${nodes} validators ${options.join(' ')}`);
-  const args = [join(ROOT, 'dist/test/simulation/run.js'), '--nodes', String(nodes), ...CONSENSUS_OPTIONS, ...options];
+async function simulateBlockBytes(nodes: number): Promise<number> {
+  console.error(`consensus of ${nodes} validators`);
+  const args = [join(ROOT, 'dist/test/simulation/run.js'), '--nodes', String(nodes), ...CONSENSUS_OPTIONS];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   return JSON.parse(stdout).bytes_per_node_and_block;
 }
@@ -60,13 +60,7 @@ const sockets = [];
 for (const nodes of SOCKET_SIZES)
   sockets.push(await measureSockets(nodes, 'always'), await measureSockets(nodes, 'off'));
 const pendingBlocks = Promise.all(
-  CONSENSUS_SIZES.map(async (nodes) => {
-    const [to_leader, to_all] = await Promise.all([
-      simulateBlockBytes(nodes),
-      simulateBlockBytes(nodes, '--broadcast'),
-    ]);
-    return { nodes, to_leader, to_all };
-  }),
+  CONSENSUS_SIZES.map(async (nodes) => ({ nodes, bytes: await simulateBlockBytes(nodes) })),
 );
 console.error('simulated broadcasts');
 const healthy = SIZES.flatMap((nodes) => METHODS.map((method) => simulateRow(nodes, method)));
@@ -132,10 +126,10 @@ ${table(
 ## Simulated consensus traffic
 
 Bytes sent per validator and nearly empty block, from \`npm run sim -- --nodes N ${CONSENSUS_OPTIONS.join(' ')}\`.
-The last column adds \`--broadcast\`, and is what releases before 0.4.0 send. Neither column uses trees or certificate references.
+It uses neither trees nor certificate references.
 
 ${table(
-  ['validators', 'NEWROUND to the leader', 'NEWROUND to all'],
-  blocks.map((row) => [row.nodes, whole(row.to_leader), whole(row.to_all)]),
+  ['validators', 'bytes'],
+  blocks.map((row) => [row.nodes, whole(row.bytes)]),
 )}`,
 );
