@@ -14,6 +14,8 @@ test('the list names a peer that is on another network', () => {
     version: '',
     queue: 0,
     score: 0,
+    carries: [],
+    private: false,
   };
   const self = { peer_id: 'A', address: '', multiaddrs: [] };
   const lastLine = (one: object) => formatPeerList(peerListSchema.parse({ self, peers: [one], bans: [] })).at(-1)!;
