@@ -9,12 +9,15 @@ const LAYERS = [
   '^operator/',
   '^web/',
   '^sdk/',
-  '^actors/nodes/',
-  '^config/',
+  '^nodes/',
+  '^config/(?!home-layout)',
   '^actors/pocket/',
+  '^api/',
+  '^keys/',
+  '^chain/',
   '^actors/byron/',
   '^actors/telemetry/',
-  '^actors/home-layout',
+  '^config/home-layout',
   '^wasm/',
   '^runtime/io/',
   '^runtime/(?!io/)',
@@ -23,24 +26,23 @@ const LAYERS = [
 /** The same for the subdirectories of a module. */
 const SUBDIRECTORIES = {
   cli: 'commands relays chain client process terminal log',
-  'actors/pocket': 'relay api keys chain',
-  'actors/pocket/api': 'client routes text',
-  'actors/pocket/chain':
-    'proofs genesis transactions sync activation ibc relays blocks consensus state pricing governance encoding',
-  'actors/pocket/chain/state': 'referenda delegation groups',
+  api: 'client routes text',
+  chain: 'proofs genesis transactions sync activation ibc relays blocks consensus state pricing governance encoding',
+  'chain/state': 'referenda delegation groups',
   'actors/pocket/gateway': 'subscriptions filters events cache routing tracker io accounts transport core',
   'actors/pocket/p2p/io': 'wiring sentries gossip discovery consensus connections',
   'actors/pocket/relay': 'backend chain status shared-log wire',
   'actors/pocket/rpc/io': 'routes live holders explorer queries',
-  'actors/pocket/utility/core':
-    'referenda mempool growth groups governance relays ibc delegation batch checkpoints overlays',
+  'actors/pocket/utility/core': 'reads mempool ledger',
+  'actors/pocket/utility/core/ledger':
+    'referenda growth groups governance relays ibc delegation batch checkpoints overlays',
   runtime: 'library supervision actor messaging logging metrics tracing formats util',
 };
 
 const TEST_CODE = '\\.test\\.ts$|/testing/';
 
 /** Modules without a thread, which every actor of the same protocol may import. */
-const LIBRARIES = '(chain|api|keys|relay|ledger|peering)';
+const LIBRARIES = '(relay|chain|ledger|peering)';
 
 const NODE_AND_THREADS =
   '^(node:|fs$|path$|worker_threads$|piscina$|comlink$|postgres$|fastify$|libp2p$|pino$|prom-client$)';
@@ -69,28 +71,33 @@ const rules = [
     to: { path: '^actors/(pocket|byron)/', pathNot: '^actors/$1/' },
   },
   {
+    name: 'pocket-libraries-import-no-actor',
+    from: { path: '^(api|keys|chain)/', pathNot: TEST_CODE },
+    to: { path: '^actors/' },
+  },
+  {
     name: 'actors-import-only-protocols',
     from: { path: '^actors/(pocket|byron)/([^/]+)/', pathNot: TEST_CODE },
     to: {
       path: '^actors/',
-      pathNot: `^actors/$1/$2/|/(protocol|shared-tip)\\.ts$|^actors/$1/${LIBRARIES}/|^actors/$1/[^/]+$|^actors/[^/]+$`,
+      pathNot: `^actors/$1/$2/|/(protocol|shared-tip)\\.ts$|^actors/$1/${LIBRARIES}/|^actors/$1/[^/]+$`,
     },
   },
   {
     name: 'chain-is-pure',
-    from: { path: '^actors/[^/]+/chain/', pathNot: TEST_CODE },
-    to: { pathNot: `^actors/[^/]+/chain/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
+    from: { path: '^(chain|actors/byron/chain)/', pathNot: TEST_CODE },
+    to: { pathNot: `^$1/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
   },
   {
     name: 'relay-wire-is-pure',
     from: { path: '^actors/pocket/relay/wire/', pathNot: TEST_CODE },
-    to: { pathNot: `^actors/pocket/(relay/wire|chain)/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
+    to: { pathNot: `^actors/pocket/relay/wire/|^chain/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
   },
   {
     name: 'api-runs-in-a-browser',
-    from: { path: '^actors/pocket/api/', pathNot: TEST_CODE },
+    from: { path: '^api/', pathNot: TEST_CODE },
     to: {
-      pathNot: `^actors/pocket/(api|chain)/|^wasm/|^runtime/(util/backoff|errors|logging/secrets)\\.ts$|${PURE_PACKAGES}`,
+      pathNot: `^(api|chain)/|^wasm/|^runtime/(util/backoff|errors|logging/secrets)\\.ts$|${PURE_PACKAGES}`,
     },
   },
   {
@@ -113,10 +120,16 @@ const rules = [
     comment: 'The page runs in a browser. It may use chain formats, the API library and the health advice.',
     from: { path: '^web/' },
     to: {
-      path: '^(actors|runtime|config)/',
+      path: '^(actors|keys|nodes|runtime|config)/',
       pathNot:
-        '^actors/pocket/(chain/|api/|rpc/core/health/advice\\.ts$)|^runtime/(errors|logging/printable|supervision/records/crash-report)\\.ts$',
+        '^actors/pocket/rpc/core/health/advice\\.ts$|^runtime/(errors|logging/printable|supervision/records/crash-report)\\.ts$',
     },
+  },
+  {
+    name: 'other-top-directories-are-imported-from-the-root',
+    comment: 'Write #chain/…, not ../../chain/…. The operator is a package of its own, and cannot.',
+    from: { path: '^([^/]+)/.*\\.tsx?$', pathNot: '^operator/' },
+    to: { path: '\\.tsx?$', pathNot: '^($1|node_modules)/', dependencyTypesNot: ['aliased-subpath-import'] },
   },
   { name: 'no-cycles', from: {}, to: { circular: true } },
   {
@@ -140,6 +153,6 @@ export default {
     doNotFollow: { path: 'node_modules' },
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default', 'types'] },
     // The relay clients have their own packages, which only the relay scenarios install.
-    exclude: { path: '^(wasm/assembly|test/relays/clients)/' },
+    exclude: { path: '^(wasm/assembly|test/scenarios/relays/clients)/' },
   },
 };

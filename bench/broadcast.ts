@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { DEFAULT_LINKS, type Method, simulate } from '../test/raintree/simulate.ts';
-import { SocketMesh, type SocketOutcome } from '../test/raintree/sockets.ts';
+import { DEFAULT_LINKS, type Method, simulate } from '#test/simulators/raintree/simulate.ts';
+import { SocketMesh, type SocketOutcome } from '#test/simulators/raintree/sockets.ts';
 import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
 import { parseOptions } from './support/options.ts';
 import { table, whole } from './support/table.ts';
@@ -49,7 +49,7 @@ async function measureSockets(nodes: number, mode: 'always' | 'off') {
 
 async function simulateBlockBytes(nodes: number): Promise<number> {
   console.error(`consensus of ${nodes} validators`);
-  const args = [join(ROOT, 'dist/test/simulation/run.js'), '--nodes', String(nodes), ...CONSENSUS_OPTIONS];
+  const args = [join(ROOT, 'dist/test/simulators/consensus/run.js'), '--nodes', String(nodes), ...CONSENSUS_OPTIONS];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   return JSON.parse(stdout).bytes_per_node_and_block;
 }

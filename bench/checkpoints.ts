@@ -1,4 +1,4 @@
-import { postJson } from '../test/support/http.ts';
+import { postJson } from '#test/support/http.ts';
 import { VALIDATORS, withNetwork } from './cluster/network.ts';
 import { findBuild } from './cluster/systems.ts';
 import { measureUnderLoad } from './cluster/under-load.ts';

@@ -3,11 +3,11 @@
  * the supervisor.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AdminClient, findActor } from '../actors/nodes/admin.ts';
-import { waitUntilRunning } from '../cli/commands/actor/wait.ts';
-import { percentile } from '../local-network/report.ts';
-import { FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
-import type { LocalNetwork } from '../test/support/networks/local-network.ts';
+import { waitUntilRunning } from '#cli/commands/actor/wait.ts';
+import { percentile } from '#local-network/report.ts';
+import { AdminClient, findActor } from '#nodes/admin.ts';
+import { FAULTS, type Fault } from '#runtime/supervision/child-spec.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
 import { describeMachine, today, withLocalnet, writeResult } from './support/measure.ts';
 import { parseOptions } from './support/options.ts';
 import { table } from './support/table.ts';

@@ -3,7 +3,7 @@ version: v2
 clean: true
 plugins:
   - local: protoc-gen-es
-    out: actors/pocket/chain/gen
+    out: chain/gen
     opt:
       - target=ts
       - import_extension=ts

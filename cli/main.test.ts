@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { refusingPort } from '../runtime/testing/refusing-port.ts';
-import { potoroo } from '../test/support/command.ts';
+import { refusingPort } from '#runtime/testing/refusing-port.ts';
+import { potoroo } from '#test/support/command.ts';
 
 /** This is not named as an integration test, so that `npm test` notices a broken bundle. */
 test('the built command loads every command group, and exits with the code of its outcome', async () => {

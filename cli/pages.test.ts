@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Command } from 'commander';
-import { commandLines, pages } from '../test/support/pages.ts';
+import { commandLines, pages } from '#test/support/pages.ts';
 import { program } from './program.ts';
 
 /** Words as a shell splits them, up to what is not for the command. What the shell fills in becomes one word. */

@@ -1,6 +1,6 @@
 import { Command, CommanderError, Option, type OutputConfiguration } from 'commander';
-import { versionWithCommit } from '../runtime/io/process/version.ts';
-import { forStream } from '../runtime/logging/journal.ts';
+import { versionWithCommit } from '#runtime/io/process/version.ts';
+import { forStream } from '#runtime/logging/journal.ts';
 import { groupOptions, HELP } from './help.ts';
 import { beginOutput, usageText } from './terminal/terminal.ts';
 

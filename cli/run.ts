@@ -1,5 +1,5 @@
-import { CodedError } from '../runtime/errors.ts';
-import { refuseDebugSignal } from '../runtime/io/process/debugger.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { refuseDebugSignal } from '#runtime/io/process/debugger.ts';
 import { runProgram } from './program.ts';
 import { reportError } from './terminal/terminal.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ROOT } from '../test/support/pages.ts';
+import { ROOT } from '#test/support/pages.ts';
 
 /** The ledger's errors, health reasons and help are written for POKT, and renamed in one place each. These are not. */
 const DIRECTORIES = [

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
-import { homeLayout } from '../actors/home-layout.ts';
-import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { type ByronConfig, type ByronOverrides, loadByronConfig } from './byron.ts';
+import { homeLayout } from './home-layout.ts';
 
 const directory = temporaryDirectory();
 const home = temporaryDirectory();

@@ -1,15 +1,15 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import type { ForgeStart } from '../actors/byron/forge/config.ts';
-import type { LegacyConfig } from '../actors/byron/legacy/config.ts';
-import { type NetworkConfig, type NetworkStart, networkConfigSchema } from '../actors/byron/network/config.ts';
-import type { TraceName } from '../actors/byron/traces.ts';
-import type { HomeLayout } from '../actors/home-layout.ts';
-import { type TelemetryStart, telemetryConfigSchema } from '../actors/telemetry/config.ts';
-import { CodedError } from '../runtime/errors.ts';
+import type { ForgeStart } from '#actors/byron/forge/config.ts';
+import type { LegacyConfig } from '#actors/byron/legacy/config.ts';
+import { type NetworkConfig, type NetworkStart, networkConfigSchema } from '#actors/byron/network/config.ts';
+import type { TraceName } from '#actors/byron/traces.ts';
+import { type TelemetryStart, telemetryConfigSchema } from '#actors/telemetry/config.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { readByronConfigFile } from './byron/file.ts';
 import { type Logging, readLogging } from './byron/logging.ts';
 import type { ByronConfigFile } from './byron/schema.ts';
+import type { HomeLayout } from './home-layout.ts';
 import type { NodeConfig } from './schema.ts';
 
 const PROMETHEUS = { host: '127.0.0.1', port: 12_798 };

@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { addressOf } from '../actors/pocket/chain/encoding/address.ts';
-import { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { genesisJson } from '../actors/pocket/chain/genesis/genesis.ts';
-import { hasRule, LATEST_VERSION } from '../actors/pocket/chain/governance/versions.ts';
-import { SHARES_PER_UPOKT } from '../actors/pocket/chain/state/delegation/shares.ts';
-import { POOL_DAO } from '../actors/pocket/chain/state/pools.ts';
-import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { genesisJson } from '#chain/genesis/genesis.ts';
+import { hasRule, LATEST_VERSION } from '#chain/governance/versions.ts';
+import { SHARES_PER_UPOKT } from '#chain/state/delegation/shares.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import { parseGenesisFile } from './genesis-file.ts';
 
 /** The keys and genesis of a development network, on one machine or in Kubernetes. */

@@ -1,7 +1,7 @@
 /** Configuration keys from `POTOROO_…` environment variables. The rules are in docs/reference/node.md. */
-import { CodedError, toErrorRecord } from '../runtime/errors.ts';
-import { parseJson } from '../runtime/formats/text.ts';
-import { readText } from '../runtime/io/files/file.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
 import { configJsonSchema, type JsonSchema } from './schema.ts';
 
 const PREFIX = 'POTOROO_';

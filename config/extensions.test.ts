@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { checkFiles } from '../cli/commands/config/files.ts';
-import { redactedConfig } from '../cli/commands/config/settings.ts';
-import { BUILT, EXTENSION } from '../runtime/built.ts';
-import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
+import { checkFiles } from '#cli/commands/config/files.ts';
+import { redactedConfig } from '#cli/commands/config/settings.ts';
+import { BUILT, EXTENSION } from '#runtime/built.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { parseConfig, traceConfig } from './load.ts';
 
 const home = temporaryDirectory();

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { genesisJson } from '../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
-import { testGenesis, testValidators } from '../actors/pocket/chain/testing/fixtures.ts';
-import { readPinnedText } from '../runtime/io/files/pinned-text.ts';
-import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
+import { genesisJson } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { testGenesis, testValidators } from '#chain/testing/fixtures.ts';
+import { readPinnedText } from '#runtime/io/files/pinned-text.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { pinGenesis, readGenesis } from './genesis-file.ts';
 import { pinGenesisApart } from './pin-genesis-apart.ts';
 

@@ -1,9 +1,9 @@
-import type { FullGenesis, Genesis } from '../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis, parseGenesisWithoutAccounts } from '../actors/pocket/chain/genesis/parse-genesis.ts';
-import { CodedError, toErrorRecord } from '../runtime/errors.ts';
-import { checkNesting, parseJson } from '../runtime/formats/text.ts';
-import { readText, type UserFile } from '../runtime/io/files/file.ts';
-import { type PinnedText, pinText } from '../runtime/io/files/pinned-text.ts';
+import type { FullGenesis, Genesis } from '#chain/genesis/genesis.ts';
+import { parseGenesis, parseGenesisWithoutAccounts } from '#chain/genesis/parse-genesis.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { checkNesting, parseJson } from '#runtime/formats/text.ts';
+import { readText, type UserFile } from '#runtime/io/files/file.ts';
+import { type PinnedText, pinText } from '#runtime/io/files/pinned-text.ts';
 
 /** A genesis file with a million accounts is about 100 MB, or twice that in UTF-16. */
 const GENESIS_BYTES_MAX = 256 * 1024 * 1024;

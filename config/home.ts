@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { type HomeLayout, homeLayout } from '../actors/home-layout.ts';
-import { CodedError } from '../runtime/errors.ts';
-import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { type HomeLayout, homeLayout } from './home-layout.ts';
 import type { NodeConfigInput } from './schema.ts';
 
 /** @param genesis the text of the new home's genesis file @throws HOME_EXISTS */

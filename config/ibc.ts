@@ -1,12 +1,12 @@
 import { dirname, resolve } from 'node:path';
 import * as z from 'zod';
-import { homeLayout } from '../actors/home-layout.ts';
-import { type EndpointConfig, GAS_PRICE, ibcRelayerConfigSchema } from '../actors/pocket/ibc-relayer/config.ts';
-import { parseGasPrice } from '../actors/pocket/ibc-relayer/core/cosmos/gas-price.ts';
-import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
-import { CodedError, hasCode } from '../runtime/errors.ts';
-import type { ParsedText } from '../runtime/formats/text.ts';
-import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
+import { type EndpointConfig, GAS_PRICE, ibcRelayerConfigSchema } from '#actors/pocket/ibc-relayer/config.ts';
+import { parseGasPrice } from '#actors/pocket/ibc-relayer/core/cosmos/gas-price.ts';
+import { telemetryConfigSchema } from '#actors/telemetry/config.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import type { ParsedText } from '#runtime/formats/text.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { homeLayout } from './home-layout.ts';
 import { checkConfig, parseConfigText, readConfigText } from './load.ts';
 import { logSchema, section, supervisionSchema } from './schema.ts';
 

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import type { HomeLayout } from '../actors/home-layout.ts';
-import { RecordFile } from '../actors/pocket/signer/io/record-file.ts';
-import { CodedError, toErrorRecord } from '../runtime/errors.ts';
-import { attempt } from '../runtime/util/attempt.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 import type { PinnedGenesis } from './genesis-file.ts';
+import type { HomeLayout } from './home-layout.ts';
 import { mayBeFileOf, readHistory, setAsidePath, writeHistory } from './launch-history.ts';
 import { loadConfig } from './load.ts';
 import { pinGenesisApart } from './pin-genesis-apart.ts';

@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import * as z from 'zod';
-import type { HomeLayout } from '../actors/home-layout.ts';
-import { genesisJson } from '../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
-import { CodedError } from '../runtime/errors.ts';
-import { parseJson } from '../runtime/formats/text.ts';
-import { readText } from '../runtime/io/files/file.ts';
-import { readPinnedText } from '../runtime/io/files/pinned-text.ts';
-import { syncDirectory, writeFileAtomically } from '../runtime/util/atomic-write.ts';
+import { genesisJson } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { readPinnedText } from '#runtime/io/files/pinned-text.ts';
+import { syncDirectory, writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import type { PinnedGenesis } from './genesis-file.ts';
+import type { HomeLayout } from './home-layout.ts';
 
 /** Signatures cover a network's ID and not its genesis file, so a home remembers which file it ran under each ID. */
 

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import * as z from 'zod';
-import { homeLayout } from '../actors/home-layout.ts';
-import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
-import { lineOf, type ParsedText, parseJson } from '../runtime/formats/text.ts';
-import { readText } from '../runtime/io/files/file.ts';
-import { shownValue } from '../runtime/logging/secrets.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { lineOf, type ParsedText, parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { shownValue } from '#runtime/logging/secrets.ts';
 import { applyEnvironment, type Environment, type Override } from './environment.ts';
+import { homeLayout } from './home-layout.ts';
 import { type JsonSchema, type NodeConfig, nodeConfigSchema } from './schema.ts';
 
 /** A configuration with a few hundred peers is about 10 kB. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { MAX_LOGO_BYTES } from '../actors/pocket/rpc/config.ts';
-import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
+import { MAX_LOGO_BYTES } from '#actors/pocket/rpc/config.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { parseConfig } from './load.ts';
 import { readLogo } from './logo.ts';
 

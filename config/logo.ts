@@ -1,8 +1,8 @@
 import { closeSync, constants, fstatSync, openSync } from 'node:fs';
-import { type Logo, MAX_LOGO_BYTES } from '../actors/pocket/rpc/config.ts';
-import { findLogoFormat } from '../actors/pocket/rpc/core/chain-identity.ts';
-import { CodedError, toErrorRecord } from '../runtime/errors.ts';
-import { readBytes } from '../runtime/io/files/file.ts';
+import { type Logo, MAX_LOGO_BYTES } from '#actors/pocket/rpc/config.ts';
+import { findLogoFormat } from '#actors/pocket/rpc/core/chain-identity.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { readBytes } from '#runtime/io/files/file.ts';
 import type { NodeConfig } from './schema.ts';
 
 const KEY = 'rpc.chain.logo_file';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Machine } from '../runtime/io/process/machine.ts';
-import { LARGE_MACHINE, SMALL_MACHINE } from '../runtime/testing/machines.ts';
+import type { Machine } from '#runtime/io/process/machine.ts';
+import { LARGE_MACHINE, SMALL_MACHINE } from '#runtime/testing/machines.ts';
 import { heapGrowthPercent, memoryLimits, verifyThreads } from './machine-defaults.ts';
 
 test('signatures get the cores beyond four, as far as memory and address space allow', () => {

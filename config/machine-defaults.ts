@@ -1,7 +1,7 @@
 /** The defaults that depend on the machine. docs/reference/config.md lists those of configuration keys. */
-import type { Machine } from '../runtime/io/process/machine.ts';
-import { HEAP_GROWTH_PERCENT } from '../runtime/v8-flags.ts';
-import { NODE_ADDRESS_SPACE_GB } from '../wasm/address-space.ts';
+import type { Machine } from '#runtime/io/process/machine.ts';
+import { HEAP_GROWTH_PERCENT } from '#runtime/v8-flags.ts';
+import { NODE_ADDRESS_SPACE_GB } from '#wasm/address-space.ts';
 
 /** Cores reserved for p2p, utility, persistence and the database. */
 const ACTOR_CORES = 4;

@@ -1,7 +1,7 @@
-import { EVIDENCE_AGE, RELAY_ACTORS } from '../actors/pocket/chain/governance/param-rules.ts';
-import type { IntegerType } from '../actors/pocket/chain/governance/param-spec.ts';
-import { PARAM_SPECS } from '../actors/pocket/chain/governance/parameters.ts';
-import { hasRule } from '../actors/pocket/chain/governance/versions.ts';
+import { EVIDENCE_AGE, RELAY_ACTORS } from '#chain/governance/param-rules.ts';
+import type { IntegerType } from '#chain/governance/param-spec.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import { hasRule } from '#chain/governance/versions.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;

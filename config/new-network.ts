@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { fromHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { type FullGenesis, genesisJson, NO_LISTS } from '../actors/pocket/chain/genesis/genesis.ts';
-import { encodeStateLines } from '../actors/pocket/chain/genesis/state-file.ts';
-import type { Account } from '../actors/pocket/chain/state/account.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { type FullGenesis, genesisJson, NO_LISTS } from '#chain/genesis/genesis.ts';
+import { encodeStateLines } from '#chain/genesis/state-file.ts';
+import type { Account } from '#chain/state/account.ts';
 
 /**
  * More accounts go into a state file, because commands, light clients and remote signers read the whole genesis file.

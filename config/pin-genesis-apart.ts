@@ -1,6 +1,6 @@
 import { fork } from 'node:child_process';
 import { stat } from 'node:fs/promises';
-import { EXTENSION } from '../runtime/built.ts';
+import { EXTENSION } from '#runtime/built.ts';
 import { type PinnedGenesis, pinGenesis } from './genesis-file.ts';
 
 /** A smaller file leaves too little garbage to pay for starting a process. */

@@ -1,5 +1,5 @@
 /** The entry point of the process that `pinGenesisApart` starts. Its argument is the file. */
-import { refuseDebugSignal } from '../runtime/io/process/debugger.ts';
+import { refuseDebugSignal } from '#runtime/io/process/debugger.ts';
 import { pinGenesis } from './genesis-file.ts';
 
 refuseDebugSignal();

@@ -3,11 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { NODE_STOP_MS } from '../actors/nodes/parent.ts';
-import { gatewayConfigSchema } from '../actors/pocket/gateway/config.ts';
-import { servicerConfigSchema } from '../actors/pocket/servicer/config.ts';
-import { listDirectory } from '../runtime/util/list-directory.ts';
-import { ROOT } from '../test/support/pages.ts';
+import { gatewayConfigSchema } from '#actors/pocket/gateway/config.ts';
+import { servicerConfigSchema } from '#actors/pocket/servicer/config.ts';
+import { NODE_STOP_MS } from '#nodes/parent.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
+import { ROOT } from '#test/support/pages.ts';
 
 const UNITS = join(ROOT, 'deploy', 'systemd');
 /** The time that a process needs to stop after it has drained. */

@@ -7,12 +7,12 @@ import {
   scrypt,
 } from 'node:crypto';
 import * as z from 'zod';
-import { CodedError } from '../../../runtime/errors.ts';
-import { parseJson } from '../../../runtime/formats/text.ts';
-import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { addressOf } from '../chain/encoding/address.ts';
-import { fromHex, toHex } from '../chain/encoding/hex.ts';
-import { userHexSchema } from '../chain/encoding/schemas.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { userHexSchema } from '#chain/encoding/schemas.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 
 /** How a new key file protects its seed. Unencrypted keys are meant for test networks. */
 export type Protection = { readonly password: string } | { readonly unencrypted: true };

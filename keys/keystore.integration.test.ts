@@ -3,8 +3,8 @@ import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { CodedError } from '../../../runtime/errors.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import type { CodedError } from '#runtime/errors.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { createKey, listKeys, loadKey, readPasswords } from './keystore.ts';
 import { parseNewPassword, parsePasswordCandidates } from './password-file.ts';
 

@@ -1,6 +1,6 @@
 import { generateMnemonic, mnemonicToSeedSync, validateMnemonic } from '@scure/bip39';
 import { wordlist } from '@scure/bip39/wordlists/english.js';
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { deriveChildSeed, deriveSolanaSeed, MAX_CHILD_INDEX } from './derive-key.ts';
 
 /** BIP-39 mnemonics in English. This file also runs in browsers. No error message contains a word of a mnemonic. */

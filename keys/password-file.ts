@@ -1,5 +1,5 @@
-import { decodeText } from '../../../runtime/formats/text.ts';
-import { attempt } from '../../../runtime/util/attempt.ts';
+import { decodeText } from '#runtime/formats/text.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 
 /** Up to version 1.0.0, a key could be created from a password file in any of these, without a byte order mark. */
 const FORMER_ENCODINGS = ['windows-1252', 'utf-16le', 'utf-16be', 'utf-8'];

@@ -1,10 +1,10 @@
 import { createDecipheriv, randomBytes, type ScryptOptions, scryptSync } from 'node:crypto';
 import { secretbox } from '@noble/ciphers/salsa.js';
 import * as z from 'zod';
-import { CodedError } from '../../../runtime/errors.ts';
-import { parseJson } from '../../../runtime/formats/text.ts';
-import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { equalBytes, fromHex, normalizeHex, toHex } from '../chain/encoding/hex.ts';
+import { equalBytes, fromHex, normalizeHex, toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import { openSeed, parseKeyFile } from './key-format.ts';
 
 /** The import and export formats of earlier Pocket clients: `json` is encrypted, `raw` is the key in hex. */

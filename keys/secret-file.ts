@@ -1,8 +1,8 @@
 import { closeSync, openSync } from 'node:fs';
-import { CodedError } from '../../../runtime/errors.ts';
-import { decodeText } from '../../../runtime/formats/text.ts';
-import { readBytes, type UserFile } from '../../../runtime/io/files/file.ts';
-import { protectSecret } from '../../../runtime/io/files/secret-access.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { decodeText } from '#runtime/formats/text.ts';
+import { readBytes, type UserFile } from '#runtime/io/files/file.ts';
+import { protectSecret } from '#runtime/io/files/secret-access.ts';
 
 /**
  * Reads a file with a key, a password or another secret. It is opened only once, so it cannot be swapped between the

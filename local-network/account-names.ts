@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { type KeyListing, listKeys } from '../actors/pocket/keys/keystore.ts';
-import { parseJson } from '../runtime/formats/text.ts';
-import { readText } from '../runtime/io/files/file.ts';
-import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
+import { type KeyListing, listKeys } from '#keys/keystore.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import type { LocalnetLayout } from './files.ts';
 
 /** Scripts take the name of an account's key file for its address, so these names are kept in a file of their own. */

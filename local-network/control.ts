@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import * as z from 'zod';
-import { CodedError } from '../runtime/errors.ts';
-import { shellWord } from '../runtime/formats/shell.ts';
-import { type ControlServer, sendControlRequest, serveControlSocket } from '../runtime/io/control-socket.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { shellWord } from '#runtime/formats/shell.ts';
+import { type ControlServer, sendControlRequest, serveControlSocket } from '#runtime/io/control-socket.ts';
 import { type LocalnetLayout, readStatus } from './files.ts';
 
 /** The slowest command is a start with a new database. */

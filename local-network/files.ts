@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
-import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
-import { shellWord } from '../runtime/formats/shell.ts';
-import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { shellWord } from '#runtime/formats/shell.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 
 /** The paths in a local network's directory. */
 export interface LocalnetLayout {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { homeLayout } from '../actors/home-layout.ts';
-import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { localnetLayout } from './files.ts';
 import { goalOf, untilGoal } from './goal.ts';
 import { prepareNetwork } from './setup/network.ts';

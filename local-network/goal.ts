@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { homeLayout } from '../actors/home-layout.ts';
-import { readGenesis } from '../config/genesis-file.ts';
-import { CodedError } from '../runtime/errors.ts';
+import { readGenesis } from '#config/genesis-file.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Chaos } from './chaos/chaos.ts';
 import type { Localnet } from './localnet.ts';
 

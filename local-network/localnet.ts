@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { homeLayout } from '../actors/home-layout.ts';
-import { CodedError } from '../runtime/errors.ts';
-import { thisMachine } from '../runtime/io/process/machine.ts';
-import { NodeClient } from '../sdk/node/node-client.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { thisMachine } from '#runtime/io/process/machine.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import type { NodeCommand } from './control.ts';
 import { type LocalnetLayout, type LocalnetStatus, type NodeStatus, writeStatus } from './files.ts';
 import { LocalNode } from './local-node.ts';

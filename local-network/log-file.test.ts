@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { closeSync, openSync, readFileSync, statSync, truncateSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { MAX_LOG_BYTES, rotateLog } from './log-file.ts';
 
 test('a log is rotated above its limit, while its writer keeps it open', () => {

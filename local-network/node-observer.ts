@@ -1,9 +1,9 @@
-import { AdminClient } from '../actors/nodes/admin.ts';
-import { getConsensusState, getHealth } from '../actors/pocket/api/routes/node.ts';
-import { listUnconfirmedTxs } from '../actors/pocket/api/routes/transactions/transactions.ts';
-import type { ActorStatus } from '../runtime/supervision/child-spec.ts';
-import { latestHeight } from '../sdk/node/block-hashes.ts';
-import { NodeClient } from '../sdk/node/node-client.ts';
+import { getConsensusState, getHealth } from '#api/routes/node.ts';
+import { listUnconfirmedTxs } from '#api/routes/transactions/transactions.ts';
+import { AdminClient } from '#nodes/admin.ts';
+import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
+import { latestHeight } from '#sdk/node/block-hashes.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import type { NodeRole, NodeStatus } from './files.ts';
 import type { LocalNode } from './local-node.ts';
 

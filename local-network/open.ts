@@ -1,4 +1,4 @@
-import { acquireLock } from '../runtime/io/files/file-lock.ts';
+import { acquireLock } from '#runtime/io/files/file-lock.ts';
 import { serveControl } from './control.ts';
 import type { LocalnetLayout } from './files.ts';
 import { Localnet, type LocalnetHost } from './localnet.ts';

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
-import { CodedError, hasCode } from '../runtime/errors.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 
 const HOST = '127.0.0.1';
 /**

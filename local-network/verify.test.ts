@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { BlockHashes } from '../actors/pocket/api/routes/blocks.ts';
-import type { NodeClient } from '../sdk/node/node-client.ts';
+import type { BlockHashes } from '#api/routes/blocks.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { sumMetric } from './node-observer.ts';
 import { brokenGuarantees, buildReport, percentile, type RunResults } from './report.ts';
 import { verifyChain, verifyNodes } from './verify.ts';

@@ -1,7 +1,7 @@
-import type { BlockHashes } from '../actors/pocket/api/routes/blocks.ts';
-import { orNull } from '../runtime/errors.ts';
-import { allBlockHashes, blockHashes } from '../sdk/node/block-hashes.ts';
-import type { NodeClient } from '../sdk/node/node-client.ts';
+import type { BlockHashes } from '#api/routes/blocks.ts';
+import { orNull } from '#runtime/errors.ts';
+import { allBlockHashes, blockHashes } from '#sdk/node/block-hashes.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 
 /** Every node keeps 16 blocks, and the chain goes on during the comparison. */
 const PRUNED_BLOCKS = 8;

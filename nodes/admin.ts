@@ -1,10 +1,5 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { CodedError } from '../../runtime/errors.ts';
-import { shellWord } from '../../runtime/formats/shell.ts';
-import { type ControlServer, sendControlRequest, serveControlSocket } from '../../runtime/io/control-socket.ts';
-import { type ActorStatus, FAULTS, type Fault } from '../../runtime/supervision/child-spec.ts';
-import { homeLayout } from '../home-layout.ts';
 import {
   type PeerChange,
   type PeerChangeResult,
@@ -12,7 +7,12 @@ import {
   peerChangeResultSchema,
   peerChangeSchema,
   peerListSchema,
-} from '../pocket/p2p/core/peer-control.ts';
+} from '#actors/pocket/p2p/core/peer-control.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { shellWord } from '#runtime/formats/shell.ts';
+import { type ControlServer, sendControlRequest, serveControlSocket } from '#runtime/io/control-socket.ts';
+import { type ActorStatus, FAULTS, type Fault } from '#runtime/supervision/child-spec.ts';
 
 /** Status and fault commands return immediately, unless the main thread is very busy. */
 const ANSWER_TIMEOUT_MS = 15_000;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nodeConfigSchema } from '../../config/schema.ts';
-import { VirtualNode, virtualChild } from '../../runtime/testing/virtual-node.ts';
+import { nodeConfigSchema } from '#config/schema.ts';
+import { VirtualNode, virtualChild } from '#runtime/testing/virtual-node.ts';
 import { backoffGroup } from './child-specs.ts';
 
 test('a group backs off only if its crashes fall within one restart_period_ms', async () => {

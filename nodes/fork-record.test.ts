@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { CodedError } from '../../runtime/errors.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { ForkRecord } from './fork-record.ts';
 
 const FORK = new CodedError('CONSENSUS_FORK', '', { height: 7n, blockHash: 'aa', other: 'bb' });

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import type { Logger } from 'pino';
-import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
-import { toJson } from '../pocket/rpc/core/json.ts';
+import { toJson } from '#actors/pocket/rpc/core/json.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 
 /**
  * Keeps a node down once it has seen a fork. A restarted actor or process would forget the other block, and go on serving

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { type NodeConfigInput, nodeConfigSchema } from '../../config/schema.ts';
-import type { Envelope } from '../../runtime/actor/actor.ts';
-import { VirtualClock } from '../../runtime/testing/virtual-clock.ts';
-import { scheduleOf } from '../pocket/chain/activation/activation.ts';
+import { scheduleOf } from '#chain/activation/activation.ts';
+import { type NodeConfigInput, nodeConfigSchema } from '#config/schema.ts';
+import type { Envelope } from '#runtime/actor/actor.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { HaltWatcher } from './halt-watcher.ts';
 
 function watch(config: NodeConfigInput = {}) {

@@ -1,5 +1,5 @@
-import type { IbcConfig } from '../../config/ibc.ts';
-import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
+import type { IbcConfig } from '#config/ibc.ts';
+import type { Supervisor } from '#runtime/supervision/supervisor.ts';
 import { backoffGroup, childSpec } from './child-specs.ts';
 import { prepareMachine } from './machine.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';

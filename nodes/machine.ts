@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import { thisMachine } from '../../runtime/io/process/machine.ts';
-import { givenHeapFlags } from '../../runtime/supervision/threads/worker-process.ts';
-import { requireAddressSpace } from '../../wasm/address-space.ts';
-import { shareKernels } from '../../wasm/kernel.ts';
+import { thisMachine } from '#runtime/io/process/machine.ts';
+import { givenHeapFlags } from '#runtime/supervision/threads/worker-process.ts';
+import { requireAddressSpace } from '#wasm/address-space.ts';
+import { shareKernels } from '#wasm/kernel.ts';
 
 /**
  * Prepares this process for actors, and logs what their defaults are derived from.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type NodeConfigInput, nodeConfigSchema } from '../../config/schema.ts';
-import { SMALL_MACHINE } from '../../runtime/testing/machines.ts';
+import { type NodeConfigInput, nodeConfigSchema } from '#config/schema.ts';
+import { SMALL_MACHINE } from '#runtime/testing/machines.ts';
 import { backoffGroup, childSpec } from './child-specs.ts';
 import { requireMemory, withMemoryNeeds } from './memory-needs.ts';
 

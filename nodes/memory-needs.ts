@@ -1,10 +1,10 @@
 /** The memory that actors take if they fill the caches and buffers that the configuration allows them. */
 
-import type { NodeConfig } from '../../config/schema.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import type { Machine } from '../../runtime/io/process/machine.ts';
-import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
-import { BALANCE_COPY_BYTES } from '../pocket/rpc/config.ts';
+import { BALANCE_COPY_BYTES } from '#actors/pocket/rpc/config.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { Machine } from '#runtime/io/process/machine.ts';
+import type { ChildSpec, GroupSpec } from '#runtime/supervision/child-spec.ts';
 
 /** What an actor uses besides the data that a key limits. */
 const BASE_MB = 48;

@@ -1,5 +1,5 @@
-import type { ErrorRecord } from '../../runtime/errors.ts';
-import { toJson } from '../pocket/rpc/core/json.ts';
+import { toJson } from '#actors/pocket/rpc/core/json.ts';
+import type { ErrorRecord } from '#runtime/errors.ts';
 
 /** A message from a node to its parent process. */
 export type NodeNotice = { kind: 'ready' } | { kind: 'failed'; error: ErrorRecord };

@@ -1,7 +1,7 @@
-import type { Peer } from '../../runtime/actor/actor.ts';
-import type { MainPart } from '../../runtime/supervision/main-actor.ts';
-import type { PeerChange, PeerChangeResult, PeerList } from '../pocket/p2p/core/peer-control.ts';
-import { type P2pProtocol, p2pProtocol } from '../pocket/p2p/protocol.ts';
+import type { PeerChange, PeerChangeResult, PeerList } from '#actors/pocket/p2p/core/peer-control.ts';
+import { type P2pProtocol, p2pProtocol } from '#actors/pocket/p2p/protocol.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import type { MainPart } from '#runtime/supervision/main-actor.ts';
 
 /** Runs on the main thread, and passes the operator's `potoroo peer` commands to the p2p actor. */
 export class PeerRequests {

@@ -1,7 +1,7 @@
-import type { Peer } from '../../runtime/actor/actor.ts';
-import type { Protocol } from '../../runtime/messaging/protocol.ts';
-import type { MainPart } from '../../runtime/supervision/main-actor.ts';
-import type { readyRequest } from '../telemetry/protocol.ts';
+import type { readyRequest } from '#actors/telemetry/protocol.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import type { Protocol } from '#runtime/messaging/protocol.ts';
+import type { MainPart } from '#runtime/supervision/main-actor.ts';
 
 type ProbedProtocol = Protocol & { readonly ask: { readonly ready: typeof readyRequest } };
 

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
-import type { NodeConfig } from '../../config/schema.ts';
-import { toErrorRecord } from '../../runtime/errors.ts';
-import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import type { Supervisor } from '#runtime/supervision/supervisor.ts';
 
 /** The keys that a running relay role applies. */
 const RELOADABLE = {

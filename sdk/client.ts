@@ -1,17 +1,17 @@
 /** The exports of `potoroo/client`, for Node.js and browsers. See docs/develop/client.md. */
 
-export type { RequestOptions } from '../actors/pocket/api/client/connection.ts';
-export { Connection } from '../actors/pocket/api/client/connection.ts';
-export type { Transport, TransportRequest, TransportResponse } from '../actors/pocket/api/client/transport.ts';
-export type { ResponseSchema } from '../actors/pocket/api/routes/route.ts';
-export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
-export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
-export { type Trust, trustGenesis } from '../actors/pocket/chain/proofs/state-proof.ts';
-export type { KeyProof, Message } from '../actors/pocket/chain/transactions/messages.ts';
-export { type Notation, transactionText } from '../actors/pocket/chain/transactions/signed-text.ts';
-export { decodeSignBytes, type UnsignedTransaction } from '../actors/pocket/chain/transactions/transaction.ts';
-export { createMnemonic, type MnemonicOptions } from '../actors/pocket/keys/mnemonic.ts';
-export { CodedError, hasCode } from '../runtime/errors.ts';
+export type { RequestOptions } from '#api/client/connection.ts';
+export { Connection } from '#api/client/connection.ts';
+export type { Transport, TransportRequest, TransportResponse } from '#api/client/transport.ts';
+export type { ResponseSchema } from '#api/routes/route.ts';
+export { fromHex, toHex } from '#chain/encoding/hex.ts';
+export { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+export { type Trust, trustGenesis } from '#chain/proofs/state-proof.ts';
+export type { KeyProof, Message } from '#chain/transactions/messages.ts';
+export { type Notation, transactionText } from '#chain/transactions/signed-text.ts';
+export { decodeSignBytes, type UnsignedTransaction } from '#chain/transactions/transaction.ts';
+export { createMnemonic, type MnemonicOptions } from '#keys/mnemonic.ts';
+export { CodedError, hasCode } from '#runtime/errors.ts';
 export { addressToBech32, addressToHex } from './client/address.ts';
 export type { Hex } from './client/arguments.ts';
 export { Client, type ClientOptions, type SendOptions } from './client/client.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /**
  * V8 reserves 10 GB of address space for each kernel instance. A node has about six, and needs room for more when it

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { EXTENSION } from '../runtime/built.ts';
+import { EXTENSION } from '#runtime/built.ts';
 
 /** Optimizes a method, and prints whether its code has survived some full collections. */
 function survivesCollections(statement: string): boolean {

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { cachedDataVersionTag } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import fc from 'fast-check';
-import { hasCode, isTrap } from '../runtime/errors.ts';
+import { hasCode, isTrap } from '#runtime/errors.ts';
 import { toHex } from './bytes.ts';
 import { HashKernel } from './hash/kernel.ts';
 import { sha256Batch } from './hash/sha256-batch.ts';

@@ -32,7 +32,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: stable
-          cache-dependency-path: test/ibc/go/go.sum
+          cache-dependency-path: test/scenarios/ibc/go/go.sum
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { CodedError } from '../../runtime/errors.ts';
-import { STORED_BLOCK_BYTES, splitBlocks } from './chain/block-stream.ts';
+import { STORED_BLOCK_BYTES, splitBlocks } from '#actors/byron/chain/block-stream.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 const PIECE_BYTES = 4 * STORED_BLOCK_BYTES;
 

@@ -1,7 +1,7 @@
-import { CodedError } from '../../runtime/errors.ts';
-import { readParsed } from '../../runtime/io/files/file.ts';
-import { toHex } from '../../wasm/bytes.ts';
-import { type Genesis, readGenesis } from './chain/genesis.ts';
+import { type Genesis, readGenesis } from '#actors/byron/chain/genesis.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { readParsed } from '#runtime/io/files/file.ts';
+import { toHex } from '#wasm/bytes.ts';
 
 /** The mainnet genesis file is 1 MB. */
 const BYTES_MAX = 64_000_000;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { HttpAddress } from '../../runtime/io/http/listen.ts';
+import type { HttpAddress } from '#runtime/io/http/listen.ts';
 
 /** Section `telemetry` of the configuration. */
 export const telemetryConfigSchema = z.strictObject({

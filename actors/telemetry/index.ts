@@ -1,8 +1,8 @@
 import type { Server } from 'node:http';
 import { hostname } from 'node:os';
-import { type Behaviour, type Context, defineActor } from '../../runtime/actor/actor.ts';
-import { closeHttp } from '../../runtime/io/http/listen.ts';
-import { mainProtocol } from '../../runtime/supervision/main-protocol.ts';
+import { type Behaviour, type Context, defineActor } from '#runtime/actor/actor.ts';
+import { closeHttp } from '#runtime/io/http/listen.ts';
+import { mainProtocol } from '#runtime/supervision/main-protocol.ts';
 import type { TelemetryStart } from './config.ts';
 import { CheckpointStore } from './io/checkpoint-store.ts';
 import { createCollector } from './io/collector.ts';

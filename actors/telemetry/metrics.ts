@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { Counter, type Registry } from 'prom-client';
-import { metricFactory } from '../../runtime/metrics/metric-factory.ts';
-import { attempt } from '../../runtime/util/attempt.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 
 const START_TIME_S = Math.round(Date.now() / 1_000 - process.uptime());
 

@@ -1,4 +1,4 @@
-import { defineProtocol, request } from '../../runtime/messaging/protocol.ts';
+import { defineProtocol, request } from '#runtime/messaging/protocol.ts';
 
 /**
  * Serves the metrics of all threads over HTTP. It calls each actor's built-in `metrics` request and receives no

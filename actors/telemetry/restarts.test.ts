@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { Counter } from 'prom-client';
-import { defineActor } from '../../runtime/actor/actor.ts';
-import { sleep } from '../../runtime/clock.ts';
-import { defineProtocol } from '../../runtime/messaging/protocol.ts';
-import { mainProtocol } from '../../runtime/supervision/main-protocol.ts';
-import { type HostedActor, SingleThreadHost } from '../../runtime/testing/single-thread.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { defineActor } from '#runtime/actor/actor.ts';
+import { sleep } from '#runtime/clock.ts';
+import { defineProtocol } from '#runtime/messaging/protocol.ts';
+import { mainProtocol } from '#runtime/supervision/main-protocol.ts';
+import { type HostedActor, SingleThreadHost } from '#runtime/testing/single-thread.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { telemetryConfigSchema } from './config.ts';
 import definition from './index.ts';
 

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** The platform's AbortSignal, looked up by name so that the types compile without those of the DOM and Node.js. */
 export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer Platform } } ? Platform : never;

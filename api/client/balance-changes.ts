@@ -1,4 +1,4 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { listBalanceChanges } from '../routes/holders/balance-changes.ts';
 import type { RequestOf, ResponseOf } from '../routes/route.ts';
 import type { Connection, RequestOptions } from './connection.ts';

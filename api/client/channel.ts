@@ -1,5 +1,5 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import { DIAGNOSTIC_EVENTS, EVENTS, isChainEvent, liveEvent, MAX_ADDRESSES } from '../routes/events.ts';
 import { toCursor } from '../routes/holders/change-position.ts';
 import { sleep } from './abort.ts';

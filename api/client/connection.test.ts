@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
 import * as z from 'zod';
-import { closeHttp, listenHttp } from '../../../../runtime/io/http/listen.ts';
+import { closeHttp, listenHttp } from '#runtime/io/http/listen.ts';
 import { defineRoute } from '../routes/route.ts';
 import { Connection } from './connection.ts';
 import { followCursor, readAllPages } from './paging.ts';

@@ -1,4 +1,4 @@
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import {
   HEIGHT_HEADER,
   NETWORK_HEADER,

@@ -1,4 +1,4 @@
-import { HIDDEN, withoutPassword } from '../../../../runtime/logging/secrets.ts';
+import { HIDDEN, withoutPassword } from '#runtime/logging/secrets.ts';
 import { checkArgument } from './errors.ts';
 
 /** A shorter value of a query is no key, and hiding it would garble messages. */

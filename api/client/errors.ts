@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** Coded errors of every client of a node's API. */
 export const CONNECTION_ERRORS = {

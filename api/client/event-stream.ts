@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { CallOptions, Connection } from './connection.ts';
 import { parseAnswer } from './node-error.ts';
 

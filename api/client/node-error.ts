@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 const MAX_MESSAGE_CHARACTERS = 500;
 const MAX_QUOTED_CHARACTERS = 200;

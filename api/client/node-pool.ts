@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { MAX_URLS } from './core/failover.ts';
 import { Endpoint } from './endpoint.ts';
 import { checkArgument } from './errors.ts';

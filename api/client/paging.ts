@@ -1,5 +1,5 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { SAFE_PAGE_ITEMS } from '../../chain/transactions/page-limit.ts';
+import { SAFE_PAGE_ITEMS } from '#chain/transactions/page-limit.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import type { RequestOf, ResponseOf, Route, Schema } from '../routes/route.ts';
 import type { CallOptions, Connection } from './connection.ts';
 

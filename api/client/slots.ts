@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { onAbort, type Signal } from './abort.ts';
 import { isOutage } from './errors.ts';
 

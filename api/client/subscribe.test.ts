@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../../test/support/command.ts';
+import { until } from '#test/support/command.ts';
 import { Connection } from './connection.ts';
 import { subscribe } from './subscribe.ts';
 import { atHeight, type Scripted, scriptedTransport } from './testing/scripted-transport.ts';

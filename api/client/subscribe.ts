@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type EventName, isChainEvent, subscribeEvents, type TransactionFilter } from '../routes/events.ts';
 import { type Abortable, abortedError, onAbort, type Signal, sleep } from './abort.ts';
 import { Channel, canReconnect, RECONNECT_MS } from './channel.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type SearchedHeights, searchedHeights } from '../routes/fields.ts';
 
 /** The heights that a TX_NOT_FOUND error names. Undefined for any other result, which proves no absence. */

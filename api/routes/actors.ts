@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { actorOptionsSchema, epochSchema } from '../../chain/state/record-schema.ts';
+import { actorOptionsSchema, epochSchema } from '#chain/state/record-schema.ts';
 import {
   addressHeightRequest,
   amount,

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { normalizeHex } from '../../chain/encoding/hex.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
 import { hex, integer } from './fields.ts';
 import { defineRoute } from './route.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { normalizeHex } from '../../chain/encoding/hex.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
 
 /** The fields that several routes share. Requests are strict. Responses accept what a later node may add. */
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { IBC_KEY, IBC_TREES, IDENTIFIER, NATIVE_DENOM, VOUCHER_DENOM } from '../../chain/ibc/paths.ts';
-import { decimal } from '../../chain/state/record-schema.ts';
+import { IBC_KEY, IBC_TREES, IDENTIFIER, NATIVE_DENOM, VOUCHER_DENOM } from '#chain/ibc/paths.ts';
+import { decimal } from '#chain/state/record-schema.ts';
 import { checkpoint } from './checkpoints.ts';
 import { addressHeightRequest, heightField, hex, integer, listField, nextCursor, openEnum } from './fields.ts';
 import { defineRoute } from './route.ts';

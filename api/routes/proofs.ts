@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { stateProofJsonSchema } from '../../chain/proofs/state-proof-schema.ts';
-import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
+import { stateProofJsonSchema } from '#chain/proofs/state-proof-schema.ts';
+import { ACTOR_KINDS } from '#chain/state/state-values.ts';
 import {
   addressField,
   addressHeightRequest,

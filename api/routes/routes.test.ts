@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
-import { healthJson } from '../../../../sdk/client/testing/scripted-node.ts';
-import { ALL_ROUTES } from '../../rpc/testing/check-response.ts';
+import { ALL_ROUTES } from '#actors/pocket/rpc/testing/check-response.ts';
+import { healthJson } from '#sdk/client/testing/scripted-node.ts';
 import { getHealth } from './node.ts';
 import { getTx } from './transactions/transactions.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MAX_AMOUNT } from '../../chain/encoding/amounts.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
 import { formatTokens, parseTokens, setTokenName, withTokenName } from './amounts.ts';
 
 test('an amount of any size keeps every digit in each notation', () => {

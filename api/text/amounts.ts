@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { MAX_AMOUNT } from '../../chain/encoding/amounts.ts';
-import { DEFAULT_TOKEN, renameToken, TOKEN_NAME } from '../../chain/encoding/token-name.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { DEFAULT_TOKEN, renameToken, TOKEN_NAME } from '#chain/encoding/token-name.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { byKind, isAmbiguous, type Reading, readNumeral, toAsciiDigits, toTyped } from './numerals.ts';
 
 /** Amounts as people type and read them. Nothing here rounds or guesses. */

@@ -2,7 +2,7 @@
  * Estimates when a height will be reached. The pace is measured, because an idle chain makes blocks more slowly than
  * a busy one, and neither keeps exactly to the intervals of its genesis file.
  */
-import { EARLY_BLOCKS } from '../../chain/consensus/early-blocks.ts';
+import { EARLY_BLOCKS } from '#chain/consensus/early-blocks.ts';
 
 export interface BlockTime {
   readonly height: number;

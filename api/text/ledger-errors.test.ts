@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toBech32 } from '../../chain/encoding/address-text.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
-import { sendOf } from '../../utility/testing/fixtures.ts';
+import { sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   A,
   ALICE,
@@ -15,7 +13,9 @@ import {
   submitOf,
   undelegateOf,
   voteOf,
-} from '../../utility/testing/holders.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { formatTokens } from './amounts.ts';
 import { explainLedgerError } from './ledger-errors.ts';
 

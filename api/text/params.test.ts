@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PARAM_SPECS } from '../../chain/governance/parameters.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
 import { formatParam, parseParam } from './params.ts';
 
 const PERIOD = 'validator_unstaking_blocks';

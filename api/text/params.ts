@@ -1,8 +1,8 @@
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { divideUp } from '../../chain/encoding/bigint.ts';
-import { ACL_OWNER, ownerOf } from '../../chain/governance/owners.ts';
-import type { ParamType, ParamUnit } from '../../chain/governance/param-spec.ts';
-import { LARGEST, PARAM_SPECS } from '../../chain/governance/parameters.ts';
+import { divideUp } from '#chain/encoding/bigint.ts';
+import { ACL_OWNER, ownerOf } from '#chain/governance/owners.ts';
+import type { ParamType, ParamUnit } from '#chain/governance/param-spec.ts';
+import { LARGEST, PARAM_SPECS } from '#chain/governance/parameters.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { formatTokens, parseTokens } from './amounts.ts';
 import { isAmbiguous, readNumeral } from './numerals.ts';
 

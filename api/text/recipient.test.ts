@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
-import { addressOf } from '../../chain/encoding/address.ts';
-import { toBech32 } from '../../chain/encoding/address-text.ts';
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
-import { groupAddress } from '../../chain/state/groups/group.ts';
-import { DEFAULT_OWNER } from '../../chain/state/params.ts';
-import { IBC_POOLS } from '../../chain/state/pools.ts';
-import { REFERENDUM_ADDRESS } from '../../chain/state/referenda/referendum.ts';
-import { seedOfMnemonic } from '../../keys/mnemonic.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { groupAddress } from '#chain/state/groups/group.ts';
+import { DEFAULT_OWNER } from '#chain/state/params.ts';
+import { IBC_POOLS } from '#chain/state/pools.ts';
+import { REFERENDUM_ADDRESS } from '#chain/state/referenda/referendum.ts';
+import { seedOfMnemonic } from '#keys/mnemonic.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import { readRecipient, withNetworkProblem } from './recipient.ts';
 
 const EIP_55 = '5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed';

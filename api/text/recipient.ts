@@ -1,6 +1,6 @@
 import { hex } from '@scure/base';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { fromBech32, looksLikeBech32, normalizeAddress } from '../../chain/encoding/address-text.ts';
+import { fromBech32, looksLikeBech32, normalizeAddress } from '#chain/encoding/address-text.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /**
  * The check of an address that is about to receive tokens. The page bundles this file, so it repeats the chain's special

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { percentile } from '../../local-network/report.ts';
+import { percentile } from '#local-network/report.ts';
 import { endlessLoop } from '../cluster/under-load.ts';
 import { describeMachine, ROOT, today, writeResult } from '../support/measure.ts';
 import { choices, parseOptions } from '../support/options.ts';

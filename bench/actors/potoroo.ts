@@ -1,6 +1,6 @@
 import { type Echo, echo } from './workloads.ts';
 
-const { defineActor, defineProtocol, request, supervise }: typeof import('../../runtime/index.ts') = await import(
+const { defineActor, defineProtocol, request, supervise }: typeof import('#runtime/index.ts') = await import(
   process.env.ACTORS_BUNDLE ?? 'potoroo/actors'
 );
 

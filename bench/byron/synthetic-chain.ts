@@ -1,10 +1,10 @@
-import { type Genesis, readGenesis } from '../../actors/byron/chain/genesis.ts';
-import { digest } from '../../actors/byron/chain/hashes.ts';
-import { makeBlock, makeBoundaryBlock } from '../../actors/byron/chain/make-block.ts';
-import { type GenesisDelegation, makeCertificate, makeGenesis } from '../../actors/byron/chain/make-genesis.ts';
-import { addressOfKey, makeTransaction } from '../../actors/byron/chain/make-transaction.ts';
-import { type Account, accountOf } from '../../local-network/byron/accounts.ts';
-import { sign } from '../../wasm/ed25519/ed25519.ts';
+import { type Genesis, readGenesis } from '#actors/byron/chain/genesis.ts';
+import { digest } from '#actors/byron/chain/hashes.ts';
+import { makeBlock, makeBoundaryBlock } from '#actors/byron/chain/make-block.ts';
+import { type GenesisDelegation, makeCertificate, makeGenesis } from '#actors/byron/chain/make-genesis.ts';
+import { addressOfKey, makeTransaction } from '#actors/byron/chain/make-transaction.ts';
+import { type Account, accountOf } from '#local-network/byron/accounts.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 
 /** A network with the same k and the same numbers of delegates and accounts as mainnet. */
 const MAGIC = 42;

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
-import { TransactionSource } from '../../local-network/load/transactions.ts';
-import { latestHeight } from '../../sdk/node/block-hashes.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
-import { until } from '../../test/support/command.ts';
+import { TransactionSource } from '#local-network/load/transactions.ts';
+import { latestHeight } from '#sdk/node/block-hashes.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
+import { until } from '#test/support/command.ts';
 import { scrape } from '../support/exposition.ts';
 import { table } from '../support/table.ts';
 import { medianOf } from './median.ts';

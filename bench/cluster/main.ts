@@ -1,4 +1,4 @@
-import { openFileLimit } from '../../runtime/io/process/machine.ts';
+import { openFileLimit } from '#runtime/io/process/machine.ts';
 import { writeResult } from '../support/measure.ts';
 import { choices, parseOptions, wholeNumber } from '../support/options.ts';
 import { measureIdle, measureLight, measureWarmIdle, QUICK_BLOCKS } from './comparison/idle.ts';

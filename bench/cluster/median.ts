@@ -1,4 +1,4 @@
-import { percentile } from '../../local-network/report.ts';
+import { percentile } from '#local-network/report.ts';
 
 /** Replaces every number in the first of several results by its median over all of them. */
 export function medianOf<T>(results: readonly T[]): T {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { until } from '../../test/support/command.ts';
-import { RunningProcess } from '../../test/support/running-command.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { until } from '#test/support/command.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 import { ProcessTable, readProc } from '../support/processes.ts';
 import { freeze, startTethered, stopTethered } from './process.ts';
 

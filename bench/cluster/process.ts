@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { RunningProcess } from '../../test/support/running-command.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 import { ProcessTable, unlessGone } from '../support/processes.ts';
 
 /** A validator of either system stops within a few seconds. */

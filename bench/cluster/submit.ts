@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { isAccepted } from '../../actors/pocket/chain/transactions/submission-codes.ts';
-import type { SignedTransaction } from '../../local-network/load/transactions.ts';
-import type { NodeClient } from '../../sdk/node/node-client.ts';
+import { isAccepted } from '#chain/transactions/submission-codes.ts';
+import type { SignedTransaction } from '#local-network/load/transactions.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 
 /** As in the load generator. */
 const MAX_BATCH = 250;

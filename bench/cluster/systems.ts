@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import { goProgram } from '../support/go-program.ts';
 import { ROOT } from '../support/measure.ts';
 import { choices, wholeNumber } from '../support/options.ts';

@@ -1,5 +1,5 @@
 import { createHistogram } from 'node:perf_hooks';
-import type { TransactionStats } from '../../local-network/load/transaction-tracker.ts';
+import type { TransactionStats } from '#local-network/load/transaction-tracker.ts';
 
 /** The latencies of successful requests, and the reasons of the others. */
 export class Tally {

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LoadDriver, type LoadSupply } from '../../local-network/load/driver.ts';
+import { LoadDriver, type LoadSupply } from '#local-network/load/driver.ts';
 import { type Network, urlsOf } from './network.ts';
 import { type Driver, deductUnindexed, type LoadMetrics, measureDuring } from './window.ts';
 import type { Workload } from './workload.ts';

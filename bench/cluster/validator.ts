@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
-import { homeLayout } from '../../actors/home-layout.ts';
-import type { NodeStatus } from '../../local-network/files.ts';
-import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
-import { wipeHome } from '../../test/support/edit-config.ts';
-import type { RunningProcess } from '../../test/support/running-command.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { NodeStatus } from '#local-network/files.ts';
+import { findDataDirectory } from '#runtime/io/postgres/embedded/location.ts';
+import { wipeHome } from '#test/support/edit-config.ts';
+import type { RunningProcess } from '#test/support/running-command.ts';
 import { scrape } from '../support/exposition.ts';
 import { diskBytes } from './disk.ts';
 import { startTethered } from './process.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { broadcastTxCommit } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { BlockFollower } from '../../local-network/load/block-follower.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
+import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
+import { BlockFollower } from '#local-network/load/block-follower.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import { Connection, type Response } from './connection.ts';
 import { Tally } from './tally.ts';
 import type { Driver } from './window.ts';

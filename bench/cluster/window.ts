@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
-import type { LoadDriver, LoadStats } from '../../local-network/load/driver.ts';
-import { latestHeight } from '../../sdk/node/block-hashes.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
+import type { LoadDriver, LoadStats } from '#local-network/load/driver.ts';
+import { latestHeight } from '#sdk/node/block-hashes.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import { ProcessTable } from '../support/processes.ts';
 import { pssMb } from '../support/resource-usage.ts';
 import { mean, sum } from '../support/sums.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { PlainTransferReader } from '../../actors/pocket/chain/transactions/plain-transfer.ts';
-import { decodeTransaction, signedBytes, transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { verify } from '../../wasm/ed25519/ed25519.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { PlainTransferReader } from '#chain/transactions/plain-transfer.ts';
+import { decodeTransaction, signedBytes, transactionHash } from '#chain/transactions/transaction.ts';
+import { verify } from '#wasm/ed25519/ed25519.ts';
 import { NETWORK_ID, VALID_BLOCKS, Workload } from './workload.ts';
 
 test('the accounts sign distinct, valid transfers in turn, which expire after the given height', () => {

@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { hasRule, LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { encodeTransaction, signedPart } from '../../actors/pocket/chain/transactions/transaction.ts';
-import type { SignedTransaction } from '../../local-network/load/transactions.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { hasRule, LATEST_VERSION } from '#chain/governance/versions.ts';
+import { encodeTransaction, signedPart } from '#chain/transactions/transaction.ts';
+import type { SignedTransaction } from '#local-network/load/transactions.ts';
 
 export const NETWORK_ID = 'localnet-00000000';
 /** A little less than the default replay window, because nodes differ by a few blocks. */

@@ -2,7 +2,7 @@
  * Preloaded into every thread of the nodes, so that samples show what is retained. V8's own collections happen in the
  * middle of work and keep what is allocated meanwhile, which adds up to 2 MB to a live heap for minutes at a time.
  */
-import { findExposedGc } from '../../runtime/actor/vitals/collector.ts';
+import { findExposedGc } from '#runtime/actor/vitals/collector.ts';
 
 /** A sixth of the samples then follows a collection, which is enough for their floor. */
 const INTERVAL_MS = 60_000;

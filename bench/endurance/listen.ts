@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { on, once } from 'node:events';
 import { WebSocket } from 'ws';
-import { LIMIT_MS } from '../../test/support/command.ts';
+import { LIMIT_MS } from '#test/support/command.ts';
 
 /** Waits for `count` messages that contain `pattern`. Every third client then vanishes without closing its WebSocket. */
 export async function listen(

@@ -1,5 +1,5 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
-import { isObject, parseJson } from '../../actors/pocket/relay/wire/json-text.ts';
+import { isObject, parseJson } from '#actors/pocket/relay/wire/json-text.ts';
 import type { Problem } from './sample.ts';
 
 const DETAIL_CHARACTERS = 500;

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { type LocalnetLayout, localnetLayout } from '../../local-network/files.ts';
-import type { Localnet } from '../../local-network/localnet.ts';
-import { withLocalnet } from '../../local-network/open.ts';
-import type { NetworkOptions } from '../../local-network/setup/network.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { BIN, until } from '../../test/support/command.ts';
-import { editConfig } from '../../test/support/edit-config.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { type LocalnetLayout, localnetLayout } from '#local-network/files.ts';
+import type { Localnet } from '#local-network/localnet.ts';
+import { withLocalnet } from '#local-network/open.ts';
+import type { NetworkOptions } from '#local-network/setup/network.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { BIN, until } from '#test/support/command.ts';
+import { editConfig } from '#test/support/edit-config.ts';
 import type { Settings } from './sample.ts';
 import type { Tally } from './tally.ts';
 

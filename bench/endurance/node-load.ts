@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { proveAccount } from '../../actors/pocket/api/routes/proofs.ts';
-import { broadcastTxsSync } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { listAccountTxs, listTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { isAccepted, RESULT_EXPIRED } from '../../actors/pocket/chain/transactions/submission-codes.ts';
-import type { LocalnetLayout, NodeStatus } from '../../local-network/files.ts';
-import { loadAccounts } from '../../local-network/load/accounts.ts';
-import { type SignedTransaction, TransactionSource } from '../../local-network/load/transactions.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
-import { loadKeysOf } from '../../test/support/checks/load.ts';
-import { LIMIT_MS, pauseBetweenPolls, retryUntil } from '../../test/support/command.ts';
+import { proveAccount } from '#api/routes/proofs.ts';
+import { broadcastTxsSync } from '#api/routes/transactions/broadcast.ts';
+import { listAccountTxs, listTxs } from '#api/routes/transactions/transactions.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { isAccepted, RESULT_EXPIRED } from '#chain/transactions/submission-codes.ts';
+import type { LocalnetLayout, NodeStatus } from '#local-network/files.ts';
+import { loadAccounts } from '#local-network/load/accounts.ts';
+import { type SignedTransaction, TransactionSource } from '#local-network/load/transactions.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
+import { loadKeysOf } from '#test/support/checks/load.ts';
+import { LIMIT_MS, pauseBetweenPolls, retryUntil } from '#test/support/command.ts';
 import { listen } from './listen.ts';
 import type { Tally } from './tally.ts';
 

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { listNodeActors } from '../../actors/pocket/api/routes/diagnostics.ts';
-import type { Sql } from '../../actors/pocket/persistence/io/pool.ts';
-import { readTableSizes } from '../../actors/pocket/persistence/io/pruning/disk-usage.ts';
-import type { NodeStatus } from '../../local-network/files.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
-import { openSql } from '../../test/support/checks/chain-audit.ts';
-import { fetchText } from '../../test/support/http.ts';
+import type { Sql } from '#actors/pocket/persistence/io/pool.ts';
+import { readTableSizes } from '#actors/pocket/persistence/io/pruning/disk-usage.ts';
+import { listNodeActors } from '#api/routes/diagnostics.ts';
+import type { NodeStatus } from '#local-network/files.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
+import { openSql } from '#test/support/checks/chain-audit.ts';
+import { fetchText } from '#test/support/http.ts';
 import { dataOf, memoryOf, type ProcessSample, processSample, serverOf } from '../long-run/process-sample.ts';
 import { parseExposition } from '../support/exposition.ts';
 import { measureFiles, namesIn } from '../support/files.ts';

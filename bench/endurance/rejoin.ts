@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
-import { getRetention } from '../../actors/pocket/api/routes/node.ts';
-import { loadConfig } from '../../config/load.ts';
-import type { Localnet } from '../../local-network/localnet.ts';
-import { withClient } from '../../sdk/node/node-client.ts';
-import { LIMIT_MS, pauseBetweenPolls, retryUntil } from '../../test/support/command.ts';
-import { wipeHome } from '../../test/support/edit-config.ts';
+import { getRetention } from '#api/routes/node.ts';
+import { loadConfig } from '#config/load.ts';
+import type { Localnet } from '#local-network/localnet.ts';
+import { withClient } from '#sdk/node/node-client.ts';
+import { LIMIT_MS, pauseBetweenPolls, retryUntil } from '#test/support/command.ts';
+import { wipeHome } from '#test/support/edit-config.ts';
 import { pause } from '../long-run/sample-file.ts';
 import type { LogWatcher } from './logs.ts';
 import { SNAPSHOT_THRESHOLD_BLOCKS } from './network.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import type { EthereumBackend } from '../../actors/pocket/gateway/testing/ethereum-backend.ts';
-import { hex } from '../../actors/pocket/gateway/testing/forking-chain.ts';
-import type { LocalnetStatus } from '../../local-network/files.ts';
-import { OWN_SERVICE } from '../../local-network/setup/relays.ts';
-import { LIMIT_MS } from '../../test/support/command.ts';
+import type { EthereumBackend } from '#actors/pocket/gateway/testing/ethereum-backend.ts';
+import { hex } from '#actors/pocket/gateway/testing/forking-chain.ts';
+import type { LocalnetStatus } from '#local-network/files.ts';
+import { OWN_SERVICE } from '#local-network/setup/relays.ts';
+import { LIMIT_MS } from '#test/support/command.ts';
 import { listen } from './listen.ts';
 import { ETHEREUM_SERVICE } from './network.ts';
 import type { Tally } from './tally.ts';

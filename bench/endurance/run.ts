@@ -1,8 +1,8 @@
 import { cpus } from 'node:os';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { EthereumBackend } from '../../actors/pocket/gateway/testing/ethereum-backend.ts';
-import type { NodeStatus } from '../../local-network/files.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { EthereumBackend } from '#actors/pocket/gateway/testing/ethereum-backend.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { NodeStatus } from '#local-network/files.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { recordSamples } from '../long-run/sample-file.ts';
 import { ProcessTable } from '../support/processes.ts';
 import { LogWatcher } from './logs.ts';

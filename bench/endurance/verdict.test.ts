@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '../../runtime/random.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { formatReport } from './markdown.ts';
 import { rulesOf } from './rules.ts';
 import { type Gauges, KINDS, type Kind, type Sample, WORK } from './sample.ts';

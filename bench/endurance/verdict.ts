@@ -1,4 +1,4 @@
-import { percentile } from '../../local-network/report.ts';
+import { percentile } from '#local-network/report.ts';
 import { fitSlope, type Point, type Slope } from '../support/slope.ts';
 import { rulesOf } from './rules.ts';
 import { KINDS, type Kind, type Problem, progressOf, type Sample, WORK, type Work } from './sample.ts';

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
-import { Ed25519Kernel } from '../../wasm/ed25519/kernel.ts';
-import type { VrfKernel } from '../../wasm/ed25519/vrf-kernel.ts';
-import * as noble from '../../wasm/testing/plain-ecvrf.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
+import { Ed25519Kernel } from '#wasm/ed25519/kernel.ts';
+import type { VrfKernel } from '#wasm/ed25519/vrf-kernel.ts';
+import * as noble from '#wasm/testing/plain-ecvrf.ts';
 import { assertValid, compare, forEachOf } from './compare.ts';
 import { builds } from './ed25519.ts';
 import { type Row, type RowPlan, rowOf } from './row.ts';

@@ -1,8 +1,8 @@
 import { createPublicKey, type KeyObject, randomBytes, verify } from 'node:crypto';
-import { publicKeyOf, sign } from '../../wasm/ed25519/ed25519.ts';
-import { Ed25519Kernel } from '../../wasm/ed25519/kernel.ts';
-import type { SignedMessage } from '../../wasm/ed25519/verify-format.ts';
-import { type Build, bestBuild } from '../../wasm/kernel.ts';
+import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
+import { Ed25519Kernel } from '#wasm/ed25519/kernel.ts';
+import type { SignedMessage } from '#wasm/ed25519/verify-format.ts';
+import { type Build, bestBuild } from '#wasm/kernel.ts';
 import { assertValid, type Candidate, compare, forEachOf } from './compare.ts';
 import { libsodiumWrappers, nobleCurves, sodiumNative } from './peers.ts';
 import { type Row, rowOf } from './row.ts';

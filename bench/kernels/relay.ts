@@ -1,6 +1,6 @@
 import { createHash, hash, randomBytes } from 'node:crypto';
-import { HashKernel } from '../../wasm/hash/kernel.ts';
-import { packRelays, relayDifficulty } from '../../wasm/relay/difficulty.ts';
+import { HashKernel } from '#wasm/hash/kernel.ts';
+import { packRelays, relayDifficulty } from '#wasm/relay/difficulty.ts';
 import { type Candidate, compare } from './compare.ts';
 import { nobleHashes } from './peers.ts';
 import { type Row, rowOf } from './row.ts';

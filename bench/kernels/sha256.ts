@@ -1,5 +1,5 @@
 import { createHash, hash, randomBytes } from 'node:crypto';
-import { HashKernel } from '../../wasm/hash/kernel.ts';
+import { HashKernel } from '#wasm/hash/kernel.ts';
 import { type Candidate, compare, forEachOf } from './compare.ts';
 import { asSha256, nobleHashes, sodiumNative } from './peers.ts';
 import { type Row, rowOf } from './row.ts';

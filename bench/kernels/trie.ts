@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { type PackedEntries, SparseMerkleTrie, TrieKernel, type TrieOptions } from '../../wasm/trie/trie.ts';
+import { type PackedEntries, SparseMerkleTrie, TrieKernel, type TrieOptions } from '#wasm/trie/trie.ts';
 import { assertValid, type Candidate, compare, forEachOf, type Timing, timeRuns } from './compare.ts';
 import { zkKitTrie } from './peers.ts';
 import type { Row, RowPlan } from './row.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { NodeStatus } from '../../local-network/files.ts';
-import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
+import type { NodeStatus } from '#local-network/files.ts';
+import { findDataDirectory } from '#runtime/io/postgres/embedded/location.ts';
 import type { ProcessTable } from '../support/processes.ts';
 import { type Listeners, type ResourceUsage, readResourceUsage, sumUsage } from '../support/resource-usage.ts';
 

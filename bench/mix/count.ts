@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { homeLayout } from '#config/home-layout.ts';
 
 const KINDS = {
   transfers: 'utility.MessageSend',

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { loadAccounts } from '../../local-network/load/accounts.ts';
-import { LoadDriver } from '../../local-network/load/driver.ts';
-import { isSettled } from '../../local-network/load/transaction-tracker.ts';
-import { withClient } from '../../sdk/node/node-client.ts';
-import { until } from '../../test/support/command.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { loadAccounts } from '#local-network/load/accounts.ts';
+import { LoadDriver } from '#local-network/load/driver.ts';
+import { isSettled } from '#local-network/load/transaction-tracker.ts';
+import { withClient } from '#sdk/node/node-client.ts';
+import { until } from '#test/support/command.ts';
 import { type Network, reachHeight } from '../cluster/network.ts';
 import { readCpuTimes } from '../cluster/threads.ts';
 import type { Workload } from '../cluster/workload.ts';

@@ -1,10 +1,10 @@
 import { randomInt, randomUUID } from 'node:crypto';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { sendOf } from '../../actors/pocket/utility/testing/fixtures.ts';
-import type { LoadAccount } from '../../local-network/load/accounts.ts';
-import type { SignedTransaction } from '../../local-network/load/transactions.ts';
+import { sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import type { LoadAccount } from '#local-network/load/accounts.ts';
+import type { SignedTransaction } from '#local-network/load/transactions.ts';
 import { NETWORK_ID, VALID_BLOCKS, type Workload } from '../cluster/workload.ts';
 
 /** Among this many transactions, one is a batch and one a delegation. */

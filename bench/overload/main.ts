@@ -1,7 +1,7 @@
 /** Overloads four validators on a starved machine with a slow disk, and fails unless they only slow down and recover. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AdminClient } from '../../actors/nodes/admin.ts';
-import { until } from '../../test/support/command.ts';
+import { AdminClient } from '#nodes/admin.ts';
+import { until } from '#test/support/command.ts';
 import { LOOPBACK, type Network, VALIDATORS, withNetwork } from '../cluster/network.ts';
 import { findBuild } from '../cluster/systems.ts';
 import { endlessLoop } from '../cluster/under-load.ts';

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { broadcastTxsSync } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { isAccepted } from '../../actors/pocket/chain/transactions/submission-codes.ts';
-import { BlockFollower } from '../../local-network/load/block-follower.ts';
-import { toErrorRecord } from '../../runtime/errors.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
+import { broadcastTxsSync } from '#api/routes/transactions/broadcast.ts';
+import { isAccepted } from '#chain/transactions/submission-codes.ts';
+import { BlockFollower } from '#local-network/load/block-follower.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import type { Workload } from '../cluster/workload.ts';
 
 const BATCH = 250;

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { PARAM_SPECS } from '../../actors/pocket/chain/governance/parameters.ts';
-import { localnetLayout, readStatus } from '../../local-network/files.ts';
-import { BIN, outputOf } from '../../test/support/command.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import { localnetLayout, readStatus } from '#local-network/files.ts';
+import { BIN, outputOf } from '#test/support/command.ts';
 import { type Network, reachHeight } from '../cluster/network.ts';
 
 const PAUSE_BLOCKS = Number(PARAM_SPECS.get('validator_minimum_pause_blocks')!.defaultValue);

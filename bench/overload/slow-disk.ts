@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { silent } from '../../actors/pocket/persistence/testing/harness.ts';
-import { findBinaries } from '../../runtime/io/postgres/embedded/binaries.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { silent } from '#actors/pocket/persistence/testing/harness.ts';
+import { findBinaries } from '#runtime/io/postgres/embedded/binaries.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { ROOT } from '../support/measure.ts';
 
 /** Delays the flushes of nodes and their databases. It needs Linux and a C compiler. */

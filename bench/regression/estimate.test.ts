@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Random, seededRandom } from '../../runtime/random.ts';
+import { type Random, seededRandom } from '#runtime/random.ts';
 import type { Pair } from '../support/comparison.ts';
 import { mean } from '../support/sums.ts';
 import { estimateChange, isClearRegression, isDecided, isRegression, RESOLUTION } from './estimate.ts';

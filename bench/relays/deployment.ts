@@ -1,15 +1,15 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { MALLOC_SETTINGS } from '../../actors/nodes/malloc.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { BASE_TARGET, encodeTarget } from '../../actors/pocket/chain/pricing/relay-mining.ts';
-import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { BIN, until } from '../../test/support/command.ts';
-import { StandInNode, testKey } from '../../test/support/relays/relay-node.ts';
-import { RunningProcess } from '../../test/support/running-command.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { BASE_TARGET, encodeTarget } from '#chain/pricing/relay-mining.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { createKey } from '#keys/keystore.ts';
+import { MALLOC_SETTINGS } from '#nodes/malloc.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { BIN, until } from '#test/support/command.ts';
+import { StandInNode, testKey } from '#test/support/relays/relay-node.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 
 export type Role = 'backend' | 'proxy' | 'servicer' | 'gateway';
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { describeMachine, writeResult } from '../support/measure.ts';
 import { parseOptions } from '../support/options.ts';
 import { table } from '../support/table.ts';

@@ -1,4 +1,4 @@
-import { percentile } from '../../local-network/report.ts';
+import { percentile } from '#local-network/report.ts';
 import { ProcessTable } from '../support/processes.ts';
 import type { Deployment } from './deployment.ts';
 import { nowUs, type Period } from './profile.ts';

@@ -3,10 +3,10 @@
  * and with a URL a proxy that only forwards calls. Each prints its URL once it is listening.
  */
 
-import { HttpClient } from '../../runtime/io/http/client.ts';
-import { listenHttp } from '../../runtime/io/http/listen.ts';
-import { createRelayServer, type ServerReply } from '../../runtime/io/http/server.ts';
-import { createLog } from '../../runtime/logging/logging.ts';
+import { HttpClient } from '#runtime/io/http/client.ts';
+import { listenHttp } from '#runtime/io/http/listen.ts';
+import { createRelayServer, type ServerReply } from '#runtime/io/http/server.ts';
+import { createLog } from '#runtime/logging/logging.ts';
 
 const LIMITS = { max_connections: 4_096, max_body_bytes: 2 ** 20, max_buffered_bytes: 2 ** 28 };
 const JSON_TYPE = ['content-type', 'application/json'];

@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
-import { ANSWER, decodeRelayAnswers, encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
 import {
   decodeAnswers,
   decodeFrame,
@@ -8,9 +7,10 @@ import {
   FRAME,
   RELAYS_PATH,
   SUBPROTOCOL,
-} from '../../actors/pocket/relay/wire/frames.ts';
-import { HttpClient } from '../../runtime/io/http/client.ts';
-import { signedBatchOf } from '../../test/support/relays/relay-transport.ts';
+} from '#actors/pocket/relay/wire/frames.ts';
+import { ANSWER, decodeRelayAnswers, encodeHttpRequest } from '#chain/relays/relay.ts';
+import { HttpClient } from '#runtime/io/http/client.ts';
+import { signedBatchOf } from '#test/support/relays/relay-transport.ts';
 import { CACHED_SERVICE, type Deployment, MINED_SERVICE, type Role, SERVICER_KEY } from './deployment.ts';
 
 /** Concurrent requests or batches, typical of a moderately loaded gateway. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
-import { blockHashes, latestHeight } from '../../sdk/node/block-hashes.ts';
-import { until } from '../../test/support/command.ts';
+import { blockHashes, latestHeight } from '#sdk/node/block-hashes.ts';
+import { until } from '#test/support/command.ts';
 import { type MeasuredNode, READERS } from './node.ts';
 
 const RECENT_BLOCKS = 10;

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { withoutExtraCertificates } from '../../test/support/environment.ts';
+import { withoutExtraCertificates } from '#test/support/environment.ts';
 import { medianOf } from '../cluster/median.ts';
 import type { Pair } from '../support/comparison.ts';
 import type { MeasuredNode } from './node.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { loadAccounts } from '../../local-network/load/accounts.ts';
-import { LoadDriver } from '../../local-network/load/driver.ts';
-import type { Client } from '../../sdk/client/client.ts';
-import type { Signer } from '../../sdk/client/signer.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
+import { loadAccounts } from '#local-network/load/accounts.ts';
+import { LoadDriver } from '#local-network/load/driver.ts';
+import type { Client } from '#sdk/client/client.ts';
+import type { Signer } from '#sdk/client/signer.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import { withNetwork } from '../cluster/network.ts';
 import type { Build } from '../cluster/validator.ts';
 import type { Workload } from '../cluster/workload.ts';
@@ -41,7 +41,7 @@ export async function withNode<T>(
   use: (node: MeasuredNode) => Promise<T>,
 ): Promise<T> {
   const entry = pathToFileURL(join(build.checkout, 'dist', 'client', 'index.js'));
-  const library = (await import(entry.href)) as typeof import('../../sdk/client.ts');
+  const library = (await import(entry.href)) as typeof import('#sdk/client.ts');
   return withNetwork(
     { system: comparedSystem([build]), workload, validators: 1 },
     async ({ validators, processes, signer }) => {

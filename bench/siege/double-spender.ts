@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
-import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 
 const FEE_UPOKT = 10_000n;
 const BATCH = 500;

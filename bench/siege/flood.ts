@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { multiaddr } from '@multiformats/multiaddr';
-import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
-import { gossipTopic } from '../../actors/pocket/p2p/io/gossip/topics.ts';
-import { startUnknownPeer } from '../../test/support/faults/unknown-peer.ts';
+import { gossipTopic } from '#actors/pocket/p2p/io/gossip/topics.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { startUnknownPeer } from '#test/support/faults/unknown-peer.ts';
 
 const BURST_MS = 10;
 /** Delay before reconnecting. */

@@ -5,8 +5,8 @@
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { seedsIn } from '../../test/support/networks/account-seeds.ts';
-import type { LocalNetwork } from '../../test/support/networks/local-network.ts';
+import { seedsIn } from '#test/support/networks/account-seeds.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
 import { formatIntervals, measureBlockIntervals } from '../support/intervals.ts';
 import { describeMachine, today, withLocalnet, writeResult } from '../support/measure.ts';
 import { parseOptions } from '../support/options.ts';

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LocalNetwork } from '../../test/support/networks/local-network.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
 import { collectSamples, LONG_RUN_OPTIONS } from '../long-run/run.ts';
 import { recordSamples } from '../long-run/sample-file.ts';
 import { withLocalnet, writeResult } from '../support/measure.ts';

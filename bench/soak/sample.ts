@@ -1,7 +1,7 @@
-import { homeLayout } from '../../actors/home-layout.ts';
-import type { NodeStatus } from '../../local-network/files.ts';
-import { sumMetric } from '../../local-network/node-observer.ts';
-import type { LocalNetwork } from '../../test/support/networks/local-network.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { NodeStatus } from '#local-network/files.ts';
+import { sumMetric } from '#local-network/node-observer.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
 import { dataOf, type ProcessSample, processSample, rootsOf, serverOf } from '../long-run/process-sample.ts';
 import { measureFiles, namesIn } from '../support/files.ts';
 import { ProcessTable } from '../support/processes.ts';

@@ -1,4 +1,4 @@
-import { percentile } from '../../local-network/report.ts';
+import { percentile } from '#local-network/report.ts';
 import { memoryOf, type ProcessSample } from '../long-run/process-sample.ts';
 import { fitCommonSlope, fitSlope, type Point, type Slope } from '../support/slope.ts';
 import type { NodeSample, Sample } from './sample.ts';

@@ -1,12 +1,12 @@
 import type postgres from 'postgres';
-import { connect, startActor, type TestActor, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
-import { hasCode } from '../../runtime/errors.ts';
-import { SQL_ROWS_SETTINGS } from '../../runtime/io/postgres/embedded/settings.ts';
-import { QUERY_CANCELED } from '../../runtime/io/postgres/errors.ts';
-import { measureQuery, obviousQueries, type QueryCost } from '../../test/sql/queries.ts';
-import { SyntheticChain } from '../../test/sql/synthetic-chain.ts';
-import { untilRowsFilled } from '../../test/sql/views.ts';
-import { until } from '../../test/support/command.ts';
+import { connect, startActor, type TestActor, testServer } from '#actors/pocket/persistence/testing/harness.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { SQL_ROWS_SETTINGS } from '#runtime/io/postgres/embedded/settings.ts';
+import { QUERY_CANCELED } from '#runtime/io/postgres/errors.ts';
+import { measureQuery, obviousQueries, type QueryCost } from '#test/contracts/sql/queries.ts';
+import { SyntheticChain } from '#test/contracts/sql/synthetic-chain.ts';
+import { untilRowsFilled } from '#test/contracts/sql/views.ts';
+import { until } from '#test/support/command.ts';
 import { ProcessTable } from '../support/processes.ts';
 
 const BLOCK_TRANSACTIONS = 2_000;

@@ -1,5 +1,5 @@
-import { homeLayout } from '../../actors/home-layout.ts';
-import { editConfig } from '../../test/support/edit-config.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { editConfig } from '#test/support/edit-config.ts';
 import { withNetwork } from '../cluster/network.ts';
 import { findBuild } from '../cluster/systems.ts';
 import { type Load, measureUnderLoad } from '../cluster/under-load.ts';

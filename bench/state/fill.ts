@@ -1,12 +1,12 @@
 /** A process that fills a home's database with accounts. It stages blocks directly, as transfers would take an hour. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { proveBeacon } from '../../actors/pocket/chain/blocks/beacon.ts';
-import { ADDRESS_BYTES } from '../../actors/pocket/chain/encoding/address.ts';
-import { ENTRY_BYTES } from '../../actors/pocket/chain/state/state-size.ts';
-import { draft, qcOf, seedOf, silent, startActor, VALIDATOR } from '../../actors/pocket/persistence/testing/harness.ts';
-import { startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
+import { draft, qcOf, seedOf, silent, startActor, VALIDATOR } from '#actors/pocket/persistence/testing/harness.ts';
+import { proveBeacon } from '#chain/blocks/beacon.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { ENTRY_BYTES } from '#chain/state/state-size.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { startEmbedded } from '#runtime/io/postgres/embedded/embedded.ts';
 
 const [home, bytes, blocks] = process.argv.slice(2) as [string, string, string];
 const server = await startEmbedded({ home, log: silent });

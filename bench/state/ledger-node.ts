@@ -5,17 +5,17 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { Packr } from 'msgpackr/pack';
-import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
-import type { ByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
-import type * as Genesis from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import type * as Harness from '../../actors/pocket/persistence/testing/harness.ts';
-import type * as Config from '../../actors/pocket/utility/config.ts';
-import type * as Utility from '../../actors/pocket/utility/index.ts';
-import type { Envelope, Peer } from '../../runtime/actor/actor.ts';
-import { systemClock } from '../../runtime/clock.ts';
-import { testContext } from '../../runtime/testing/context.ts';
-import { until } from '../../test/support/command.ts';
-import { beaconAfter } from '../../test/support/real-ledger.ts';
+import type * as Harness from '#actors/pocket/persistence/testing/harness.ts';
+import type * as Config from '#actors/pocket/utility/config.ts';
+import type * as Utility from '#actors/pocket/utility/index.ts';
+import { encodeQc, STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import type { ByteList } from '#chain/encoding/byte-list.ts';
+import type * as Genesis from '#chain/genesis/parse-genesis.ts';
+import type { Envelope, Peer } from '#runtime/actor/actor.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { testContext } from '#runtime/testing/context.ts';
+import { until } from '#test/support/command.ts';
+import { beaconAfter } from '#test/support/real-ledger.ts';
 
 const TIMEOUT_MS = 60_000;
 /** What the ledger writes for SQL users. The state hash covers none of it. */

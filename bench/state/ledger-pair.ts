@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { splitBlock, splitBody } from '../../actors/pocket/chain/blocks/body.ts';
-import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
+import { splitBlock, splitBody } from '#chain/blocks/body.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
 import { coresBetween, readCpuTimes } from '../cluster/threads.ts';
 import type { LedgerCommands } from './ledger-node.ts';
 

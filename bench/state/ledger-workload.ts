@@ -1,8 +1,5 @@
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import type { Session } from '../../actors/pocket/persistence/protocol.ts';
-import { seedOf } from '../../actors/pocket/persistence/testing/harness.ts';
+import type { Session } from '#actors/pocket/persistence/protocol.ts';
+import { seedOf } from '#actors/pocket/persistence/testing/harness.ts';
 import {
   genesisText,
   SHORT_SESSIONS,
@@ -11,10 +8,13 @@ import {
   stakedEntry,
   type TestKey,
   testKey,
-} from '../../actors/pocket/utility/testing/fixtures.ts';
-import { type Served, serve } from '../../actors/pocket/utility/testing/relays.ts';
-import { STAKE } from '../../actors/pocket/utility/testing/service-network.ts';
-import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { type Served, serve } from '#actors/pocket/utility/testing/relays.ts';
+import { STAKE } from '#actors/pocket/utility/testing/service-network.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 
 export const SERVICE = '0001';
 /** Each of 20 applications has 24 servicers. That is nearly `claims_per_block`. */

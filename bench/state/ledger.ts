@@ -1,7 +1,7 @@
 /** What the messages of the general ledger cost a node with its database, in this build and in another. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { claimOf } from '../../actors/pocket/utility/testing/relays.ts';
+import { claimOf } from '#actors/pocket/utility/testing/relays.ts';
 import { medianOf } from '../cluster/median.ts';
 import { ROOT } from '../support/measure.ts';
 import { table, whole } from '../support/table.ts';

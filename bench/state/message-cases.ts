@@ -1,23 +1,10 @@
 /** Blocks of every message type, each on the costliest state that is known for it. */
 
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { checkpointDigest } from '../../actors/pocket/chain/ibc/checkpoint-vote.ts';
-import { testVote } from '../../actors/pocket/chain/ibc/testing/checkpoints.ts';
-import { MAX_ENTRIES, MAX_POSITIONS } from '../../actors/pocket/chain/state/delegation/delegator.ts';
-import { MAX_OPEN_REFERENDA } from '../../actors/pocket/chain/state/referenda/referendum.ts';
-import { signerOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { buildReportProof } from '../../actors/pocket/chain/transactions/report-proof.ts';
-import { falseCheckpointTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { type PreparedTransaction, prepareTransaction } from '../../actors/pocket/utility/core/prepared-transaction.ts';
 import {
-  actorMessageOf,
-  doubleSign,
-  editOf,
-  stakeOf,
-  type TestChain,
-} from '../../actors/pocket/utility/testing/chain.ts';
+  type PreparedTransaction,
+  prepareTransaction,
+} from '#actors/pocket/utility/core/ledger/prepared-transaction.ts';
+import { actorMessageOf, doubleSign, editOf, stakeOf, type TestChain } from '#actors/pocket/utility/testing/chain.ts';
 import {
   changeOf,
   featureOf,
@@ -26,8 +13,8 @@ import {
   sendOf,
   testKey,
   upgradeOf,
-} from '../../actors/pocket/utility/testing/fixtures.ts';
-import { approve, execute, policyOf, propose, revoke, TestGroup } from '../../actors/pocket/utility/testing/groups.ts';
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { approve, execute, policyOf, propose, revoke, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
 import {
   batchMessageOf,
   delegateOf,
@@ -40,17 +27,17 @@ import {
   undelegateOf,
   voteOf,
   withdrawOf,
-} from '../../actors/pocket/utility/testing/holders.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
 import {
   createClientOf,
   Endpoint,
   withChannel,
   withClients,
   withConnection,
-} from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
-import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
-import { claimOf } from '../../actors/pocket/utility/testing/relays.ts';
-import { MessageChain, ServiceChain } from '../../actors/pocket/utility/testing/service-chain.ts';
+} from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { claimOf } from '#actors/pocket/utility/testing/relays.ts';
+import { MessageChain, ServiceChain } from '#actors/pocket/utility/testing/service-chain.ts';
 import {
   APP,
   FISHERMAN,
@@ -59,7 +46,17 @@ import {
   SERVICERS,
   STAKE,
   serviceOf,
-} from '../../actors/pocket/utility/testing/service-network.ts';
+} from '#actors/pocket/utility/testing/service-network.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { checkpointDigest } from '#chain/ibc/checkpoint-vote.ts';
+import { testVote } from '#chain/ibc/testing/checkpoints.ts';
+import { MAX_ENTRIES, MAX_POSITIONS } from '#chain/state/delegation/delegator.ts';
+import { MAX_OPEN_REFERENDA } from '#chain/state/referenda/referendum.ts';
+import { signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { buildReportProof } from '#chain/transactions/report-proof.ts';
+import { falseCheckpointTransaction } from '#chain/transactions/transaction.ts';
 
 /** The transactions of a block, where their state allows so many. */
 const COPIES = 32;

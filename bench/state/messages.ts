@@ -1,20 +1,20 @@
 /** What one message costs a node, in the pure ledger, beside its fee and its weight. */
 
 import assert from 'node:assert/strict';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { verifyCheckpointVote } from '../../actors/pocket/chain/ibc/checkpoint-vote.ts';
-import { delegatorJson } from '../../actors/pocket/chain/state/delegation/delegation-json.ts';
-import { decodeDelegator } from '../../actors/pocket/chain/state/delegation/delegator.ts';
-import { verifyEvidence } from '../../actors/pocket/chain/transactions/evidence.ts';
-import { messagesRunBy, messageTypes } from '../../actors/pocket/chain/transactions/message-codecs.ts';
-import { readDelegatorWrites } from '../../actors/pocket/persistence/core/delegation/delegator-writes.ts';
-import { buildRelayLayer } from '../../actors/pocket/persistence/core/relays/layer.ts';
-import type { PreparedTransaction } from '../../actors/pocket/utility/core/prepared-transaction.ts';
-import { feeOf } from '../../actors/pocket/utility/core/rules.ts';
-import type { TestChain } from '../../actors/pocket/utility/testing/chain.ts';
-import { hashedBatch, ledgerOf } from '../../actors/pocket/utility/testing/ledger.ts';
-import { finishSteps } from '../../runtime/util/steps.ts';
-import { verifySlices } from '../../wasm/ed25519/ed25519.ts';
+import { readDelegatorWrites } from '#actors/pocket/persistence/core/delegation/delegator-writes.ts';
+import { buildRelayLayer } from '#actors/pocket/persistence/core/relays/layer.ts';
+import type { PreparedTransaction } from '#actors/pocket/utility/core/ledger/prepared-transaction.ts';
+import { feeOf } from '#actors/pocket/utility/core/ledger/rules.ts';
+import type { TestChain } from '#actors/pocket/utility/testing/chain.ts';
+import { hashedBatch, ledgerOf } from '#actors/pocket/utility/testing/ledger.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { verifyCheckpointVote } from '#chain/ibc/checkpoint-vote.ts';
+import { delegatorJson } from '#chain/state/delegation/delegation-json.ts';
+import { decodeDelegator } from '#chain/state/delegation/delegator.ts';
+import { verifyEvidence } from '#chain/transactions/evidence.ts';
+import { messagesRunBy, messageTypes } from '#chain/transactions/message-codecs.ts';
+import { finishSteps } from '#runtime/util/steps.ts';
+import { verifySlices } from '#wasm/ed25519/ed25519.ts';
 import { ownCpuUs } from '../support/processes.ts';
 import { table, whole } from '../support/table.ts';
 import { type MessageCase, messageCases } from './message-cases.ts';

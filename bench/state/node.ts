@@ -1,14 +1,14 @@
 /** One node's utility and persistence actors in a fresh process, to isolate their CPU time and memory. */
 import { once } from 'node:events';
-import { splitBlock, splitBody } from '../../actors/pocket/chain/blocks/body.ts';
-import { splitByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
-import { hasQueuedAllAddresses } from '../../actors/pocket/persistence/io/history/account-history.ts';
-import type { Sql } from '../../actors/pocket/persistence/io/pool.ts';
-import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
-import type { PinnedText } from '../../runtime/io/files/pinned-text.ts';
-import { until } from '../../test/support/command.ts';
-import { RealLedger } from '../../test/support/real-ledger.ts';
-import { toArrays } from '../../wasm/slices.ts';
+import { hasQueuedAllAddresses } from '#actors/pocket/persistence/io/history/account-history.ts';
+import type { Sql } from '#actors/pocket/persistence/io/pool.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { splitBlock, splitBody } from '#chain/blocks/body.ts';
+import { splitByteList } from '#chain/encoding/byte-list.ts';
+import type { PinnedText } from '#runtime/io/files/pinned-text.ts';
+import { until } from '#test/support/command.ts';
+import { RealLedger } from '#test/support/real-ledger.ts';
+import { toArrays } from '#wasm/slices.ts';
 import { ownCpuUs, ProcessTable } from '../support/processes.ts';
 import { BARE_GENESIS } from './workload.ts';
 

@@ -1,11 +1,11 @@
 import { createPrivateKey, createPublicKey, type KeyObject, randomBytes, randomInt, sign } from 'node:crypto';
-import { ADDRESS_BYTES, addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { compareBytes } from '../../actors/pocket/chain/encoding/hex.ts';
-import { genesisJson } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { encodeTransaction, signedBytes } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { genesisText, NETWORK, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
+import { genesisText, NETWORK, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { ADDRESS_BYTES, addressOf } from '#chain/encoding/address.ts';
+import { compareBytes } from '#chain/encoding/hex.ts';
+import { genesisJson } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { encodeTransaction, signedBytes } from '#chain/transactions/transaction.ts';
 
 const BALANCE = 1_000_000_000_000n;
 const WINDOW_BLOCKS = 1_000;

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { checkoutOf, RELEASED_VERSION } from '../../test/e2e/releases.ts';
-import { LATEST_RELEASE } from '../../test/e2e/scenarios.ts';
+import { checkoutOf, RELEASED_VERSION } from '#test/e2e/releases.ts';
+import { LATEST_RELEASE } from '#test/e2e/scenarios.ts';
 import { findBuild } from '../cluster/systems.ts';
 import { type Build, potoroo, type System } from '../cluster/validator.ts';
 import { describeMachine, ROOT, today } from './measure.ts';

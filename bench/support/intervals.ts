@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '../../local-network/report.ts';
-import type { LocalNetwork } from '../../test/support/networks/local-network.ts';
+import { percentile } from '#local-network/report.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
 import { table } from './table.ts';
 
 /** Maximum heights per tx_hashes request. */

@@ -2,10 +2,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildCommit } from '../../runtime/io/process/build-commit.ts';
-import { version, versionWithCommit } from '../../runtime/io/process/version.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { LocalNetwork } from '../../test/support/networks/local-network.ts';
+import { buildCommit } from '#runtime/io/process/build-commit.ts';
+import { version, versionWithCommit } from '#runtime/io/process/version.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { LocalNetwork } from '#test/support/networks/local-network.ts';
 
 /** The repository root, relative to the compiled file. */
 export const ROOT = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));

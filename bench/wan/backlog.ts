@@ -1,8 +1,8 @@
-import { BlockFollower } from '../../local-network/load/block-follower.ts';
-import { type TransactionStats, TransactionTracker } from '../../local-network/load/transaction-tracker.ts';
-import type { SignedTransaction } from '../../local-network/load/transactions.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
-import { until } from '../../test/support/command.ts';
+import { BlockFollower } from '#local-network/load/block-follower.ts';
+import { type TransactionStats, TransactionTracker } from '#local-network/load/transaction-tracker.ts';
+import type { SignedTransaction } from '#local-network/load/transactions.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
+import { until } from '#test/support/command.ts';
 import { submit } from '../cluster/submit.ts';
 
 const LIMIT_MS = 180_000;

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { until } from '../../test/support/command.ts';
-import type { RunningProcess } from '../../test/support/running-command.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { until } from '#test/support/command.ts';
+import type { RunningProcess } from '#test/support/running-command.ts';
 import { VALIDATORS } from '../cluster/network.ts';
 import { startTethered, stopTethered } from '../cluster/process.ts';
 import type { Host } from '../cluster/validator.ts';

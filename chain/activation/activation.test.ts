@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { genesisText, testKey } from '../../utility/testing/fixtures.ts';
+import { genesisText, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import { genesisJson } from '../genesis/genesis.ts';
 import { parseGenesis } from '../genesis/parse-genesis.ts';
 import { protocolVersion } from '../governance/protocol-state.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { findUnsupported, type Params, type Unsupported } from '../governance/protocol-state.ts';
 import { LATEST_VERSION } from '../governance/versions.ts';
 import type { Schedule } from './activation.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { testHeader } from '../testing/fixtures.ts';

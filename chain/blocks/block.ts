@@ -1,6 +1,6 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import type { Slices } from '../../../../wasm/slices.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import type { Slices } from '#wasm/slices.ts';
 import { VRF_PROOF_BYTES } from '../consensus/ecvrf.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toArrays, viewOf } from '../../../../wasm/slices.ts';
+import { toArrays, viewOf } from '#wasm/slices.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { countItems, joinByteList, splitByteList } from '../encoding/byte-list.ts';
 import { toHex } from '../encoding/hex.ts';

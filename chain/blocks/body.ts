@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { copyBytes, type Slices } from '../../../../wasm/slices.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { copyBytes, type Slices } from '#wasm/slices.ts';
 import { maxTransactionBytes } from '../encoding/size-limit.ts';
 import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 

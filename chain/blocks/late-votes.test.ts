@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromBinary } from '@bufbuild/protobuf';
-import { sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 import { encodeQc, type QuorumCertificate, STEP_COMMIT, STEP_PREPARE, voteSignBytes } from '../consensus/consensus.ts';
 import { validatorSet } from '../consensus/validators.ts';
 import { toHex } from '../encoding/hex.ts';

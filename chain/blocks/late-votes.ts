@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { decodeQc, type QuorumCertificate, STEP_COMMIT, verifyVotes } from '../consensus/consensus.ts';
 import type { ValidatorSet } from '../consensus/validators.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';

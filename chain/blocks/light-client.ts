@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { decodeQc, STEP_COMMIT, verifyQc } from '../consensus/consensus.ts';
 import { type ValidatorSet, validatorSetHash } from '../consensus/validators.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { decodeValidatorSet, type ValidatorSet, validatorSetHash } from '../consensus/validators.ts';
 import { equalBytes } from '../encoding/hex.ts';
 import type { Header } from './block.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 import { toHex } from '../encoding/hex.ts';
 import { TEST_NETWORK, testValidators } from '../testing/fixtures.ts';
 import { certificateSignBytes, decodeCertificate, encodeCertificate, verifyCertificate } from './certificate.ts';

@@ -1,4 +1,4 @@
-import { verify } from '../../../../wasm/ed25519/ed25519.ts';
+import { verify } from '#wasm/ed25519/ed25519.ts';
 import { addressOf } from '../encoding/address.ts';
 import { check, decodeCanonical, defineFormat, encodeCanonical, ensure, NETWORK_ID } from '../encoding/canonical.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 import { toHex } from '../encoding/hex.ts';
 import { TEST_NETWORK, testQc, testValidators } from '../testing/fixtures.ts';
 import {

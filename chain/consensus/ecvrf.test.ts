@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, concatBytes, numberToBytesLE } from '@noble/curves/utils.js';
 import fc from 'fast-check';
-import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
-import { sha512 } from '../../../../wasm/hash/hash.ts';
-import { craftedProof, mapToCurve } from '../../../../wasm/testing/plain-ecvrf.ts';
+import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
+import { sha512 } from '#wasm/hash/hash.ts';
+import { craftedProof, mapToCurve } from '#wasm/testing/plain-ecvrf.ts';
 import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { VRF_OUTPUT_BYTES, VRF_PROOF_BYTES, vrfOutput, vrfProve, vrfVerify } from './ecvrf.ts';
 

@@ -1,5 +1,5 @@
-import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
-import { withEd25519Kernel } from '../../../../wasm/ed25519/kernel.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
+import { withEd25519Kernel } from '#wasm/ed25519/kernel.ts';
 
 /**
  * The verifiable random function ECVRF-EDWARDS25519-SHA512-ELL2 of RFC 9381. Each key and input have one 64-byte
@@ -13,7 +13,7 @@ import { withEd25519Kernel } from '../../../../wasm/ed25519/kernel.ts';
  * same output, by using another nonce or adding a point of small order to gamma. Always compare outputs, never proofs.
  */
 
-export { VRF_OUTPUT_BYTES, VRF_PROOF_BYTES } from '../../../../wasm/ed25519/vrf-kernel.ts';
+export { VRF_OUTPUT_BYTES, VRF_PROOF_BYTES } from '#wasm/ed25519/vrf-kernel.ts';
 
 /**
  * Computes the deterministic 80-byte proof, which contains the output (see vrfOutput).

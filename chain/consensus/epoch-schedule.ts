@@ -1,5 +1,5 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { concatBytes, viewOf } from '../../../../wasm/slices.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { concatBytes, viewOf } from '#wasm/slices.ts';
 import { max, min } from '../encoding/bigint.ts';
 import { toHex } from '../encoding/hex.ts';
 import type { Epoch, Weight } from '../state/epoch.ts';

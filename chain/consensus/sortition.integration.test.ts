@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { sha512 } from '../../../../wasm/hash/hash.ts';
+import { sha512 } from '#wasm/hash/hash.ts';
 import { compareBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { testValidators } from '../testing/fixtures.ts';
 import { vrfProve, vrfVerify } from './ecvrf.ts';

@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { encodeCanonical, isUint32, isUint64, NETWORK_ID } from '../encoding/canonical.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { sign } from '../../../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { TEST_NETWORK, type TestValidator, testValidators } from '../testing/fixtures.ts';
 import { consensusSignBytes, MESSAGE_PROPOSE, STEP_NEWROUND } from './consensus.ts';
 import {

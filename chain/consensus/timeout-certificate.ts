@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { verifyAll } from '../../../../wasm/ed25519/ed25519.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { verifyAll } from '#wasm/ed25519/ed25519.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import {
   decodeCanonical,

@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { sha3_256 } from '../../../../wasm/hash/hash.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 import { HEX_ADDRESS } from '../encoding/address-text.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encoding/canonical.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { verifyAll } from '../../../../wasm/ed25519/ed25519.ts';
+import { verifyAll } from '#wasm/ed25519/ed25519.ts';
 import { TEST_NETWORK, testMessage, testQc, testValidators } from '../testing/fixtures.ts';
 import { MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE, verifyConsensusMessage, verifyQc } from './consensus.ts';
 import { validatorSet } from './validators.ts';

@@ -1,5 +1,5 @@
-import { verifyAll } from '../../../../wasm/ed25519/ed25519.ts';
-import { LruMap } from '../../../../wasm/lru.ts';
+import { verifyAll } from '#wasm/ed25519/ed25519.ts';
+import { LruMap } from '#wasm/lru.ts';
 import { toHex } from '../encoding/hex.ts';
 
 /** A height has up to three steps with votes, and a COMMIT vote can return two heights later. */

@@ -1,5 +1,5 @@
 import { bech32, hex } from '@scure/base';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { normalizeHex } from './hex.ts';
 
 /**

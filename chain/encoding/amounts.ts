@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** The upper bound on amounts. It keeps the sum of any two storable and limits the length of digit strings. */
 export const MAX_AMOUNT = 2n ** 128n - 1n;

@@ -1,4 +1,4 @@
-import { viewOf } from '../../../../wasm/slices.ts';
+import { viewOf } from '#wasm/slices.ts';
 
 export function min(a: bigint, b: bigint): bigint {
   return a < b ? a : b;

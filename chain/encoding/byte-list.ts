@@ -1,4 +1,4 @@
-import { type Slices, viewOf } from '../../../../wasm/slices.ts';
+import { type Slices, viewOf } from '#wasm/slices.ts';
 
 /**
  * Byte strings in one buffer, each after its length as 4 big-endian bytes. Actors exchange transactions in this form,

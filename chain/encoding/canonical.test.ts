@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { decodeBlock, decodeHeader, encodeBlock, encodeHeader } from '../blocks/block.ts';
 import { decodeCertificate, encodeCertificate } from '../consensus/certificate.ts';
 import {

@@ -1,8 +1,8 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { toHex as convertToHex } from '../../../../wasm/bytes.ts';
-import { equalRanges } from '../../../../wasm/slices.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { toHex as convertToHex } from '#wasm/bytes.ts';
+import { equalRanges } from '#wasm/slices.ts';
 
-export { compareBytes, equalBytes } from '../../../../wasm/bytes.ts';
+export { compareBytes, equalBytes } from '#wasm/bytes.ts';
 
 const HEX = /^(?:[0-9a-f]{2})*$/;
 /** For an address or a hash, a Buffer costs more than the conversion. */

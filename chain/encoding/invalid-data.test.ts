@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { Chain } from '../../consensus/testing/chain.ts';
-import { timeoutFor } from '../../consensus/testing/four-validators.ts';
+import { Chain } from '#actors/pocket/consensus/testing/chain.ts';
+import { timeoutFor } from '#actors/pocket/consensus/testing/four-validators.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { decodeBlock } from '../blocks/block.ts';
 import { decodeQc } from '../consensus/consensus.ts';
 import { decodeTimeoutCertificate } from '../consensus/timeout-certificate.ts';

@@ -1,4 +1,4 @@
-import { CodedError, INTERNAL_ERROR, KERNEL_TRAP } from '../../../../runtime/errors.ts';
+import { CodedError, INTERNAL_ERROR, KERNEL_TRAP } from '#runtime/errors.ts';
 
 /** Failures of this node that can interrupt a decoder or a signature check. They say nothing about the data. */
 const LOCAL_FAULTS: ReadonlySet<string> = new Set([

@@ -1,8 +1,8 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { hashMany } from '../../../../wasm/hash/hash-many.ts';
-import { hashSlices } from '../../../../wasm/hash/hash-slices.ts';
-import { sha256Batch } from '../../../../wasm/hash/sha256-batch.ts';
-import { copyWords, type Slices, viewOf } from '../../../../wasm/slices.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { hashMany } from '#wasm/hash/hash-many.ts';
+import { hashSlices } from '#wasm/hash/hash-slices.ts';
+import { sha256Batch } from '#wasm/hash/sha256-batch.ts';
+import { copyWords, type Slices, viewOf } from '#wasm/slices.ts';
 import { HASH_BYTES } from './sizes.ts';
 
 const PAIR_BYTES = 2 * HASH_BYTES;

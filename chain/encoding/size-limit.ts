@@ -1,4 +1,4 @@
-import { equalRanges } from '../../../../wasm/slices.ts';
+import { equalRanges } from '#wasm/slices.ts';
 import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from './sizes.ts';
 
 const IBC_URL = new TextEncoder().encode('type.googleapis.com/utility.MessageIbc');

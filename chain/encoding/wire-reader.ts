@@ -1,5 +1,5 @@
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
-import { keepShape } from '../../../../wasm/keep-shape.ts';
+import { keepShape } from '#wasm/keep-shape.ts';
 import { sharedBytes } from './shared-bytes.ts';
 import { type WireField, type WireLayout, wireLayout } from './wire-layout.ts';
 

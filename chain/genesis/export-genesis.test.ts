@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { actorMessageOf } from '../../utility/testing/chain.ts';
-import { genesisText, stakedEntry, type TestKey, testKeys } from '../../utility/testing/fixtures.ts';
-import { MessageChain } from '../../utility/testing/service-chain.ts';
+import { actorMessageOf } from '#actors/pocket/utility/testing/chain.ts';
+import { genesisText, stakedEntry, type TestKey, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
+import { MessageChain } from '#actors/pocket/utility/testing/service-chain.ts';
 import { MAX_STAKED_VALIDATORS } from '../consensus/validators.ts';
 import { addressOf } from '../encoding/address.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';

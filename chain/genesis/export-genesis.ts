@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { allowListInForce, isPermitted, VALIDATOR_ALLOW_LIST, voteWeightInForce } from '../consensus/voting-rules.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
 import {

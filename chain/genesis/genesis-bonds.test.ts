@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { genesisText, stakedEntry, type TestKey, testKey, testKeys } from '../../utility/testing/fixtures.ts';
+import { genesisText, stakedEntry, type TestKey, testKey, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { sumAmounts } from '../state/account.ts';

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { findOversizedTerms } from '../activation/conditions.ts';
 import { MAX_VALIDATORS, type VoteWeight } from '../consensus/validators.ts';
 import {

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { explainRule, findBrokenRules } from './param-rules.ts';
 import { findTypeFix, type ParamSpec } from './param-spec.ts';
 import { PARAM_SPECS } from './parameters.ts';

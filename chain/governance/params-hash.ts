@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { toHex } from '../encoding/hex.ts';
 import type { Params } from './protocol-state.ts';
 

@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf';
-import { verify } from '../../../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { verify } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encoding/canonical.ts';
 import { HASH_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Channel, Packet } from '../gen/ibc/channel_pb.ts';
 import type { Counterparty, Version } from '../gen/ibc/connection_pb.ts';
 import type { IbcMessage } from './messages.ts';

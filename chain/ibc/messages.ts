@@ -1,5 +1,5 @@
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { decodeCanonical, encodeCanonical } from '../encoding/canonical.ts';
 import { nullIfInvalid } from '../encoding/invalid-data.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../encoding/sizes.ts';

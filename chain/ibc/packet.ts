@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { concatBytes } from '../../../../wasm/slices.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { concatBytes } from '#wasm/slices.ts';
 import { fromBech32, HEX_ADDRESS } from '../encoding/address-text.ts';
 import { encodeUint64 } from '../encoding/bigint.ts';
 import { toHex } from '../encoding/hex.ts';

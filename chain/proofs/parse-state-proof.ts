@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
 import { REFERENDUM_INDEX_KEY } from '../state/referenda/referendum.ts';
 import { hasTextKeys, type ProvableTree } from '../state/state-values.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { SparseMerkleTrie } from '../../../../wasm/trie/trie.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { SparseMerkleTrie } from '#wasm/trie/trie.ts';
 import { blockHash, encodeHeader, type Header } from '../blocks/block.ts';
 import { trustHeader } from '../blocks/light-client.ts';
 import { STEP_PRECOMMIT } from '../consensus/consensus.ts';

@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { CompactProof } from '../../../../wasm/trie/proof.ts';
-import { SparseMerkleTrie } from '../../../../wasm/trie/trie.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { CompactProof } from '#wasm/trie/proof.ts';
+import { SparseMerkleTrie } from '#wasm/trie/trie.ts';
 import { decodeHeader, type Header } from '../blocks/block.ts';
 import {
   type TrustedHeader,

@@ -1,5 +1,5 @@
-import { sign, verify } from '../../../../wasm/ed25519/ed25519.ts';
-import type { SignedMessage } from '../../../../wasm/ed25519/verify-format.ts';
+import { sign, verify } from '#wasm/ed25519/ed25519.ts';
+import type { SignedMessage } from '#wasm/ed25519/verify-format.ts';
 import { type MerklePath, type MerkleTree, merklePath, merkleTree, rootOfPath } from '../encoding/merkle.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { uint64At } from '../encoding/bigint.ts';
 import { sharedBytes } from '../encoding/shared-bytes.ts';
 import { claimedBytes } from '../state/relays/claim.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { addressOf } from '../encoding/address.ts';
 import { type BatchSide, leafSignature, signBatch, verifyBatch } from './batch-signature.ts';
 import {

@@ -1,7 +1,7 @@
 import type { MessageShape } from '@bufbuild/protobuf';
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { verify } from '../../../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { verify } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { addressOf } from '../encoding/address.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encoding/canonical.ts';
 import { compareBytes, equalBytes } from '../encoding/hex.ts';

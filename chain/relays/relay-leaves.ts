@@ -1,4 +1,4 @@
-import { hashMany } from '../../../../wasm/hash/hash-many.ts';
+import { hashMany } from '#wasm/hash/hash-many.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { encodeRelayMeta, type RelayBatch } from './relay.ts';
 

@@ -1,6 +1,6 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { digestOf, encodeInner, encodeLeaf } from '../../../../wasm/trie/encoding.ts';
-import { bitAt, resolveSpec } from '../../../../wasm/trie/spec.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { digestOf, encodeInner, encodeLeaf } from '#wasm/trie/encoding.ts';
+import { bitAt, resolveSpec } from '#wasm/trie/spec.ts';
 import { uint64At } from '../encoding/bigint.ts';
 import { compareBytes, equalBytes } from '../encoding/hex.ts';
 

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { checkedParam, checkNetworkParams } from '../governance/param-checks.ts';
 import { type Params, protocolVersion } from '../governance/protocol-state.ts';
 import { addedByRelays } from '../state/params.ts';

@@ -1,5 +1,5 @@
-import { sha3_256 } from '../../../../wasm/hash/hash.ts';
-import { hashMany } from '../../../../wasm/hash/hash-many.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
+import { hashMany } from '#wasm/hash/hash-many.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { hasRule } from '../governance/versions.ts';

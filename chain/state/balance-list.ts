@@ -1,4 +1,4 @@
-import { viewOf } from '../../../../wasm/slices.ts';
+import { viewOf } from '#wasm/slices.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { formatAmount } from '../encoding/amounts.ts';
 import type { Account } from './account.ts';

@@ -1,4 +1,4 @@
-import { viewOf } from '../../../../wasm/slices.ts';
+import { viewOf } from '#wasm/slices.ts';
 import { ensure } from '../encoding/canonical.ts';
 import type { HashList } from '../encoding/hash-list.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';

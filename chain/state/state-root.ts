@@ -1,4 +1,4 @@
-import { SparseMerkleTrie, type TrieEntry } from '../../../../wasm/trie/trie.ts';
+import { SparseMerkleTrie, type TrieEntry } from '#wasm/trie/trie.ts';
 
 /** Root of one state trie, by its name. */
 export interface TreeHash {

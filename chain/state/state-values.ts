@@ -1,4 +1,4 @@
-import { sha3_256 } from '../../../../wasm/hash/hash.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 import { type Account, decodeAccount } from './account.ts';
 import {
   ACTOR_APP,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { toHex } from '../encoding/hex.ts';
 import { decodeAccount, encodeAccount } from './account.ts';
 import { ACTOR_VALIDATOR, decodeActor, encodeActor, NO_HEIGHT } from './actor.ts';

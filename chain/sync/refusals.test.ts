@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { encodeHeader } from '../blocks/block.ts';
 import { decodeQc, encodeQc } from '../consensus/consensus.ts';
 import { encodeValidatorSet, validatorSet } from '../consensus/validators.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { blockHash, encodeHeader } from '../blocks/block.ts';
 import { encodeQc, STEP_COMMIT, STEP_PRECOMMIT } from '../consensus/consensus.ts';
 import { decodeValidatorSet, encodeValidatorSet, validatorSet, validatorSetHash } from '../consensus/validators.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { MAX_VALIDATORS } from '../consensus/validators.ts';
 import {
   decodeCanonical,

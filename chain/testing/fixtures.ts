@@ -1,4 +1,4 @@
-import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
 import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../blocks/block.ts';
 import {
   type ConsensusMessage,

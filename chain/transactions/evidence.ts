@@ -1,5 +1,5 @@
-import { verifyAll } from '../../../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { verifyAll } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,

@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { sign, verify } from '../../../../wasm/ed25519/ed25519.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sign, verify } from '#wasm/ed25519/ed25519.ts';
 import { canStakeAnyKey } from '../consensus/voting-rules.ts';
 import { addressOf } from '../encoding/address.ts';
 import { encodeCanonical } from '../encoding/canonical.ts';

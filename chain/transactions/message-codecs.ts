@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';
 import type { Message, MessagesByKind } from './messages.ts';
 import { EVIDENCE_ROWS } from './rows/evidence.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { equalBytes } from '../encoding/hex.ts';
 import { REFERENDUM_ADDRESS } from '../state/referenda/referendum.ts';
 import { carriedBy, payeesOf } from './message-codecs.ts';

@@ -1,5 +1,5 @@
-import { keepShape } from '../../../../wasm/keep-shape.ts';
-import { equalWords, viewOf } from '../../../../wasm/slices.ts';
+import { keepShape } from '#wasm/keep-shape.ts';
+import { equalWords, viewOf } from '#wasm/slices.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { isEncodedMemo } from '../encoding/memo.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';

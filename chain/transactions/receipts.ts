@@ -1,4 +1,4 @@
-import { viewOf } from '../../../../wasm/slices.ts';
+import { viewOf } from '#wasm/slices.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { type HashList, hashAt, joinHashes } from '../encoding/hash-list.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { equalBytes } from '../encoding/hex.ts';
 import { merklePath, merkleRoot, merkleTree, rootOfPath } from '../encoding/merkle.ts';
 import { drawnPosition, drawOf, needsProof } from '../relays/claim-draw.ts';

@@ -1,5 +1,5 @@
 import { bech32, hex } from '@scure/base';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { ADDRESS_PREFIX } from '../encoding/address-text.ts';
 import { TOKEN_NAME } from '../encoding/token-name.ts';
 import { NATIVE_DENOM, VOUCHER_DENOM } from '../ibc/paths.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create, toBinary } from '@bufbuild/protobuf';
 import fc from 'fast-check';
-import { verify } from '../../../../wasm/ed25519/ed25519.ts';
+import { verify } from '#wasm/ed25519/ed25519.ts';
 import { addressOf } from '../encoding/address.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';

@@ -2,9 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
-import { damageBalance } from '../../actors/pocket/persistence/testing/damage.ts';
+import { damageBalance } from '#actors/pocket/persistence/testing/damage.ts';
 import {
   address,
   advance,
@@ -15,11 +13,13 @@ import {
   testGenesis,
   testServer,
   VALIDATOR,
-} from '../../actors/pocket/persistence/testing/harness.ts';
-import { createHome } from '../../config/home.ts';
-import { startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { potoroo, potorooJson } from '../../test/support/command.ts';
+} from '#actors/pocket/persistence/testing/harness.ts';
+import { createHome } from '#config/home.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { encodeKeyFile } from '#keys/key-format.ts';
+import { startEmbedded } from '#runtime/io/postgres/embedded/embedded.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { potoroo, potorooJson } from '#test/support/command.ts';
 import { lockHome } from '../process/lock.ts';
 import { runCommand } from '../testing/in-process.ts';
 

@@ -1,4 +1,4 @@
-import type { HomeLayout } from '../../actors/home-layout.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
 import { confirm, usageError } from '../terminal/terminal.ts';
 
 /** Names the blocks that a command is about to delete, and asks. @throws USAGE unless the user agrees */

@@ -1,14 +1,14 @@
-import { refuseShortened } from '../../actors/pocket/api/text/recipient.ts';
+import { refuseShortened } from '#api/text/recipient.ts';
 import {
   DEFAULT_ADDRESS_PREFIX,
   HEX_ADDRESS,
   listsBech32,
   looksLikeBech32,
   normalizeAddress,
-} from '../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { CodedError, hasCode } from '../../runtime/errors.ts';
-import { withClient } from '../../sdk/node/node-client.ts';
+} from '#chain/encoding/address-text.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { withClient } from '#sdk/node/node-client.ts';
 import { findNamedKey, unknownKeyFix } from './find-key.ts';
 import { localAddressPrefix, resolveNode, type TargetFlags } from './resolve-node.ts';
 

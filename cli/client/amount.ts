@@ -1,9 +1,9 @@
 import { Option } from 'commander';
-import { parseTokens } from '../../actors/pocket/api/text/amounts.ts';
-import { isAmbiguous, readNumeral } from '../../actors/pocket/api/text/numerals.ts';
-import { TOKEN_NAME, TOKEN_NAME_FIX } from '../../actors/pocket/chain/encoding/token-name.ts';
-import { NATIVE_DENOM } from '../../actors/pocket/chain/ibc/packet.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { parseTokens } from '#api/text/amounts.ts';
+import { isAmbiguous, readNumeral } from '#api/text/numerals.ts';
+import { TOKEN_NAME, TOKEN_NAME_FIX } from '#chain/encoding/token-name.ts';
+import { NATIVE_DENOM } from '#chain/ibc/packet.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { usageError } from '../terminal/terminal.ts';
 
 export const AMOUNT_FORMS = 'such as 1.5pokt or 1000upokt';

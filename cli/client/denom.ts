@@ -1,5 +1,5 @@
-import { tokenName } from '../../actors/pocket/api/text/amounts.ts';
-import { NATIVE_DENOM, nativePath, normalizeDenom, VOUCHER_DENOM } from '../../actors/pocket/chain/ibc/packet.ts';
+import { tokenName } from '#api/text/amounts.ts';
+import { NATIVE_DENOM, nativePath, normalizeDenom, VOUCHER_DENOM } from '#chain/ibc/packet.ts';
 import type { Command } from '../command.ts';
 import { usageError } from '../terminal/terminal.ts';
 import { TokenDependentOption } from './network/token.ts';

@@ -2,13 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { looksLikeBech32, normalizeAddress } from '../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { type KeyInfo, type KeyListing, type LoadedKey, listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { ACCOUNT_NAMES, listAccounts } from '../../local-network/account-names.ts';
-import { localnetLayout } from '../../local-network/files.ts';
-import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
+import { looksLikeBech32, normalizeAddress } from '#chain/encoding/address-text.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { type KeyInfo, type KeyListing, type LoadedKey, listKeys, loadKey } from '#keys/keystore.ts';
+import { ACCOUNT_NAMES, listAccounts } from '#local-network/account-names.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { CodedError, fromErrorRecord } from '#runtime/errors.ts';
 import type { Command } from '../command.ts';
 import { useHome } from '../terminal/home-owner.ts';
 import { type Unlocked, unlockWithPassword } from '../terminal/password.ts';

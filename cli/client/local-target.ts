@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { type LocalnetLayout, type LocalnetStatus, readStatus } from '../../local-network/files.ts';
-import { hasCode } from '../../runtime/errors.ts';
-import { isRunning } from '../../runtime/io/files/process-identity.ts';
-import { splitUrls } from '../../sdk/node/node-client.ts';
+import { type LocalnetLayout, type LocalnetStatus, readStatus } from '#local-network/files.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { isRunning } from '#runtime/io/files/process-identity.ts';
+import { splitUrls } from '#sdk/node/node-client.ts';
 
 /** The status of a local network that runs now. The user need not have asked for it, so a damaged one is ignored. */
 export function runningStatus(layout: LocalnetLayout): LocalnetStatus | null {

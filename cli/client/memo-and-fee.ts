@@ -1,7 +1,7 @@
 import { Option } from 'commander';
-import { parseTokens, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
-import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/encoding/memo.ts';
-import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
+import { parseTokens, withTokenName } from '#api/text/amounts.ts';
+import { isValidMemo, MAX_MEMO_BYTES } from '#chain/encoding/memo.ts';
+import { containsMnemonic } from '#keys/mnemonic.ts';
 import { usageError } from '../terminal/terminal.ts';
 import { TokenDependentOption } from './network/token.ts';
 

@@ -1,5 +1,5 @@
-import type { Delegation } from '../../sdk/client/queries/types.ts';
-import type { NodeClient } from '../../sdk/node/node-client.ts';
+import type { Delegation } from '#sdk/client/queries/types.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 
 /** What an account has with a validator, or null. */
 export async function readPosition(

@@ -1,9 +1,9 @@
-import { NS_PER_MS } from '../../actors/pocket/chain/ibc/tendermint/time.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import type { CommittedTransaction, Group } from '../../sdk/client/queries/types.ts';
-import { propose } from '../../sdk/client/transactions/messages.ts';
-import type { NodeClient } from '../../sdk/node/node-client.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { CommittedTransaction, Group } from '#sdk/client/queries/types.ts';
+import { propose } from '#sdk/client/transactions/messages.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { note, usageError } from '../terminal/terminal.ts';
 import type { Sender } from './sender.ts';
 import { noteWithDates, readPeriods } from './text/dates.ts';

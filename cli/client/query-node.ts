@@ -1,5 +1,5 @@
-import { setTokenName } from '../../actors/pocket/api/text/amounts.ts';
-import type { NodeClient } from '../../sdk/node/node-client.ts';
+import { setTokenName } from '#api/text/amounts.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { connect } from './network/connect.ts';
 import { learnTokenFromNode } from './network/token.ts';

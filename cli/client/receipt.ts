@@ -1,9 +1,9 @@
-import type { Cost } from '../../actors/pocket/api/routes/transactions/cost.ts';
-import type { DryRunResult } from '../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { formatTokens, toPokt } from '../../actors/pocket/api/text/amounts.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import type { CommittedTransaction, TransactionCost } from '../../sdk/client/queries/types.ts';
-import type { NodeClient } from '../../sdk/node/node-client.ts';
+import type { Cost } from '#api/routes/transactions/cost.ts';
+import type { DryRunResult } from '#api/routes/transactions/dry-run.ts';
+import { formatTokens, toPokt } from '#api/text/amounts.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { CommittedTransaction, TransactionCost } from '#sdk/client/queries/types.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { print, printJson } from '../terminal/terminal.ts';
 import { describeProposal, proposalOutcome, readProgress } from './propose.ts';
 import { readDeadlines, withDates } from './text/dates.ts';

@@ -1,4 +1,4 @@
-import { readRecipient } from '../../actors/pocket/api/text/recipient.ts';
+import { readRecipient } from '#api/text/recipient.ts';
 import { addressText, prefixFor } from './address.ts';
 import type { TargetFlags } from './resolve-node.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
-import { CodedError } from '../../runtime/errors.ts';
-import type { NodeClient } from '../../sdk/node/node-client.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { noteWithDates } from './text/dates.ts';
 
 /** About one block. */

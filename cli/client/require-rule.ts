@@ -1,6 +1,6 @@
-import { hasRule, RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import type { NodeClient } from '../../sdk/node/node-client.ts';
+import { hasRule, RULES_SINCE } from '#chain/governance/versions.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 
 /** For a command that reads state which earlier protocol versions lack. @throws TX_UNKNOWN_MESSAGE */
 export async function requireRule(client: NodeClient, rule: keyof typeof RULES_SINCE): Promise<void> {

@@ -2,21 +2,17 @@ import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { Option } from 'commander';
-import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
-import {
-  ADDRESS_PREFIX,
-  ADDRESS_PREFIX_FIX,
-  DEFAULT_ADDRESS_PREFIX,
-} from '../../actors/pocket/chain/encoding/address-text.ts';
-import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { loadConfig } from '../../config/load.ts';
-import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { shellWord } from '../../runtime/formats/shell.ts';
-import { httpUrl } from '../../runtime/io/http/listen.ts';
-import { HIDDEN } from '../../runtime/logging/secrets.ts';
-import { attempt } from '../../runtime/util/attempt.ts';
-import { splitUrls } from '../../sdk/node/node-client.ts';
+import { ADDRESS_PREFIX, ADDRESS_PREFIX_FIX, DEFAULT_ADDRESS_PREFIX } from '#chain/encoding/address-text.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
+import { loadConfig } from '#config/load.ts';
+import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from '#local-network/files.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { shellWord } from '#runtime/formats/shell.ts';
+import { httpUrl } from '#runtime/io/http/listen.ts';
+import { HIDDEN } from '#runtime/logging/secrets.ts';
+import { attempt } from '#runtime/util/attempt.ts';
+import { splitUrls } from '#sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { readPublishedUrl } from '../process/run-files.ts';
 import { parseHex32 } from '../terminal/arguments.ts';
@@ -281,7 +277,7 @@ export async function localNetwork(
   const saved = readRememberedNetwork(layout);
   if (saved !== null) return { networkId: saved.network_id, addressPrefix: saved.address_prefix, token: saved.token };
   if (!existsSync(layout.genesis)) return null;
-  const { pinGenesis } = await import('../../config/genesis-file.ts');
+  const { pinGenesis } = await import('#config/genesis-file.ts');
   return pinGenesis(layout.genesis).genesis;
 }
 

@@ -1,8 +1,8 @@
-import { fromHex, normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { type LoadedKey, readKeyInfo } from '../../actors/pocket/keys/keystore.ts';
-import { orNull } from '../../runtime/errors.ts';
-import { addressOfKey, type Signer } from '../../sdk/client/signer.ts';
-import { sign } from '../../wasm/ed25519/ed25519.ts';
+import { fromHex, normalizeHex } from '#chain/encoding/hex.ts';
+import { type LoadedKey, readKeyInfo } from '#keys/keystore.ts';
+import { orNull } from '#runtime/errors.ts';
+import { addressOfKey, type Signer } from '#sdk/client/signer.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 import { usageError } from '../terminal/terminal.ts';
 import { findKeyPath, keyWithoutBech32 } from './find-key.ts';
 import type { TargetFlags } from './resolve-node.ts';

@@ -1,4 +1,4 @@
-import { SERVICE_ID } from '../../actors/pocket/chain/encoding/text.ts';
+import { SERVICE_ID } from '#chain/encoding/text.ts';
 import { usageError } from '../terminal/terminal.ts';
 
 /** @throws USAGE */

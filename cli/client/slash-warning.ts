@@ -1,4 +1,4 @@
-import { tokenName } from '../../actors/pocket/api/text/amounts.ts';
+import { tokenName } from '#api/text/amounts.ts';
 
 /** A warning if a single slash would take this validator stake below the minimum; null otherwise. */
 export function slashWarning(stake: bigint, params: ReadonlyMap<string, string>): string | null {

@@ -1,36 +1,26 @@
 import { Option } from 'commander';
-import { offlineLifetime, VALID_BLOCKS } from '../../actors/pocket/api/client/lifetime.ts';
-import type { DryRunResult } from '../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { formatTokens, tokenName } from '../../actors/pocket/api/text/amounts.ts';
-import { explainLedgerError } from '../../actors/pocket/api/text/ledger-errors.ts';
-import { DEFAULT_TOKEN } from '../../actors/pocket/chain/encoding/token-name.ts';
-import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
-import { paidRecipientsOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
-import {
-  isStakeOrEdit,
-  type Message,
-  type MessageEditStake,
-  type MessageStake,
-} from '../../actors/pocket/chain/transactions/messages.ts';
-import { checkAllPayees } from '../../actors/pocket/chain/transactions/payees.ts';
-import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { toDryRun } from '../../sdk/client/queries/results.ts';
-import type { Signer } from '../../sdk/client/signer.ts';
-import { checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
-import { broadcastTransaction, commitTransaction } from '../../sdk/client/transactions/broadcast.ts';
-import { requestDryRun } from '../../sdk/client/transactions/dry-run.ts';
-import {
-  feeOf,
-  numericParams,
-  type PrepareOptions,
-  prepareTransaction,
-} from '../../sdk/client/transactions/prepare.ts';
-import { RecentChain } from '../../sdk/client/transactions/recent-chain.ts';
-import { type SignedTransaction, signTransaction } from '../../sdk/client/transactions/sign.ts';
-import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
-import { isUnknownOutcome } from '../../sdk/client/transactions/unknown-outcome.ts';
-import type { NodeClient } from '../../sdk/node/node-client.ts';
+import { offlineLifetime, VALID_BLOCKS } from '#api/client/lifetime.ts';
+import type { DryRunResult } from '#api/routes/transactions/dry-run.ts';
+import { formatTokens, tokenName } from '#api/text/amounts.ts';
+import { explainLedgerError } from '#api/text/ledger-errors.ts';
+import { DEFAULT_TOKEN } from '#chain/encoding/token-name.ts';
+import { ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import { paidRecipientsOf } from '#chain/transactions/message-codecs.ts';
+import { isStakeOrEdit, type Message, type MessageEditStake, type MessageStake } from '#chain/transactions/messages.ts';
+import { checkAllPayees } from '#chain/transactions/payees.ts';
+import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { toDryRun } from '#sdk/client/queries/results.ts';
+import type { Signer } from '#sdk/client/signer.ts';
+import { checkSucceeded } from '#sdk/client/transactions/await-commit.ts';
+import { broadcastTransaction, commitTransaction } from '#sdk/client/transactions/broadcast.ts';
+import { requestDryRun } from '#sdk/client/transactions/dry-run.ts';
+import { feeOf, numericParams, type PrepareOptions, prepareTransaction } from '#sdk/client/transactions/prepare.ts';
+import { RecentChain } from '#sdk/client/transactions/recent-chain.ts';
+import { type SignedTransaction, signTransaction } from '#sdk/client/transactions/sign.ts';
+import { toTransactionFile } from '#sdk/client/transactions/transaction-file.ts';
+import { isUnknownOutcome } from '#sdk/client/transactions/unknown-outcome.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';

@@ -1,12 +1,12 @@
-import { getValidatorStake } from '../../actors/pocket/api/routes/holders/explorer.ts';
-import { tokenName } from '../../actors/pocket/api/text/amounts.ts';
-import { VOTE_WEIGHT } from '../../actors/pocket/chain/consensus/voting-rules.ts';
-import { divideUp, max } from '../../actors/pocket/chain/encoding/bigint.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Params } from '../../actors/pocket/chain/governance/protocol-state.ts';
-import { ownerParamsIn } from '../../actors/pocket/chain/state/params.ts';
-import { REFERENDUM_ADDRESS } from '../../actors/pocket/chain/state/referenda/referendum.ts';
-import type { NodeClient } from '../../sdk/node/node-client.ts';
+import { getValidatorStake } from '#api/routes/holders/explorer.ts';
+import { tokenName } from '#api/text/amounts.ts';
+import { VOTE_WEIGHT } from '#chain/consensus/voting-rules.ts';
+import { divideUp, max } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { ownerParamsIn } from '#chain/state/params.ts';
+import { REFERENDUM_ADDRESS } from '#chain/state/referenda/referendum.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 
 /** What it costs an outsider to control a network. An allow list does not raise it, because anyone can delegate. */
 

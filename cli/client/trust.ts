@@ -1,13 +1,13 @@
 import { createReadStream } from 'node:fs';
-import { parseNodeError } from '../../actors/pocket/api/client/node-error.ts';
-import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
-import { trustHeader } from '../../actors/pocket/chain/blocks/light-client.ts';
-import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { parseStateProof } from '../../actors/pocket/chain/proofs/parse-state-proof.ts';
-import { type StateProof, type Trust, trustGenesis } from '../../actors/pocket/chain/proofs/state-proof.ts';
-import { readGenesis } from '../../config/genesis-file.ts';
-import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { decodeText, parseJson } from '../../runtime/formats/text.ts';
+import { parseNodeError } from '#api/client/node-error.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { trustHeader } from '#chain/blocks/light-client.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { parseStateProof } from '#chain/proofs/parse-state-proof.ts';
+import { type StateProof, type Trust, trustGenesis } from '#chain/proofs/state-proof.ts';
+import { readGenesis } from '#config/genesis-file.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { decodeText, parseJson } from '#runtime/formats/text.ts';
 import { parseHex32 } from '../terminal/arguments.ts';
 import { usageError } from '../terminal/terminal.ts';
 

@@ -1,6 +1,6 @@
-import { parseTokens, parseUnit, splitUnit, type Unit } from '../../actors/pocket/api/text/amounts.ts';
-import { isAmbiguous, readNumeral } from '../../actors/pocket/api/text/numerals.ts';
-import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
+import { parseTokens, parseUnit, splitUnit, type Unit } from '#api/text/amounts.ts';
+import { isAmbiguous, readNumeral } from '#api/text/numerals.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 
 export type DecimalMark = 'point' | 'comma';
 

@@ -1,7 +1,7 @@
-import { parseUnit, tokenName, type Unit } from '../../actors/pocket/api/text/amounts.ts';
-import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
-import type { CodedError } from '../../runtime/errors.ts';
-import { HAS_ZERO_BYTE } from '../../runtime/formats/text.ts';
+import { parseUnit, tokenName, type Unit } from '#api/text/amounts.ts';
+import { containsMnemonic } from '#keys/mnemonic.ts';
+import type { CodedError } from '#runtime/errors.ts';
+import { HAS_ZERO_BYTE } from '#runtime/formats/text.ts';
 import { quoted } from '../terminal/columns.ts';
 import { findTable, guessTitles, invalidPayments, type Row, splitLines, type Table, toHalfWidth } from './table.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTokenName } from '../../actors/pocket/api/text/amounts.ts';
-import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
+import { setTokenName } from '#api/text/amounts.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
 import { parseCellAmount } from './amount.ts';
 import { parsePayments } from './payments.ts';
 import { decodeTable } from './table.ts';

@@ -1,11 +1,11 @@
-import { parseUnit, splitUnit, tokenName, type Unit, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
-import { type Recipient, readRecipient } from '../../actors/pocket/api/text/recipient.ts';
-import { fromHex, normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/encoding/memo.ts';
-import { NATIVE_DENOM } from '../../actors/pocket/chain/ibc/paths.ts';
-import { checkPayee } from '../../actors/pocket/chain/transactions/payees.ts';
-import { containsMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { parseUnit, splitUnit, tokenName, type Unit, withTokenName } from '#api/text/amounts.ts';
+import { type Recipient, readRecipient } from '#api/text/recipient.ts';
+import { fromHex, normalizeHex } from '#chain/encoding/hex.ts';
+import { isValidMemo, MAX_MEMO_BYTES } from '#chain/encoding/memo.ts';
+import { NATIVE_DENOM } from '#chain/ibc/paths.ts';
+import { checkPayee } from '#chain/transactions/payees.ts';
+import { containsMnemonic } from '#keys/mnemonic.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type DecimalMark, parseCellAmount, SCIENTIFIC, unitOfCell } from './amount.ts';
 import {
   CONTAINS_ADDRESS,

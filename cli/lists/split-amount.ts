@@ -1,5 +1,5 @@
-import { splitUnit, type Unit } from '../../actors/pocket/api/text/amounts.ts';
-import { readNumeral } from '../../actors/pocket/api/text/numerals.ts';
+import { splitUnit, type Unit } from '#api/text/amounts.ts';
+import { readNumeral } from '#api/text/numerals.ts';
 import { type DecimalMark, MARKS, unitOfCell } from './amount.ts';
 import { invalidPayments, type Row, toHalfWidth } from './table.ts';
 

@@ -1,8 +1,8 @@
 import { closeSync, openSync } from 'node:fs';
 import { type CastingFunction, CsvError, parse } from 'csv-parse/sync';
-import { CodedError } from '../../runtime/errors.ts';
-import { decodeUnchecked } from '../../runtime/formats/text.ts';
-import { readBytes, type UserFile } from '../../runtime/io/files/file.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { decodeUnchecked } from '#runtime/formats/text.ts';
+import { readBytes, type UserFile } from '#runtime/io/files/file.ts';
 
 /** Splits a CSV file into rows, whatever its encoding, separator and line ending. */
 

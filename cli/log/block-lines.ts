@@ -1,4 +1,4 @@
-import { formatDuration } from '../../runtime/logging/duration.ts';
+import { formatDuration } from '#runtime/logging/duration.ts';
 import { abbreviate, type LogLine } from './format-line.ts';
 
 /** The log line of a committed block. */

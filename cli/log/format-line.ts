@@ -1,4 +1,4 @@
-import { printable } from '../../runtime/logging/printable.ts';
+import { printable } from '#runtime/logging/printable.ts';
 
 /** A log line as a thread writes it: JSON with a few fixed fields. */
 export interface LogLine {

@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { localnetLayout } from '../../local-network/files.ts';
-import { prepareNetwork } from '../../local-network/setup/network.ts';
-import { refusingPort } from '../../runtime/testing/refusing-port.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { BIN, until } from '../../test/support/command.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { prepareNetwork } from '#local-network/setup/network.ts';
+import { refusingPort } from '#runtime/testing/refusing-port.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { BIN, until } from '#test/support/command.ts';
 
 type Stream = 'stdout' | 'stderr';
 

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import type { NodeConfig } from '../../config/schema.ts';
-import { openLog } from '../../runtime/logging/destination.ts';
-import { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
-import { createLog, type LogLevel, logTo, reopen, reopenLog, reportLoss } from '../../runtime/logging/logging.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import { openLog } from '#runtime/logging/destination.ts';
+import { LogForwarder } from '#runtime/logging/log-forwarder.ts';
+import { createLog, type LogLevel, logTo, reopen, reopenLog, reportLoss } from '#runtime/logging/logging.ts';
 import { colorize, plain } from './format-line.ts';
 import { TextLog } from './text-log.ts';
 

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import { environmentWarnings } from '../../config/environment.ts';
-import { toErrorRecord } from '../../runtime/errors.ts';
-import { checkProxySettings } from '../../runtime/io/http/proxy/settings.ts';
+import { environmentWarnings } from '#config/environment.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { checkProxySettings } from '#runtime/io/http/proxy/settings.ts';
 
 /** Logs ineffective and invalid variables. An invalid proxy is not fatal, because a validator never uses it. */
 export function warnAboutEnvironment(log: Logger): void {

@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { HomeLayout } from '../../actors/home-layout.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { inUseError, lockHolder } from '../../runtime/io/files/file-lock.ts';
-import { leaseHolder, takeLease } from '../../runtime/io/files/lease.ts';
-import { identityOf, isInSight, type ProcessIdentity } from '../../runtime/io/files/process-identity.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { inUseError, lockHolder } from '#runtime/io/files/file-lock.ts';
+import { leaseHolder, takeLease } from '#runtime/io/files/lease.ts';
+import { identityOf, isInSight, type ProcessIdentity } from '#runtime/io/files/process-identity.ts';
 import { handOverHomes } from '../terminal/home-owner.ts';
 import { EXIT_FAILED, note, reportError } from '../terminal/terminal.ts';
 

@@ -1,14 +1,14 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
-import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
-import type { NodeOptions, RunningNode } from '../../actors/nodes/pocket.ts';
-import { explainFullDisk } from '../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
-import { loadConfig, parseConfigText, readConfigText, valueAt } from '../../config/load.ts';
-import type { NodeConfig } from '../../config/schema.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { shellWord } from '../../runtime/formats/shell.ts';
-import { protectSecret, restrictToOwner } from '../../runtime/io/files/secret-access.ts';
-import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
-import { withoutPassword } from '../../runtime/logging/secrets.ts';
+import { explainFullDisk } from '#actors/pocket/persistence/io/pruning/disk-reserve.ts';
+import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
+import { loadConfig, parseConfigText, readConfigText, valueAt } from '#config/load.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import type { NodeOptions, RunningNode } from '#nodes/pocket.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { shellWord } from '#runtime/formats/shell.ts';
+import { protectSecret, restrictToOwner } from '#runtime/io/files/secret-access.ts';
+import { findDataDirectory } from '#runtime/io/postgres/embedded/location.ts';
+import { withoutPassword } from '#runtime/logging/secrets.ts';
 import { programName } from '../terminal/terminal.ts';
 import { warnAboutEnvironment } from './environment-warnings.ts';
 import type { NodeKind } from './node-process.ts';
@@ -16,7 +16,7 @@ import { type Endpoints, readPublishedUrl } from './run-files.ts';
 
 /**
  * A Pocket Network node.
- * @param start from actors/nodes/pocket.ts. It is passed in because its libraries are slow to load.
+ * @param start from nodes/pocket.ts. It is passed in because its libraries are slow to load.
  * @param overrides settings from the command line
  */
 export function pocketNode(

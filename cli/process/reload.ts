@@ -1,5 +1,5 @@
-import type { NodeConfig } from '../../config/schema.ts';
-import { toErrorRecord } from '../../runtime/errors.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import type { NodeLog } from '../log/node-log.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
-import type { HomeLayout } from '../../actors/home-layout.ts';
-import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
-import { attempt } from '../../runtime/util/attempt.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 
 /** The addresses of a running node. */
 export interface Endpoints {

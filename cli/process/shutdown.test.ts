@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { pino } from 'pino';
-import { SHUTDOWN_MS } from '../../actors/nodes/child-specs.ts';
-import { NODE_STOP_MS } from '../../actors/nodes/parent.ts';
-import { sleep } from '../../runtime/clock.ts';
-import { SERVER_STOP_MS } from '../../runtime/io/postgres/embedded/server.ts';
-import { VirtualClock } from '../../runtime/testing/virtual-clock.ts';
+import { SHUTDOWN_MS } from '#nodes/child-specs.ts';
+import { NODE_STOP_MS } from '#nodes/parent.ts';
+import { sleep } from '#runtime/clock.ts';
+import { SERVER_STOP_MS } from '#runtime/io/postgres/embedded/server.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { awaitStop } from './shutdown.ts';
 
 /** Those of the groups `chain`, `ibc`, `api` and `observation`. */

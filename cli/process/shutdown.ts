@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import { NODE_STOP_MS, type StopRequest } from '../../actors/nodes/parent.ts';
-import { type Clock, systemClock } from '../../runtime/clock.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { NODE_STOP_MS, type StopRequest } from '#nodes/parent.ts';
+import { type Clock, systemClock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { StopSignals } from './signals.ts';
 
 const REPORT_INTERVAL_MS = 2_500;

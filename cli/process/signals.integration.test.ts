@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { BUILT, EXTENSION } from '../../runtime/built.ts';
+import { BUILT, EXTENSION } from '#runtime/built.ts';
 
 test('a stop signal waits for the clean-up, and then ends the process', () => {
   const script = `

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { tokenName, withTokenName } from '../../actors/pocket/api/text/amounts.ts';
-import { type Earning, type Earnings, earningsSchema, NO_EARNINGS } from '../../actors/pocket/miner/core/earnings.ts';
-import { hasCode } from '../../runtime/errors.ts';
+import { type Earning, type Earnings, earningsSchema, NO_EARNINGS } from '#actors/pocket/miner/core/earnings.ts';
+import { tokenName, withTokenName } from '#api/text/amounts.ts';
+import { hasCode } from '#runtime/errors.ts';
 import { learnTokenOfHome } from '../client/network/token.ts';
 import { type CommonFlags, resolveHome, withNode } from '../client/resolve-node.ts';
 import { Command } from '../command.ts';

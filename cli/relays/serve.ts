@@ -1,9 +1,9 @@
-import { homeLayout } from '../../actors/home-layout.ts';
-import { type RelayRole, startRelayRole } from '../../actors/nodes/relays.ts';
-import { loadConfig } from '../../config/load.ts';
-import { toErrorRecord } from '../../runtime/errors.ts';
-import { acquireLock } from '../../runtime/io/files/file-lock.ts';
-import { version } from '../../runtime/io/process/version.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { loadConfig } from '#config/load.ts';
+import { type RelayRole, startRelayRole } from '#nodes/relays.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { acquireLock } from '#runtime/io/files/file-lock.ts';
+import { version } from '#runtime/io/process/version.ts';
 import { openNodeLog } from '../log/node-log.ts';
 import { warnAboutEnvironment } from '../process/environment-warnings.ts';
 import { onHangup } from '../process/hangup.ts';

@@ -1,4 +1,4 @@
-import type { RelayRole } from '../../actors/nodes/relays.ts';
+import type { RelayRole } from '#nodes/relays.ts';
 import { resolveHome, type TargetFlags, withHome } from '../client/resolve-node.ts';
 import { Command } from '../command.ts';
 

@@ -1,4 +1,4 @@
-import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
 import { usageError } from './terminal.ts';
 
 /** Parses one value of a repeatable option. */

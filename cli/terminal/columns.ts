@@ -1,4 +1,4 @@
-import { escapeCodeUnit, printable } from '../../runtime/logging/printable.ts';
+import { escapeCodeUnit, printable } from '#runtime/logging/printable.ts';
 
 type Cell = string | number | bigint;
 

@@ -1,13 +1,13 @@
 /** The homes that a command uses may belong to another user, usually to that of a service. */
 import { type Stats, statSync } from 'node:fs';
 import { basename, dirname, resolve, sep } from 'node:path';
-import { type ErrorRecord, toErrorRecord } from '../../runtime/errors.ts';
-import { shellWord } from '../../runtime/formats/shell.ts';
-import { handOver } from '../../runtime/io/files/hand-over.ts';
-import { findAccount } from '../../runtime/io/process/account.ts';
-import { forStream } from '../../runtime/logging/journal.ts';
-import { printable } from '../../runtime/logging/printable.ts';
-import { withoutPassword } from '../../runtime/logging/secrets.ts';
+import { type ErrorRecord, toErrorRecord } from '#runtime/errors.ts';
+import { shellWord } from '#runtime/formats/shell.ts';
+import { handOver } from '#runtime/io/files/hand-over.ts';
+import { findAccount } from '#runtime/io/process/account.ts';
+import { forStream } from '#runtime/logging/journal.ts';
+import { printable } from '#runtime/logging/printable.ts';
+import { withoutPassword } from '#runtime/logging/secrets.ts';
 
 /** The path in the message of a system error, which other errors quote. */
 const DENIED_PATH = /\b(?:EACCES|EPERM): [^']*'(.+?)'(?![\w/])/;

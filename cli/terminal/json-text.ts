@@ -1,5 +1,5 @@
 import { findNodeAtLocation, type Node, parseTree } from 'jsonc-parser';
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /**
  * Extracts one value from JSON text: a string without its quotes, anything else as written, so large numbers keep every

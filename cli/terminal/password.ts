@@ -1,7 +1,7 @@
-import type { Protection } from '../../actors/pocket/keys/key-format.ts';
-import { parseNewPassword, parsePasswordCandidates } from '../../actors/pocket/keys/password-file.ts';
-import { readSecretBytes } from '../../actors/pocket/keys/secret-file.ts';
-import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
+import type { Protection } from '#keys/key-format.ts';
+import { parseNewPassword, parsePasswordCandidates } from '#keys/password-file.ts';
+import { readSecretBytes } from '#keys/secret-file.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
 import { usageError } from './terminal.ts';
 
 const ENTER = new Set(['\r', '\n']);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { after, describe, it } from 'node:test';
-import { logTo } from '../../runtime/logging/logging.ts';
-import { potoroo } from '../../test/support/command.ts';
-import { listenLocally } from '../../test/support/http.ts';
+import { logTo } from '#runtime/logging/logging.ts';
+import { potoroo } from '#test/support/command.ts';
+import { listenLocally } from '#test/support/http.ts';
 import { LiveTable } from '../commands/localnet/display/table.ts';
 import { runCommand } from '../testing/in-process.ts';
 import { selectField } from './json-text.ts';

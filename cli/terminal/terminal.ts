@@ -1,12 +1,12 @@
 import { basename, delimiter, dirname, relative } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { CommanderError } from 'commander';
-import { withTokenName } from '../../actors/pocket/api/text/amounts.ts';
-import { toJson } from '../../actors/pocket/rpc/core/json.ts';
-import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../runtime/errors.ts';
-import { shellWord } from '../../runtime/formats/shell.ts';
-import { forStream } from '../../runtime/logging/journal.ts';
-import { printable } from '../../runtime/logging/printable.ts';
+import { toJson } from '#actors/pocket/rpc/core/json.ts';
+import { withTokenName } from '#api/text/amounts.ts';
+import { CodedError, INTERNAL_ERROR, toErrorRecord } from '#runtime/errors.ts';
+import { shellWord } from '#runtime/formats/shell.ts';
+import { forStream } from '#runtime/logging/journal.ts';
+import { printable } from '#runtime/logging/printable.ts';
 import { adviseOnOwner } from './home-owner.ts';
 import { selectField } from './json-text.ts';
 

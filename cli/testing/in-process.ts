@@ -6,8 +6,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Readable } from 'node:stream';
 import { mock } from 'node:test';
-import { setTokenName } from '../../actors/pocket/api/text/amounts.ts';
-import type { Outcome } from '../../test/support/command.ts';
+import { setTokenName } from '#api/text/amounts.ts';
+import type { Outcome } from '#test/support/command.ts';
 import { runProgram } from '../program.ts';
 import { reportError } from '../terminal/terminal.ts';
 

@@ -1,6 +1,6 @@
-import { CodedError } from '../../runtime/errors.ts';
-import { respellKeys } from '../../runtime/formats/key-case.ts';
-import { parseJsonOrYaml } from '../../runtime/formats/yaml.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { respellKeys } from '#runtime/formats/key-case.ts';
+import { parseJsonOrYaml } from '#runtime/formats/yaml.ts';
 import { checkConfig, readConfigText } from '../load.ts';
 import { type ByronConfigFile, byronConfigSchema, cardanoKeys } from './schema.ts';
 

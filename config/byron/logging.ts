@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { TraceName } from '../../actors/byron/traces.ts';
+import type { TraceName } from '#actors/byron/traces.ts';
 
 /** Maps cardano-node's severities to log levels. Errors are always logged. */
 const LEVELS = {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { networkConfigSchema } from '../../actors/byron/network/config.ts';
+import { networkConfigSchema } from '#actors/byron/network/config.ts';
 import { USUAL_LIMIT_MB } from '../machine-defaults.ts';
 import { logSchema, section, supervisionSchema } from '../schema.ts';
 import { loggingKeys, onOff } from './logging.ts';

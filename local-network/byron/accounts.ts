@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { join as joined } from '../../actors/byron/chain/cbor-writer.ts';
-import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
-import { toHex } from '../../wasm/bytes.ts';
-import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
+import { join as joined } from '#actors/byron/chain/cbor-writer.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { toHex } from '#wasm/bytes.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import type { LocalnetLayout } from '../files.ts';
 
 /** A key pair. */

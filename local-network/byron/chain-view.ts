@@ -1,11 +1,11 @@
-import { decodeBlock } from '../../actors/byron/chain/block.ts';
-import { checkBlocks } from '../../actors/byron/chain/checked-block.ts';
-import type { Genesis } from '../../actors/byron/chain/genesis.ts';
-import { hashKey } from '../../actors/byron/chain/hashes.ts';
-import { leaderAt } from '../../actors/byron/ledger/core/delegation.ts';
-import { Ledger, type LedgerState, type Undo } from '../../actors/byron/ledger/core/ledger.ts';
-import type { ChainEvent } from '../../actors/byron/network/client.ts';
-import { toHex } from '../../wasm/bytes.ts';
+import { decodeBlock } from '#actors/byron/chain/block.ts';
+import { checkBlocks } from '#actors/byron/chain/checked-block.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { hashKey } from '#actors/byron/chain/hashes.ts';
+import { leaderAt } from '#actors/byron/ledger/core/delegation.ts';
+import { Ledger, type LedgerState, type Undo } from '#actors/byron/ledger/core/ledger.ts';
+import type { ChainEvent } from '#actors/byron/network/client.ts';
+import { toHex } from '#wasm/bytes.ts';
 
 /** A node's chain as its local clients see it, checked against the ledger rules and the leader schedule. */
 export class ChainView {

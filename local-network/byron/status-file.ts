@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import type { LocalnetLayout } from '../files.ts';
 
 const port = z.int().min(1).max(65_535);

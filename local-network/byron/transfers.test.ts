@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readGenesis } from '../../actors/byron/chain/genesis.ts';
-import { genesisText, RICH } from '../../actors/byron/chain/testing/fixtures.ts';
-import { Ledger } from '../../actors/byron/ledger/core/ledger.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
+import { genesisText, RICH } from '#actors/byron/chain/testing/fixtures.ts';
+import { Ledger } from '#actors/byron/ledger/core/ledger.ts';
 import { Transfers } from './transfers.ts';
 
 const genesis = readGenesis(genesisText());

@@ -1,12 +1,12 @@
-import { record } from '../../actors/byron/chain/cbor-writer.ts';
-import type { Genesis } from '../../actors/byron/chain/genesis.ts';
-import { latin1 } from '../../actors/byron/chain/hashes.ts';
-import { addressOfKey, makeTransaction } from '../../actors/byron/chain/make-transaction.ts';
-import type { LedgerState } from '../../actors/byron/ledger/core/ledger.ts';
-import { parseUtxoKey } from '../../actors/byron/ledger/core/utxo.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { equalBytes } from '../../wasm/bytes.ts';
-import { sign } from '../../wasm/ed25519/ed25519.ts';
+import { record } from '#actors/byron/chain/cbor-writer.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
+import { addressOfKey, makeTransaction } from '#actors/byron/chain/make-transaction.ts';
+import type { LedgerState } from '#actors/byron/ledger/core/ledger.ts';
+import { parseUtxoKey } from '#actors/byron/ledger/core/utxo.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { equalBytes } from '#wasm/bytes.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 import type { Account } from './accounts.ts';
 
 /** The fee for one input and two outputs, with a margin. */

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { bundledProgram, until } from '../../test/support/command.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { bundledProgram, until } from '#test/support/command.ts';
 import { localnetLayout } from '../files.ts';
 import { Localnet } from '../localnet.ts';
 import { prepareNetwork } from '../setup/network.ts';
@@ -12,7 +12,7 @@ import { Chaos, type ChaosOptions } from './chaos.ts';
 import { type ChaosMode, createChaosPlan } from './plan.ts';
 import { ChaosRecorder } from './recorder.ts';
 
-/** Chaos on stand-in nodes: real processes and sockets. test/node runs it on real nodes. */
+/** Chaos on stand-in nodes: real processes and sockets. test/scenarios/node runs it on real nodes. */
 
 const SCRIPT = bundledProgram('stand-in-node');
 /** On a loaded two-core machine, a second of work can take tens of seconds. */

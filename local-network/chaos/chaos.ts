@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findActor } from '../../actors/nodes/admin.ts';
-import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../runtime/errors.ts';
-import { formatDuration } from '../../runtime/logging/duration.ts';
-import type { ActorStatus } from '../../runtime/supervision/child-spec.ts';
+import { findActor } from '#nodes/admin.ts';
+import { CodedError, INTERNAL_ERROR, toErrorRecord } from '#runtime/errors.ts';
+import { formatDuration } from '#runtime/logging/duration.ts';
+import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { Localnet, Member } from '../localnet.ts';
 import { type ChaosAction, type ChaosMode, createChaosPlan, formatChaosAction } from './plan.ts';

@@ -1,6 +1,6 @@
-import { type Random, seededRandom } from '../../runtime/random.ts';
-import type { Fault } from '../../runtime/supervision/child-spec.ts';
-import { shuffled } from '../../runtime/util/shuffle.ts';
+import { type Random, seededRandom } from '#runtime/random.ts';
+import type { Fault } from '#runtime/supervision/child-spec.ts';
+import { shuffled } from '#runtime/util/shuffle.ts';
 
 /** The actors that chaos can kill. */
 export const CHAOS_ACTORS = ['signer', 'persistence', 'p2p', 'utility', 'consensus', 'rpc', 'telemetry'] as const;

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { loadIbcConfig, updateIbcConfig } from '../../config/ibc.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { loadIbcConfig, updateIbcConfig } from '#config/ibc.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { type IbcLocalnetLayout, ibcLocalnetLayout, isIbcLocalnet, localnetLayout, readStatus } from '../files.ts';
 import type { NetworkOptions } from '../setup/network.ts';
 import { withNetworkPair } from './pair.ts';
 import { writeRelayerConfig } from './relayer.ts';
 
-/** No node is started here. test/ibc/transfers/localnet.ts runs them. */
+/** No node is started here. test/scenarios/ibc/transfers/localnet.ts runs them. */
 
 const scratch = temporaryDirectory();
 

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { newKeyFile } from '../../actors/pocket/keys/key-format.ts';
-import { readKeyInfo } from '../../actors/pocket/keys/keystore.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { acquireLock } from '../../runtime/io/files/file-lock.ts';
-import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
+import { newKeyFile } from '#keys/key-format.ts';
+import { readKeyInfo } from '#keys/keystore.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { acquireLock } from '#runtime/io/files/file-lock.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { type IbcLocalnetLayout, localnetLayout, SIDES, type Side } from '../files.ts';
 import type { Localnet, LocalnetHost } from '../localnet.ts';
 import { withLocalnet } from '../open.ts';

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { updateIbcConfig } from '../../config/ibc.ts';
+import { updateIbcConfig } from '#config/ibc.ts';
 import { type IbcLocalnetLayout, SIDES } from '../files.ts';
 import { LocalNode } from '../local-node.ts';
 import type { LocalnetHost } from '../localnet.ts';

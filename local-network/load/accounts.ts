@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 
 /**
  * The mempool limits pending transactions per sender, so the load needs many senders. The number stays below the 256

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MAX_HASH_BLOCKS } from '../../actors/pocket/api/routes/blocks.ts';
-import { systemClock } from '../../runtime/clock.ts';
-import { blockHashes, latestHeight } from '../../sdk/node/block-hashes.ts';
-import type { NodeClient } from '../../sdk/node/node-client.ts';
+import { MAX_HASH_BLOCKS } from '#api/routes/blocks.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { blockHashes, latestHeight } from '#sdk/node/block-hashes.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 
 /** This sets the precision of commit latencies. */
 const POLL_MS = 50;

@@ -1,9 +1,9 @@
-import { isOutage } from '../../actors/pocket/api/client/errors.ts';
-import { broadcastTxsSync } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { isAccepted } from '../../actors/pocket/chain/transactions/submission-codes.ts';
-import { systemClock } from '../../runtime/clock.ts';
-import { toErrorRecord } from '../../runtime/errors.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
+import { isOutage } from '#api/client/errors.ts';
+import { broadcastTxsSync } from '#api/routes/transactions/broadcast.ts';
+import { isAccepted } from '#chain/transactions/submission-codes.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import { BlockFollower } from './block-follower.ts';
 import { type TransactionStats, TransactionTracker } from './transaction-tracker.ts';
 import { type SignedTransaction, TransactionSource } from './transactions.ts';

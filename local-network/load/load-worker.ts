@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { requireSameBuild } from '../../runtime/build-identity.ts';
-import { toErrorRecord } from '../../runtime/errors.ts';
+import { requireSameBuild } from '#runtime/build-identity.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { LoadDriver, type LoadOptions } from './driver.ts';
 import type { LoadCommand, LoadEvent } from './load.ts';
 

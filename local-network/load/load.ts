@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
-import { EXTENSION } from '../../runtime/built.ts';
-import { type CodedError, type ErrorRecord, fromErrorRecord, toErrorRecord } from '../../runtime/errors.ts';
+import { EXTENSION } from '#runtime/built.ts';
+import { type CodedError, type ErrorRecord, fromErrorRecord, toErrorRecord } from '#runtime/errors.ts';
 import type { LoadOptions, LoadStats } from './driver.ts';
 import { isSettled } from './transaction-tracker.ts';
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
 import { type LoadAccount, loadAccounts } from './accounts.ts';
 
 /**

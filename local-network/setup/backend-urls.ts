@@ -1,5 +1,5 @@
-import { CodedError } from '../../runtime/errors.ts';
-import { isSameUrl } from '../../runtime/formats/url-text.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { isSameUrl } from '#runtime/formats/url-text.ts';
 
 /** Each URL needs a servicer in the genesis file, and a seat in every session. */
 export const MAX_BACKENDS = 16;

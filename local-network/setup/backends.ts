@@ -1,8 +1,8 @@
-import { homeLayout } from '../../actors/home-layout.ts';
-import { type LocalServicers, writeLocalServicers } from '../../actors/pocket/gateway/io/local-servicers.ts';
-import { writeConfig } from '../../config/home.ts';
-import type { NodeConfigInput } from '../../config/schema.ts';
-import { isSameUrl, maskUrl } from '../../runtime/formats/url-text.ts';
+import { type LocalServicers, writeLocalServicers } from '#actors/pocket/gateway/io/local-servicers.ts';
+import { writeConfig } from '#config/home.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
+import { isSameUrl, maskUrl } from '#runtime/formats/url-text.ts';
 import type { LocalnetStatus, LocalRelays } from '../files.ts';
 import type { BackendUrls, ServiceBackends } from './backend-urls.ts';
 import { readWrittenConfig } from './written-config.ts';

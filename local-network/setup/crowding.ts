@@ -1,5 +1,5 @@
-import { type NodeConfigInput, nodeConfigSchema } from '../../config/schema.ts';
-import { thisMachine } from '../../runtime/io/process/machine.ts';
+import { type NodeConfigInput, nodeConfigSchema } from '#config/schema.ts';
+import { thisMachine } from '#runtime/io/process/machine.ts';
 
 /**
  * How many times slower than usual the nodes of a local network run, because they share the machine. It is 1 up to four

@@ -1,5 +1,5 @@
-import type { NodeConfigInput } from '../../config/schema.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { LocalRelays } from '../files.ts';
 import { OWN_SERVICE } from './relays.ts';
 

@@ -1,5 +1,5 @@
-import type { DevnetPlan } from '../../config/devnet.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import type { DevnetPlan } from '#config/devnet.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { NodePorts } from '../ports.ts';
 
 /** Two weeks at the default block interval. A client is trusted for half of the unstaking time. */

@@ -1,6 +1,6 @@
-import { type DevnetPlan, genesisActor } from '../../config/devnet.ts';
-import type { NodeConfigInput } from '../../config/schema.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { type DevnetPlan, genesisActor } from '#config/devnet.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { LocalnetStatus, LocalRelays } from '../files.ts';
 import { isFree } from '../ports.ts';
 import { MAX_BACKENDS } from './backend-urls.ts';

@@ -1,30 +1,24 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { genesisStatePath, homeLayout } from '../../actors/home-layout.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
-import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
-import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import type { TreeMode } from '../../actors/pocket/p2p/protocol.ts';
-import {
-  type DevnetKey,
-  type DevnetPlan,
-  devnetGenesis,
-  findEntriesProblem,
-  newDevnetKey,
-} from '../../config/devnet.ts';
-import { pinGenesis } from '../../config/genesis-file.ts';
-import { createHome, writeConfig } from '../../config/home.ts';
-import { loadConfig } from '../../config/load.ts';
-import type { NodeConfigInput } from '../../config/schema.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { parseJson } from '../../runtime/formats/text.ts';
-import { readText } from '../../runtime/io/files/file.ts';
-import { loadNodeKey } from '../../runtime/io/libp2p/node-key.ts';
-import { withoutPassword } from '../../runtime/logging/secrets.ts';
-import { systemRandom } from '../../runtime/random.ts';
-import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
+import type { TreeMode } from '#actors/pocket/p2p/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasRule, LATEST_VERSION, RULES_SINCE } from '#chain/governance/versions.ts';
+import { type DevnetKey, type DevnetPlan, devnetGenesis, findEntriesProblem, newDevnetKey } from '#config/devnet.ts';
+import { pinGenesis } from '#config/genesis-file.ts';
+import { createHome, writeConfig } from '#config/home.ts';
+import { genesisStatePath, homeLayout } from '#config/home-layout.ts';
+import { loadConfig } from '#config/load.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
+import { encodeKeyFile } from '#keys/key-format.ts';
+import { createKey } from '#keys/keystore.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { loadNodeKey } from '#runtime/io/libp2p/node-key.ts';
+import { withoutPassword } from '#runtime/logging/secrets.ts';
+import { systemRandom } from '#runtime/random.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { nameAccounts } from '../account-names.ts';
 import {
   type LocalnetLayout,

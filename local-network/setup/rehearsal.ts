@@ -1,9 +1,9 @@
-import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { normalizeGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { isGroupAddress } from '../../actors/pocket/chain/state/groups/group.ts';
-import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import { type DevnetKey, newDevnetKey } from '../../config/devnet.ts';
-import { encodeNetwork, type GenesisFiles, type NewNetwork } from '../../config/new-network.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { normalizeGenesis } from '#chain/genesis/parse-genesis.ts';
+import { isGroupAddress } from '#chain/state/groups/group.ts';
+import { type DevnetKey, newDevnetKey } from '#config/devnet.ts';
+import { encodeNetwork, type GenesisFiles, type NewNetwork } from '#config/new-network.ts';
+import { createKey } from '#keys/keystore.ts';
 import type { LocalnetLayout } from '../files.ts';
 
 /** A real network to run on this machine, and the SHA-256 of its genesis file. */

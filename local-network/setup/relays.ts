@@ -1,7 +1,7 @@
-import { homeLayout } from '../../actors/home-layout.ts';
-import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import { type DevnetKey, type DevnetRelays, newDevnetKey } from '../../config/devnet.ts';
-import type { NodeConfigInput } from '../../config/schema.ts';
+import { type DevnetKey, type DevnetRelays, newDevnetKey } from '#config/devnet.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
+import { createKey } from '#keys/keystore.ts';
 import type { LocalRelays } from '../files.ts';
 
 /** The built-in service, which is the network's own HTTP API. */

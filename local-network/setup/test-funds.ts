@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { isLocalNetwork } from '../../actors/pocket/api/test-funds.ts';
-import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
-import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
+import { isLocalNetwork } from '#api/test-funds.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { encodeKeyFile } from '#keys/key-format.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import type { LocalnetLayout, LocalnetStatus } from '../files.ts';
 import { loadAccount } from '../load/accounts.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { readGenesis } from '../../config/genesis-file.ts';
-import { loadConfig } from '../../config/load.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { readGenesis } from '#config/genesis-file.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { loadConfig } from '#config/load.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { type LocalnetStatus, localnetLayout } from '../files.ts';
 import { prepareNetwork } from './network.ts';
 import { formatTopology } from './topology.ts';

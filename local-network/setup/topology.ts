@@ -1,4 +1,4 @@
-import type { NodeConfigInput } from '../../config/schema.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
 import type { NodeRole, NodeStatus } from '../files.ts';
 
 /** With two, either may fail. */

@@ -1,6 +1,6 @@
-import { homeLayout } from '../../actors/home-layout.ts';
-import { parseConfig, readConfigText } from '../../config/load.ts';
-import type { NodeConfigInput } from '../../config/schema.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { parseConfig, readConfigText } from '#config/load.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
 
 /** Reads a home's configuration as written, without applying defaults. @throws CONFIG_UNREADABLE, CONFIG_INVALID */
 export function readWrittenConfig(home: string): NodeConfigInput {

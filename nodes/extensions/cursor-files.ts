@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
-import { syncDirectory, writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { syncDirectory, writeFileAtomically } from '#runtime/util/atomic-write.ts';
 
 const MAX_FILE_BYTES = 4_096;
 

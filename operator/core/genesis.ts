@@ -1,6 +1,6 @@
-import { genesisJson } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { genesisJson } from '../../chain/genesis/genesis.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
+import { LATEST_VERSION } from '../../chain/governance/versions.ts';
 import { genesisActor } from '../../config/devnet.ts';
 import { networkParams } from '../../config/network-params.ts';
 import { CodedError, toErrorRecord } from '../../runtime/errors.ts';

@@ -1,4 +1,4 @@
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import {
   CONFIG_ENTRY,
@@ -53,7 +53,7 @@ export function objectLabels(network: string, id?: number): Record<string, strin
   };
 }
 
-/** test/kubernetes/chart.integration.test.ts keeps this equal to a validator's pod in the Helm chart. */
+/** test/scenarios/kubernetes/chart.integration.test.ts keeps this equal to a validator's pod in the Helm chart. */
 function renderTemplate({ metadata: { name }, spec }: Network, id: number, revision: string): PodTemplate {
   const container = {
     image: spec.image,

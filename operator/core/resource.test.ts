@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as z from 'zod';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { newDevnetKey } from '../../config/devnet.ts';
 import { parseConfig } from '../../config/load.ts';
 import { exampleNetwork as network, type Schema, specSchema, statusSchema } from '../testing/example-network.ts';

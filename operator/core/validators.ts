@@ -1,4 +1,4 @@
-import { hasReason } from '../../actors/pocket/api/health-reason.ts';
+import { hasReason } from '../../api/health-reason.ts';
 import { podName, validatorName } from './names.ts';
 import type { ChainState, NodeHealth, Observation, Stake, ValidatorObjects } from './observation.ts';
 import type { Member } from './resource.ts';

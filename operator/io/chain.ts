@@ -1,8 +1,8 @@
-import { searchedIn } from '../../actors/pocket/api/client/transaction-search.ts';
-import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
-import { getGenesis } from '../../actors/pocket/api/routes/node.ts';
-import { getTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
-import { canStakeAnyKey, voteWeightInForce } from '../../actors/pocket/chain/consensus/voting-rules.ts';
+import { searchedIn } from '../../api/client/transaction-search.ts';
+import { listBlocks } from '../../api/routes/blocks.ts';
+import { getGenesis } from '../../api/routes/node.ts';
+import { getTx } from '../../api/routes/transactions/transactions.ts';
+import { canStakeAnyKey, voteWeightInForce } from '../../chain/consensus/voting-rules.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { httpUrl } from '../../runtime/io/http/listen.ts';
 import { Client, type SignedTransaction, signerFromKey } from '../../sdk/client.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { parseKeyFile } from '../../actors/pocket/keys/key-format.ts';
+import { parseKeyFile } from '../../keys/key-format.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import {
   CONFIG_ENTRY,

@@ -1,4 +1,4 @@
-import { newKeyFile } from '../../actors/pocket/keys/key-format.ts';
+import { newKeyFile } from '../../keys/key-format.ts';
 import { renderGenesis } from '../core/genesis.ts';
 import { podName, sharedName, validatorName } from '../core/names.ts';
 import * as objects from '../core/objects.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { prepareTransaction } from '../../actors/pocket/utility/core/prepared-transaction.ts';
+import { prepareTransaction } from '../../actors/pocket/utility/core/ledger/prepared-transaction.ts';
 import { genesisText, NETWORK, testKeys } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { MessageChain } from '../../actors/pocket/utility/testing/service-chain.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 import type { Network } from '../core/resource.ts';
 import { signPlanned } from './sign.ts';
 

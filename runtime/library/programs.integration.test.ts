@@ -1,4 +1,4 @@
-/** What programs do to their threads, beyond the messages of test/actor-contract/. */
+/** What programs do to their threads, beyond the messages of test/contracts/actors/. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';

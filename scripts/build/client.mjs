@@ -22,7 +22,7 @@ const embeddedKernels = {
   name: 'embedded-kernels',
   setup({ onResolve }) {
     onResolve({ filter: /\/kernel\.ts$/ }, ({ path, resolveDir }) =>
-      join(resolveDir, path) === join(root, 'wasm/kernel.ts')
+      path === '#wasm/kernel.ts' || join(resolveDir, path) === join(root, 'wasm/kernel.ts')
         ? { path: join(root, 'sdk/portable/kernel.ts') }
         : undefined,
     );

@@ -8,7 +8,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -24,6 +24,9 @@ import { sbom } from './sbom.mjs';
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const dist = join(root, 'dist');
 const types = join(dist, 'types');
+
+/** Where users' scripts find the protobuf files, in the package and in a checkout. */
+const PROTO = join(root, 'actors/pocket/chain/proto');
 
 /** Marker files that record when each part was last built. */
 const BUILT = { product: join(dist, '.product'), tests: join(dist, '.built'), check: join(dist, '.checked') };
@@ -57,7 +60,8 @@ const BUILD = {
     const { buildKernels } = await import('./kernels.mjs');
     const { bundlePage } = await import('./page.mjs');
     const { checkRewrittenInputs } = await import('./rewritten-inputs.mjs');
-    rmSync(types, { recursive: true, force: true });
+    for (const directory of [types, PROTO]) rmSync(directory, { recursive: true, force: true });
+    cpSync(join(root, 'chain/proto'), PROTO, { recursive: true });
     const kernels = buildKernels();
     const [threads, client, page] = await Promise.all([
       bundleThreads(dist),
@@ -71,13 +75,11 @@ const BUILD = {
     writeFileSync(join(dist, 'client', 'LICENSES.txt'), licences(root, bundledPackages([client])));
     writeFileSync(join(dist, 'page', 'LICENSES.txt'), licences(root, bundledPackages(page)));
     writeFileSync(join(dist, 'sbom.cdx.json'), sbom(root, bundledPackages([...threads, client, ...page])));
-    writeFileSync(join(types, 'actors/pocket/chain/ibc/messages.d.ts'), IBC_MESSAGE_TYPE);
-    keepDeclarationsOf(
-      ['runtime/index.d.ts', 'sdk/client.d.ts', 'sdk/light-client.d.ts'].map((file) => join(types, file)),
-    );
+    writeFileSync(join(types, 'chain/ibc/messages.d.ts'), IBC_MESSAGE_TYPE);
+    keepDeclarationsOf(['runtime/index.d.ts', 'sdk/client.d.ts', 'sdk/light-client.d.ts']);
     // With `node16`, TypeScript would refuse ES module declarations in a CommonJS project, although Node.js can require
     // the libraries.
-    writeFileSync(join(types, 'package.json'), '{ "type": "commonjs" }\n');
+    writeFileSync(join(types, 'package.json'), '{ "type": "commonjs", "imports": { "#*.ts": "./*.d.ts" } }\n');
   },
   async tests() {
     // Outputs of deleted sources must not stay: the test runner and Node would still find them.
@@ -130,7 +132,7 @@ async function buildPart(part) {
 
 /** Deletes the declaration files that the libraries' public types do not refer to. */
 function keepDeclarationsOf(libraries) {
-  const needed = findDeclarations(libraries);
+  const needed = findDeclarations(types, libraries);
   for (const entry of readdirSync(types, { recursive: true })) {
     const file = join(types, entry);
     if (file.endsWith('.d.ts') && !needed.has(file)) rmSync(file);

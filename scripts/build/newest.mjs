@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Directories of generated files. */
-const MADE = /[\\/](node_modules|wasm[\\/]build|results)$/;
+const MADE = /[\\/](node_modules|wasm[\\/]build|pocket[\\/]chain|results)$/;
 
 /** The modification time of a file, or of the newest file in a directory. 0 if the path does not exist. */
 export function newestMs(path) {

@@ -9,11 +9,15 @@ import { scan } from './error-codes/scan.mjs';
 
 const PRODUCT = [
   'actors',
+  'api',
   'bench',
   'bin',
+  'chain',
   'cli',
   'config',
+  'keys',
   'local-network',
+  'nodes',
   'operator',
   'runtime',
   'sdk',

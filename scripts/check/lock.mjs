@@ -9,8 +9,8 @@ const FILES = [
   'package-lock.json',
   'operator/package-lock.json',
   'bench/peers/package-lock.json',
-  'test/relays/clients/package-lock.json',
-  'test/wallet/metamask/package-lock.json',
+  'test/scenarios/relays/clients/package-lock.json',
+  'test/scenarios/wallet/metamask/package-lock.json',
 ];
 
 const faults = FILES.flatMap((file) => {

@@ -5,7 +5,19 @@
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 
-const PRODUCT = ['actors/pocket', 'cli', 'local-network', 'operator/core', 'operator/io', 'sdk', 'web'];
+const PRODUCT = [
+  'actors/pocket',
+  'api',
+  'chain',
+  'cli',
+  'keys',
+  'local-network',
+  'nodes',
+  'operator/core',
+  'operator/io',
+  'sdk',
+  'web',
+];
 const TEST = /\.test\.ts$|\/testing\//;
 /** It shares no table with the ledger, and does test fields. If nothing is found there, this check is broken. */
 const MODEL = 'actors/pocket/utility/testing/model/plain-ledger.ts';

@@ -1,7 +1,7 @@
 import type { Command, Option } from 'commander';
-import { HELP } from '../../cli/help.ts';
-import { program } from '../../cli/program.ts';
-import { OPTION_SETS, optionSetsOf } from '../../cli/shared-options.ts';
+import { HELP } from '#cli/help.ts';
+import { program } from '#cli/program.ts';
+import { OPTION_SETS, optionSetsOf } from '#cli/shared-options.ts';
 import { GENERATED } from './modules.ts';
 
 /** The help width is fixed, so that the output does not depend on the terminal. */

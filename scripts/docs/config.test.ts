@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { configJsonSchema } from '../../config/schema.ts';
-import { listDirectory } from '../../runtime/util/list-directory.ts';
-import { ROOT, readPage } from '../../test/support/pages.ts';
+import { configJsonSchema } from '#config/schema.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
+import { ROOT, readPage } from '#test/support/pages.ts';
 import { byronConfigReference, configReference, ibcConfigReference } from './config.ts';
 
 /** The names of all properties in a JSON Schema, however they are nested. */
@@ -30,7 +30,7 @@ test('every key of ibc.json and of a Byron node has a description', () => {
 });
 
 test('every configuration key is named by a test', () => {
-  const sources = ['actors', 'cli', 'config', 'test']
+  const sources = ['actors', 'cli', 'config', 'nodes', 'test']
     .flatMap((top) => listDirectory(join(ROOT, top), { recursive: true }).map((one) => join(top, one)))
     // Scenarios and simulators count. Shared harnesses do not, because they set keys without testing them.
     .filter((file) => /\.test\.ts$|^test\/(?!support\/).*\.ts$/.test(file) && !file.includes('node_modules'))

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { byronConfigSchema, cardanoKeys } from '../../config/byron/schema.ts';
-import { ibcConfigSchema } from '../../config/ibc.ts';
-import { configJsonSchema, type JsonSchema } from '../../config/schema.ts';
+import { byronConfigSchema, cardanoKeys } from '#config/byron/schema.ts';
+import { ibcConfigSchema } from '#config/ibc.ts';
+import { configJsonSchema, type JsonSchema } from '#config/schema.ts';
 import { GENERATED, markdownTable } from './modules.ts';
 
 const HEAD = ['key', 'type', 'default', 'meaning'];

@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { RESULT_CODES } from '../../actors/pocket/utility/core/result-codes.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { ROOT } from '../../test/support/pages.ts';
+import { RESULT_CODES } from '#actors/pocket/utility/core/ledger/result-codes.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { ROOT } from '#test/support/pages.ts';
 import { errorsReference } from './errors.ts';
 
 const template = (text: string): string => `\`${text.replace('*', '$'.concat('{part}'))}\``;

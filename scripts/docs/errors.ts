@@ -1,4 +1,4 @@
-import { RESULT_CODES } from '../../actors/pocket/utility/core/result-codes.ts';
+import { RESULT_CODES } from '#actors/pocket/utility/core/ledger/result-codes.ts';
 import { findModules, GENERATED, markdownTable } from './modules.ts';
 
 /** An entry of a *_ERRORS constant. */
@@ -16,7 +16,7 @@ const GROUPS: readonly Group[] = [
   ['HTTP API', "A node's error responses", /pocket\/rpc$/],
   ['Client library', 'Programs, extensions, the explorer, and commands that call a node', /client$|extensions$|^web/],
   ['Commands and keys', 'The output of a command, or of a node that does not start', /^cli|^config|keys$|io\/http$/],
-  ['Chain data', 'Checks of a genesis file, a proof, a block or a snapshot', /pocket\/chain$/],
+  ['Chain data', 'Checks of a genesis file, a proof, a block or a snapshot', /^chain$/],
   ['Running a node', "A node's log and health", /pocket\/(consensus|p2p|persistence|signer|utility)|telemetry|libp2p/],
   ['Kubernetes', "The operator's log and events", /^operator/],
   ['Gateway', "A gateway's responses and log", /gateway/],
@@ -58,7 +58,7 @@ ${GROUPS.map((_, group) => formatGroup(group, listings)).join('\n')}`;
 }
 
 function formatResults(listings: readonly Listing[]): string {
-  const isOfLedger = ({ directory }: Listing): number => Number(/pocket\/(chain|utility)/.test(directory));
+  const isOfLedger = ({ directory }: Listing): number => Number(/^chain|pocket\/utility/.test(directory));
   const ledgerFirst = listings.toSorted((a, b) => isOfLedger(b) - isOfLedger(a));
   const rows = Object.entries(RESULT_CODES)
     .sort(([, a], [, b]) => a - b)

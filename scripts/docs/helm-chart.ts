@@ -1,7 +1,7 @@
 import { parse } from 'yaml';
 import * as z from 'zod';
-import { nodeConfigSchema } from '../../config/schema.ts';
-import { version } from '../../runtime/io/process/version.ts';
+import { nodeConfigSchema } from '#config/schema.ts';
+import { version } from '#runtime/io/process/version.ts';
 
 /** The files of the Helm chart that depend on the code: its version, the schema of its values, and its alerts. */
 

@@ -2,19 +2,21 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, matchesGlob, posix } from 'node:path';
 import { test } from 'node:test';
-import { genesisSchema } from '../../actors/pocket/chain/genesis/genesis-schema.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { isDesktopFile } from '../../runtime/util/list-directory.ts';
-import { ROOT } from '../../test/support/pages.ts';
+import { genesisSchema } from '#chain/genesis/genesis-schema.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { isDesktopFile } from '#runtime/util/list-directory.ts';
+import { ROOT } from '#test/support/pages.ts';
 import { FileSet, findLinks, readProse } from './testing/links.ts';
 
 /** Other directories of a checkout hold builds, homes and local networks. */
 const SOURCES =
-  'actors bench bin cli config deploy docs examples local-network operator runtime scripts sdk test wasm web .ci'.split(
+  'actors api bench bin chain cli config deploy docs examples keys local-network nodes operator runtime scripts sdk test wasm web .ci'.split(
     ' ',
   );
 const INSTALLED = /^(node_modules|dist|build|target)$/;
 const SOURCE_PATH = new RegExp(`\`((?:${SOURCES.join('|')})/[\\w./-]*)\``, 'g');
+/** A placeholder, a build's output, or a path in a node's home. */
+const NOT_IN_REPOSITORY = /NAME|\/build\b|^keys\/(?!.*\.(ts|md)$)/;
 const INDEX = 'docs/README.md';
 const SUBINDEXES = ['docs/reference/cli.md', 'docs/protocol/README.md', 'docs/internals/README.md'];
 
@@ -60,7 +62,7 @@ test('the source paths in the manual exist', () => {
   const pages = [...manual, 'CONTRIBUTING.md'];
   const missing = pages.flatMap((page) =>
     [...readProse(ROOT, page).matchAll(SOURCE_PATH)].flatMap(([, path]) =>
-      repository.has(path!) || /NAME|\/build\b/.test(path!) ? [] : `${page}: ${path}`,
+      repository.has(path!) || NOT_IN_REPOSITORY.test(path!) ? [] : `${page}: ${path}`,
     ),
   );
   assert.deepEqual(missing, []);

@@ -1,6 +1,6 @@
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { listDirectory } from '../../runtime/util/list-directory.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
 
 /** A compiled module of the node and what it exports. */
 export interface FoundModule {
@@ -10,7 +10,22 @@ export interface FoundModule {
 }
 
 /** The directories of the product's code. */
-const SOURCES = ['runtime', 'wasm', 'config', 'actors', 'sdk', 'local-network', 'cli', 'bench', 'operator/core', 'web'];
+const SOURCES = [
+  'runtime',
+  'wasm',
+  'config',
+  'actors',
+  'api',
+  'chain',
+  'keys',
+  'nodes',
+  'sdk',
+  'local-network',
+  'cli',
+  'bench',
+  'operator/core',
+  'web',
+];
 
 /** Imports every module whose file name matches, in the order of their paths. */
 export async function findModules(built: string, name: RegExp): Promise<FoundModule[]> {

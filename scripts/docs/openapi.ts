@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { SharedTip } from '../../actors/pocket/persistence/shared-tip.ts';
-import { rpcConfigSchema } from '../../actors/pocket/rpc/config.ts';
-import { NodePosition } from '../../actors/pocket/rpc/core/node-position.ts';
-import { createApi } from '../../actors/pocket/rpc/io/api.ts';
-import { Database } from '../../actors/pocket/rpc/io/database.ts';
-import { rpcMetrics } from '../../actors/pocket/rpc/metrics.ts';
-import { systemClock } from '../../runtime/clock.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
+import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { rpcConfigSchema } from '#actors/pocket/rpc/config.ts';
+import { NodePosition } from '#actors/pocket/rpc/core/node-position.ts';
+import { createApi } from '#actors/pocket/rpc/io/api.ts';
+import { Database } from '#actors/pocket/rpc/io/database.ts';
+import { rpcMetrics } from '#actors/pocket/rpc/metrics.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { keptText } from '#runtime/io/files/testing/kept-text.ts';
 
 /** Generates the document that a node serves at /v1/openapi.json. The API is constructed but never started. */
 export async function openapiReference(built: string): Promise<string> {

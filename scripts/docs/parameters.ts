@@ -1,10 +1,10 @@
-import { formatParam, formatRange } from '../../actors/pocket/api/text/params.ts';
-import { PARAM_RULES } from '../../actors/pocket/chain/governance/param-rules.ts';
-import type { ParamSpec } from '../../actors/pocket/chain/governance/param-spec.ts';
-import { PARAM_SPECS } from '../../actors/pocket/chain/governance/parameters.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { RELAY_PARAMS } from '../../actors/pocket/chain/state/params.ts';
-import { BLOCK_INTERVAL_MS, networkParams } from '../../config/network-params.ts';
+import { formatParam, formatRange } from '#api/text/params.ts';
+import { PARAM_RULES } from '#chain/governance/param-rules.ts';
+import type { ParamSpec } from '#chain/governance/param-spec.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { RELAY_PARAMS } from '#chain/state/params.ts';
+import { BLOCK_INTERVAL_MS, networkParams } from '#config/network-params.ts';
 
 const INTRODUCTION = `<!-- Generated from the code by \`npm run docs\`. Do not edit. -->
 # Parameters

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { dereference } from '../../actors/pocket/rpc/testing/dereference.ts';
-import { REMOVED_NAMES } from '../../test/compatibility/exceptions.ts';
-import { hasCommit } from '../../test/e2e/git.ts';
-import { LATEST_RELEASE } from '../../test/e2e/scenarios.ts';
-import { ROOT, readPage } from '../../test/support/pages.ts';
+import { dereference } from '#actors/pocket/rpc/testing/dereference.ts';
+import { REMOVED_NAMES } from '#test/compatibility/programs/exceptions.ts';
+import { hasCommit } from '#test/e2e/git.ts';
+import { LATEST_RELEASE } from '#test/e2e/scenarios.ts';
+import { ROOT, readPage } from '#test/support/pages.ts';
 
 const LAST_RELEASE = LATEST_RELEASE.commit;
 const skip = !hasCommit(ROOT, LAST_RELEASE) && `it needs commit ${LAST_RELEASE} in the Git history`;

@@ -1,7 +1,7 @@
-import { BALANCE_REASONS } from '../../actors/pocket/chain/state/balance-changes.ts';
-import { createReaderSchema, readerSchemaOf } from '../../actors/pocket/persistence/io/reader/reader-schema.ts';
-import { migrateSchema, withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { createReaderSchema, readerSchemaOf } from '#actors/pocket/persistence/io/reader/reader-schema.ts';
+import { migrateSchema, withDatabase } from '#actors/pocket/persistence/testing/earlier-rows.ts';
+import { testServer } from '#actors/pocket/persistence/testing/harness.ts';
+import { BALANCE_REASONS } from '#chain/state/balance-changes.ts';
 import { GENERATED, markdownTable } from './modules.ts';
 import { DERIVED_REASONS, FUNCTIONS, VIEWS } from './sql-descriptions.ts';
 

@@ -30,7 +30,7 @@ const MANIFEST = {
 const staging = mkdtempSync(join(tmpdir(), 'potoroo-client-'));
 try {
   cpSync(join(root, 'dist/client'), join(staging, 'lib'), { recursive: true });
-  for (const file of [join(types, 'package.json'), ...findDeclarations([join(types, 'sdk/client.d.ts')])]) {
+  for (const file of [join(types, 'package.json'), ...findDeclarations(types, ['sdk/client.d.ts'])]) {
     cpSync(file, join(staging, 'types', relative(types, file)));
   }
   cpSync(join(root, 'LICENSE'), join(staging, 'LICENSE'));

@@ -7,11 +7,11 @@ import { readFileSync } from 'node:fs';
  * simulators only compute, in the time that other scenarios leave.
  */
 export const SUITES = {
-  'test/cluster/': 1,
-  'test/node/': 2,
-  'test/simulation/': 1,
-  'test/ledger-simulation/': 1,
-  'test/gateway-simulation/': 1,
+  'test/scenarios/cluster/': 1,
+  'test/scenarios/node/': 2,
+  'test/simulators/consensus/': 1,
+  'test/simulators/ledger/': 1,
+  'test/simulators/gateway/': 1,
 };
 
 export const isIntegration = (file) => file.endsWith('.integration.test.ts');

@@ -1,11 +1,6 @@
-import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
-import {
-  ADDRESS_PREFIX,
-  DEFAULT_ADDRESS_PREFIX,
-  normalizeAddress,
-  toBech32,
-} from '../../actors/pocket/chain/encoding/address-text.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { checkArgument } from '#api/client/errors.ts';
+import { ADDRESS_PREFIX, DEFAULT_ADDRESS_PREFIX, normalizeAddress, toBech32 } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import type { Hex } from './arguments.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
-import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { checkArgument } from '#api/client/errors.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
 
 /** Checks of arguments, which may come from JavaScript without types. All throw ARGUMENT_INVALID unless noted. */
 

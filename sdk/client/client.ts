@@ -1,9 +1,9 @@
-import type { CallOptions, ConnectionOptions, RequestOptions } from '../../actors/pocket/api/client/connection.ts';
-import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
-import type { ResponseSchema } from '../../actors/pocket/api/routes/route.ts';
-import type { Trust } from '../../actors/pocket/chain/proofs/state-proof.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
+import type { CallOptions, ConnectionOptions, RequestOptions } from '#api/client/connection.ts';
+import { checkArgument } from '#api/client/errors.ts';
+import type { ResponseSchema } from '#api/routes/route.ts';
+import type { Trust } from '#chain/proofs/state-proof.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
 import type { Hex } from './arguments.ts';
 import { findZeroHeight, refuseHeight } from './queries/options.ts';
 import { QueryClient } from './queries/query-client.ts';

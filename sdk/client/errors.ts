@@ -1,4 +1,4 @@
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** Coded errors of `potoroo/client`. The command line reports them too. */
 export const CLIENT_ERRORS = {

@@ -1,17 +1,17 @@
-import type { Connection, RequestOptions } from '../../actors/pocket/api/client/connection.ts';
-import { listValidatorChanges } from '../../actors/pocket/api/routes/proofs.ts';
-import type { ResponseOf } from '../../actors/pocket/api/routes/route.ts';
-import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
-import { equalBytes, fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { parseVoters } from '../../actors/pocket/chain/proofs/parse-state-proof.ts';
+import type { Connection, RequestOptions } from '#api/client/connection.ts';
+import { listValidatorChanges } from '#api/routes/proofs.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { equalBytes, fromHex } from '#chain/encoding/hex.ts';
+import { parseVoters } from '#chain/proofs/parse-state-proof.ts';
 import {
   type Proven,
   type StateProof,
   type Trust,
   verifyCertifiedHeader,
   verifyStateProof,
-} from '../../actors/pocket/chain/proofs/state-proof.ts';
-import { CodedError, hasCode } from '../../runtime/errors.ts';
+} from '#chain/proofs/state-proof.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 
 type Page = ResponseOf<typeof listValidatorChanges>;
 

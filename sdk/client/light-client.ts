@@ -1,7 +1,7 @@
-import { Connection, type ConnectionOptions, type RequestOptions } from '../../actors/pocket/api/client/connection.ts';
-import type { NodeUrls } from '../../actors/pocket/api/client/transport.ts';
-import { parseProofResponse } from '../../actors/pocket/chain/proofs/parse-state-proof.ts';
-import type { Proven, Trust } from '../../actors/pocket/chain/proofs/state-proof.ts';
+import { Connection, type ConnectionOptions, type RequestOptions } from '#api/client/connection.ts';
+import type { NodeUrls } from '#api/client/transport.ts';
+import { parseProofResponse } from '#chain/proofs/parse-state-proof.ts';
+import type { Proven, Trust } from '#chain/proofs/state-proof.ts';
 import { followAndVerify } from './follow-validators.ts';
 
 /** Verifies proofs from nodes that it does not trust, and follows the validator set from a root of trust. */

@@ -1,9 +1,12 @@
-import { type Abortable, Deadline } from '../../actors/pocket/api/client/abort.ts';
-import { checkTimeout } from '../../actors/pocket/api/client/errors.ts';
-import { fetchTransport, readBody, type Transport } from '../../actors/pocket/api/client/transport.ts';
-import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { countComputeUnits } from '../../actors/pocket/chain/pricing/price.ts';
-import { batchSignBytes, verifyBatch } from '../../actors/pocket/chain/relays/batch-signature.ts';
+import { parseServiceUrl } from '#actors/pocket/gateway/core/service-url.ts';
+import { RELAYS_PATH } from '#actors/pocket/relay/wire/frames.ts';
+import { filterResponseHeaders, findRequestProblem } from '#actors/pocket/relay/wire/http-policy.ts';
+import { type Abortable, Deadline } from '#api/client/abort.ts';
+import { checkTimeout } from '#api/client/errors.ts';
+import { fetchTransport, readBody, type Transport } from '#api/client/transport.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { countComputeUnits } from '#chain/pricing/price.ts';
+import { batchSignBytes, verifyBatch } from '#chain/relays/batch-signature.ts';
 import {
   ANSWER,
   decodeHttpResponse,
@@ -16,13 +19,10 @@ import {
   type HttpRequest,
   type HttpResponse,
   NONCE_BYTES,
-} from '../../actors/pocket/chain/relays/relay.ts';
-import { parseServiceUrl } from '../../actors/pocket/gateway/core/service-url.ts';
-import { RELAYS_PATH } from '../../actors/pocket/relay/wire/frames.ts';
-import { filterResponseHeaders, findRequestProblem } from '../../actors/pocket/relay/wire/http-policy.ts';
-import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { isPublicAddress } from '../../runtime/formats/ip-address.ts';
-import { sha256 } from '../../wasm/hash/hash.ts';
+} from '#chain/relays/relay.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { isPublicAddress } from '#runtime/formats/ip-address.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { type Hex, toBytes } from './arguments.ts';
 import type { QueryClient } from './queries/query-client.ts';
 import type { Actor, Session } from './queries/types.ts';

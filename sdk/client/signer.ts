@@ -1,10 +1,10 @@
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { HttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
-import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { type MnemonicOptions, seedOfMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
+import { checkArgument } from '#api/client/errors.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { HttpRequest } from '#chain/relays/relay.ts';
+import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import { type MnemonicOptions, seedOfMnemonic } from '#keys/mnemonic.ts';
 import { type Hex, toBytes } from './arguments.ts';
 
 const KEY_BYTES = 32;

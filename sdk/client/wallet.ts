@@ -1,7 +1,7 @@
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { SIGNATURE_BYTES } from '../../actors/pocket/chain/encoding/sizes.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { SIGNATURE_BYTES } from '#chain/encoding/sizes.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { addressOfKey, type Signer } from './signer.ts';
 
 const CHALLENGE_BYTES = 8;

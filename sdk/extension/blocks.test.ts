@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pino } from 'pino';
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type BlockSource, readBlocks } from './blocks.ts';
 
 /** The first block after height 4, from a node that refuses one subscription. */

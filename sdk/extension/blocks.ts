@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import type { Cursor } from '../../actors/nodes/extensions/cursor-files.ts';
-import { isOutage } from '../../actors/pocket/api/client/errors.ts';
-import { CodedError, hasCode, orNull, toErrorRecord } from '../../runtime/errors.ts';
-import { backoffMs } from '../../runtime/util/backoff.ts';
+import { isOutage } from '#api/client/errors.ts';
+import type { Cursor } from '#nodes/extensions/cursor-files.ts';
+import { CodedError, hasCode, orNull, toErrorRecord } from '#runtime/errors.ts';
+import { backoffMs } from '#runtime/util/backoff.ts';
 import type { Client } from '../client/client.ts';
 import type { BlockEvent } from '../client/queries/types.ts';
 import type { FollowFilter, StoredEvent } from './types.ts';

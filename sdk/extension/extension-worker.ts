@@ -1,9 +1,9 @@
 /** The entry point of an extension's thread. */
-import type { ExtensionStart } from '../../actors/nodes/extensions/extensions.ts';
-import type { Context } from '../../runtime/actor/actor.ts';
-import { serveActor } from '../../runtime/actor/serve-actor.ts';
-import { forwardConsole } from '../../runtime/logging/console.ts';
-import { defineProtocol, type Protocol } from '../../runtime/messaging/protocol.ts';
+import type { ExtensionStart } from '#nodes/extensions/extensions.ts';
+import type { Context } from '#runtime/actor/actor.ts';
+import { serveActor } from '#runtime/actor/serve-actor.ts';
+import { forwardConsole } from '#runtime/logging/console.ts';
+import { defineProtocol, type Protocol } from '#runtime/messaging/protocol.ts';
 import { ExtensionHost, toCrashReason } from './host.ts';
 import { loadExtension, provideOwnPackage } from './load.ts';
 

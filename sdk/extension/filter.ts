@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { EXTENSION_NAME, EXTENSION_NAME_RULE } from '../../config/extensions.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { EXTENSION_NAME, EXTENSION_NAME_RULE } from '#config/extensions.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 const HANDLER_TIMEOUT_MS = 60_000;
 const MAX_HANDLER_TIMEOUT_MS = 86_400_000;

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { positionOf } from '#api/client/subscriber.ts';
 import {
   type Cursor,
   createCursor,
@@ -6,11 +7,10 @@ import {
   firstStartPath,
   readCursor,
   writeCursor,
-} from '../../actors/nodes/extensions/cursor-files.ts';
-import { positionOf } from '../../actors/pocket/api/client/subscriber.ts';
-import type { HangDetector } from '../../runtime/actor/dispatch/hang-detector.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import { CodedError } from '../../runtime/errors.ts';
+} from '#nodes/extensions/cursor-files.ts';
+import type { HangDetector } from '#runtime/actor/dispatch/hang-detector.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type BlockSource, type Resumption, readBlocks } from './blocks.ts';
 import type { CheckedFilter } from './filter.ts';
 import type { StoredEvent } from './types.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import modules from 'node:module';
 import { pathToFileURL } from 'node:url';
-import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import type { ExtensionContext } from './types.ts';
 
 /** What `start` may return. */

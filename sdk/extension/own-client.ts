@@ -1,7 +1,7 @@
 import { Agent } from 'node:http';
-import type { ExtensionStart } from '../../actors/nodes/extensions/extensions.ts';
-import { EXTENSION_HEADER } from '../../actors/pocket/api/routes/route.ts';
-import { httpUrl, publishedPort } from '../../runtime/io/http/listen.ts';
+import { EXTENSION_HEADER } from '#api/routes/route.ts';
+import type { ExtensionStart } from '#nodes/extensions/extensions.ts';
+import { httpUrl, publishedPort } from '#runtime/io/http/listen.ts';
 import { Client } from '../client/client.ts';
 import { IDLE_MS, transportOf } from '../node/node-client.ts';
 

@@ -1,5 +1,5 @@
-import type { ActorContext } from '../../runtime/library/define-actor.ts';
-import type { Protocol } from '../../runtime/messaging/protocol.ts';
+import type { ActorContext } from '#runtime/library/define-actor.ts';
+import type { Protocol } from '#runtime/messaging/protocol.ts';
 import type { Client } from '../client/client.ts';
 import type { SubscribeOptions } from '../client/queries/options.ts';
 import type { ChainEvent } from '../client/queries/types.ts';

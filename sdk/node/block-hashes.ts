@@ -1,4 +1,4 @@
-import { type BlockHashes, listTxHashes, MAX_HASH_BLOCKS } from '../../actors/pocket/api/routes/blocks.ts';
+import { type BlockHashes, listTxHashes, MAX_HASH_BLOCKS } from '#api/routes/blocks.ts';
 import type { NodeClient } from './node-client.ts';
 
 /**

@@ -5,9 +5,9 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { type TestContext, test } from 'node:test';
 import * as z from 'zod';
-import { createCertificate } from '../../test/support/certificate.ts';
-import { BIN, outputOf } from '../../test/support/command.ts';
-import { listenLocally } from '../../test/support/http.ts';
+import { createCertificate } from '#test/support/certificate.ts';
+import { BIN, outputOf } from '#test/support/command.ts';
+import { listenLocally } from '#test/support/http.ts';
 import { NodeClient } from './node-client.ts';
 
 /** Closes the server after the test, and returns its URL. */

@@ -1,9 +1,9 @@
 import * as http from 'node:http';
 import { request as requestHttps } from 'node:https';
-import type { ConnectionOptions } from '../../actors/pocket/api/client/connection.ts';
-import { parseNodeUrl } from '../../actors/pocket/api/client/endpoint.ts';
-import type { Transport } from '../../actors/pocket/api/client/transport.ts';
-import { createAgent } from '../../runtime/io/http/proxy/tunnel.ts';
+import type { ConnectionOptions } from '#api/client/connection.ts';
+import { parseNodeUrl } from '#api/client/endpoint.ts';
+import type { Transport } from '#api/client/transport.ts';
+import { createAgent } from '#runtime/io/http/proxy/tunnel.ts';
 import { QueryClient } from '../client/queries/query-client.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { instantiateSync } from '@assemblyscript/loader';
-import type { Build, KernelExports, KernelName } from '../../wasm/kernel.ts';
+import type { Build, KernelExports, KernelName } from '#wasm/kernel.ts';
 
 /**
  * Replaces wasm/kernel.ts in the bundle of `potoroo/client`. The kernels are part of the script, so that a bundler has

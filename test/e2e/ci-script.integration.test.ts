@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, it } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { ROOT, readPage } from '../support/pages.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { ROOT, readPage } from '#test/support/pages.ts';
 
 const PROGRAM = '#!/bin/sh\ncall="$(basename "$0") $*"; echo "$call" >&2; [ "$call" != "$FAILING" ]\n';
 

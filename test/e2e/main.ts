@@ -1,8 +1,8 @@
 /** `npm run test:e2e`: see --help, and docs/internals/testing.md. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { CACHE } from '../support/cache.ts';
-import { PUBLIC_DATA } from '../support/public-data.ts';
+import { CACHE } from '#test/support/cache.ts';
+import { PUBLIC_DATA } from '#test/support/public-data.ts';
 import { HELP, type Options, parseOptions, UsageError } from './options.ts';
 import { type Job, planJobs } from './plan.ts';
 import { formatList, formatSummary, formatTime } from './report.ts';
@@ -19,7 +19,7 @@ const LIMIT_SECONDS = { short: 30 * 60, full: 4 * 60 * 60 };
 
 function printMissingData(): void {
   for (const { skip } of Object.values(PUBLIC_DATA))
-    if (skip) console.log(`Tests were skipped, because ${skip}. See test/vectors/README.md.`);
+    if (skip) console.log(`Tests were skipped, because ${skip}. See test/contracts/vectors/README.md.`);
 }
 
 async function runAll(jobs: readonly Job[], { names, full, args, strict, budgetSeconds }: Options): Promise<number> {

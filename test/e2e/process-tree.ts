@@ -10,7 +10,7 @@ import { randomInt } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { attempt } from '../../runtime/util/attempt.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 
 const IS_LINUX = process.platform === 'linux';
 /** USER_HZ, the unit of the times in /proc. */

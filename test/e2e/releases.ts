@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { CACHE, cached } from '../support/cache.ts';
-import { withExtraCertificates } from '../support/environment.ts';
-import { ROOT } from '../support/pages.ts';
+import { CACHE, cached } from '#test/support/cache.ts';
+import { withExtraCertificates } from '#test/support/environment.ts';
+import { ROOT } from '#test/support/pages.ts';
 
 /** The highest protocol version of the latest release. */
 export const RELEASED_VERSION = 6;

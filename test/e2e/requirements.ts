@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CACHE } from '../support/cache.ts';
-import { ROOT } from '../support/pages.ts';
-import { findChromium, findProgram } from '../support/programs.ts';
+import { CACHE } from '#test/support/cache.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { findChromium, findProgram } from '#test/support/programs.ts';
 import { hasCommit } from './git.ts';
 import type { Job } from './plan.ts';
 import type { Requirement } from './scenario.ts';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { withoutExtraCertificates } from '../support/environment.ts';
-import { ROOT } from '../support/pages.ts';
+import { withoutExtraCertificates } from '#test/support/environment.ts';
+import { ROOT } from '#test/support/pages.ts';
 import { ProcessTree } from './process-tree.ts';
 import type { Task } from './scenario.ts';
 import type { Result } from './schedule.ts';

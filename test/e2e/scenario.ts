@@ -1,4 +1,4 @@
-import type { PublicData } from '../support/public-data.ts';
+import type { PublicData } from '#test/support/public-data.ts';
 
 /** Stands for the path of a built checkout of this commit. The runner builds it from the Git history. */
 export interface Release {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ROOT } from '../support/pages.ts';
+import { ROOT } from '#test/support/pages.ts';
 import { SCENARIOS } from './scenarios.ts';
 
 /** About half an hour on the two EPYC cores on which the table was measured. */

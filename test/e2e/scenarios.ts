@@ -1,6 +1,6 @@
 /** The table of `npm run test:e2e`. See docs/internals/testing.md. */
 import { randomInt } from 'node:crypto';
-import { PUBLIC_DATA } from '../support/public-data.ts';
+import { PUBLIC_DATA } from '#test/support/public-data.ts';
 import {
   chromium,
   goFor,
@@ -36,9 +36,15 @@ function newSeeds(count: number): string[] {
   return ['--seeds', `${first}..${first + count - 1}`];
 }
 
-const ETHEREUM_CLIENTS = preparation('ethereum-clients', 'dist/test/relays/clients.js', 'installJavaScriptClients');
-const ibcGo = (program: string) => preparation(program, 'dist/test/ibc/cosmos/programs.js', 'buildProgram', program);
-const byronPeer = (name: string, build: string) => preparation(name, 'dist/test/peers/programs.js', build);
+const ETHEREUM_CLIENTS = preparation(
+  'ethereum-clients',
+  'dist/test/scenarios/relays/clients.js',
+  'installJavaScriptClients',
+);
+const ibcGo = (program: string) =>
+  preparation(program, 'dist/test/scenarios/ibc/cosmos/programs.js', 'buildProgram', program);
+const byronPeer = (name: string, build: string) =>
+  preparation(name, 'dist/test/scenarios/byron-peers/programs.js', build);
 
 export const SCENARIOS: readonly Scenario[] = [
   {
@@ -51,13 +57,13 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'node',
     summary: 'One or two real nodes: actor crashes, bad input, failover, a remote signer',
-    command: [...INTEGRATION_FILES, 'test/node/'],
+    command: [...INTEGRATION_FILES, 'test/scenarios/node/'],
     cpuSeconds: 230,
   },
   {
     name: 'cluster',
     summary: 'Real networks: staking, actor restarts, sync, backups, two nodes with one key',
-    command: [...INTEGRATION_FILES, 'test/cluster/'],
+    command: [...INTEGRATION_FILES, 'test/scenarios/cluster/'],
     cpuSeconds: 110,
   },
   {
@@ -71,13 +77,13 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'manual',
     summary: 'The commands of the README and the manual, on the built product with its defaults',
-    command: ['dist/test/manual/main.js'],
+    command: ['dist/test/scenarios/manual/main.js'],
     cpuSeconds: 105,
   },
   {
     name: 'generations',
     summary: 'A network with sentries, full nodes and delay, in which every node is replaced',
-    command: ['dist/test/generations/main.js'],
+    command: ['dist/test/scenarios/node-turnover/main.js'],
     cpuSeconds: 55,
     short: ['--size', 'short'],
     full: ['--size', 'full', '--released', LATEST_RELEASE],
@@ -85,7 +91,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'page',
     summary: 'Every view of the web page in Chromium: themes, sizes, accessibility, restarts, proofs',
-    command: ['--test-reporter=spec', 'dist/test/page/main.js'],
+    command: ['--test-reporter=spec', 'dist/test/scenarios/page/main.js'],
     cpuSeconds: 150,
     short: ['--short'],
     full: [],
@@ -94,15 +100,15 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'wallet',
     summary: "A holder pays, delegates, votes and leaves in Chromium, with MetaMask's signer and a renamed token",
-    command: ['--test-reporter=spec', 'dist/test/wallet/main.js'],
+    command: ['--test-reporter=spec', 'dist/test/scenarios/wallet/main.js'],
     cpuSeconds: 60,
     needs: [chromium],
-    prepare: [preparation('metamask', 'dist/test/wallet/snap.js', 'installMetaMask')],
+    prepare: [preparation('metamask', 'dist/test/scenarios/wallet/snap.js', 'installMetaMask')],
   },
   {
     name: 'payments',
     summary: 'A program that is killed pays exactly once, through a balancer whose nodes lag, restart and prune',
-    command: ['dist/test/payments/main.js'],
+    command: ['dist/test/crashes/payments/main.js'],
     cpuSeconds: 27,
     short: ['--payments', '120', ...FIXED_SEED],
     full: ['--payments', '600'],
@@ -111,21 +117,26 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'model',
     summary: 'Spin searches every state of the voting rules, and finds a fork when a rule is broken',
-    command: ['--test-reporter=spec', 'dist/test/model/main.js'],
+    command: ['--test-reporter=spec', 'dist/test/simulators/voting-model/main.js'],
     cpuSeconds: 18,
     needs: [programs('spin', 'gcc')],
   },
   {
     name: 'simulator-tests',
     summary: 'The integration files of the three simulators: fixed cases, strategies, and rules broken on purpose',
-    command: [...INTEGRATION_FILES, 'test/simulation/', 'test/ledger-simulation/', 'test/gateway-simulation/'],
+    command: [
+      ...INTEGRATION_FILES,
+      'test/simulators/consensus/',
+      'test/simulators/ledger/',
+      'test/simulators/gateway/',
+    ],
     cpuSeconds: 130,
     isBackground: true,
   },
   {
     name: 'simulation',
     summary: 'The consensus core with 4 to 10 validators, under simulated faults',
-    command: ['dist/test/simulation/run.js', '--nodes', '4..10'],
+    command: ['dist/test/simulators/consensus/run.js', '--nodes', '4..10'],
     cpuSeconds: 18,
     short: ['--seeds', '1..100'],
     full: newSeeds(10_000),
@@ -134,7 +145,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'topologies',
     summary: 'Up to 100 simulated validators with sentries and full nodes, within bounds on recovery and traffic',
-    command: ['dist/test/simulation/run.js', '--topology'],
+    command: ['dist/test/simulators/consensus/run.js', '--topology'],
     cpuSeconds: 12,
     short: ['--seeds', '1..30'],
     full: newSeeds(1_000),
@@ -143,7 +154,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'ledger-simulation',
     summary: 'The ledger and the leader schedule, against a holder of a third of the stake',
-    command: ['dist/test/ledger-simulation/run.js'],
+    command: ['dist/test/simulators/ledger/run.js'],
     cpuSeconds: 25,
     short: ['--seeds', '1..91', '--jobs', '1'],
     full: newSeeds(1_000),
@@ -152,7 +163,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'gateway-simulation',
     summary: 'Gateways keep their guarantees in front of simulated backends that lag, reorganize and fail',
-    command: ['dist/test/gateway-simulation/run.js'],
+    command: ['dist/test/simulators/gateway/run.js'],
     cpuSeconds: 14,
     short: ['--seeds', '1..200', '--strict', '--jobs', '1'],
     full: ['--seeds', '1..2000', '--strict'],
@@ -161,7 +172,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'raintree',
     summary: 'Broadcasts among real hosts, floods, and in the full size up to 10,000 simulated nodes',
-    command: ['--expose-gc', 'dist/test/raintree/main.js'],
+    command: ['--expose-gc', 'dist/test/simulators/raintree/main.js'],
     cpuSeconds: 12,
     short: ['sockets', 'floods'],
     full: ['targets', 'sockets', 'floods'],
@@ -171,14 +182,14 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'storm',
     summary: 'Nodes and databases are killed, rolled back and pruned under load, on embedded and external servers',
-    command: ['dist/test/storm/main.js'],
+    command: ['dist/test/crashes/random-kills/main.js'],
     cpuSeconds: 50,
     full: ['--blows', '200'],
   },
   {
     name: 'sweep',
     summary: 'A validator is killed at each step of signing, and never double-signs',
-    command: ['dist/test/killsweep/main.js'],
+    command: ['dist/test/crashes/kill-sweep/main.js'],
     cpuSeconds: 31,
     short: ['--short'],
     full: [],
@@ -186,14 +197,14 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'sweep-version-5',
     summary: 'The same sweep with three phases in round 0, as on a network that has not moved to version 6',
-    command: ['dist/test/killsweep/main.js', '--protocol-version', '5', '--points', '40'],
+    command: ['dist/test/crashes/kill-sweep/main.js', '--protocol-version', '5', '--points', '40'],
     cpuSeconds: 140,
     isFullOnly: true,
   },
   {
     name: 'sweep-storage',
     summary: 'A node is killed at each step of storing, and loses no acknowledged transaction',
-    command: ['dist/test/killsweep/main.js', '--storage'],
+    command: ['dist/test/crashes/kill-sweep/main.js', '--storage'],
     cpuSeconds: 29,
     short: ['--short'],
     full: ['--points', '30'],
@@ -201,13 +212,13 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'sweep-broken',
     summary: 'The sweep catches a validator whose disk ignores fsync',
-    command: ['dist/test/killsweep/main.js', '--broken'],
+    command: ['dist/test/crashes/kill-sweep/main.js', '--broken'],
     cpuSeconds: 10,
   },
   {
     name: 'full-disk',
     summary: 'A node stops before its disk is full, is pruned on a full one, and resumes',
-    command: ['dist/test/full-disk/main.js'],
+    command: ['dist/test/crashes/full-disk/main.js'],
     cpuSeconds: 23,
     needs: [mountNamespace],
   },
@@ -215,7 +226,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'relays',
     summary: 'Real clients use a gateway, and servicers are paid: crashes, cheats, mining, a fisherman, Valkey',
-    command: ['dist/test/relays/main.js'],
+    command: ['dist/test/scenarios/relays/main.js'],
     cpuSeconds: 165,
     short: [
       '--sessions',
@@ -232,12 +243,12 @@ export const SCENARIOS: readonly Scenario[] = [
     ],
     full: ['--cluster'],
     needs: [python, valkey],
-    prepare: [ETHEREUM_CLIENTS, preparation('web3-py', 'dist/test/relays/clients.js', 'installPythonClient')],
+    prepare: [ETHEREUM_CLIENTS, preparation('web3-py', 'dist/test/scenarios/relays/clients.js', 'installPythonClient')],
   },
   {
     name: 'reorganizations',
     summary: 'viem and ethers get exactly the canonical logs from Ethereum nodes that lag, reorganize and fail',
-    command: ['dist/test/relays/reorganizations.js'],
+    command: ['dist/test/scenarios/relays/reorganizations.js'],
     cpuSeconds: 13,
     full: ['--steps', '300'],
     prepare: [ETHEREUM_CLIENTS],
@@ -245,7 +256,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'ibc-transfers',
     summary: 'Checkpoints and transfers between two networks through crashes, and the restart of one from its state',
-    command: ['dist/test/ibc/transfers/main.js'],
+    command: ['dist/test/scenarios/ibc/transfers/main.js'],
     cpuSeconds: 150,
     short: ['--transfers', '50', ...FIXED_SEED],
     full: ['--split'],
@@ -253,7 +264,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'ibc',
     summary: 'A renamed token travels to and from ibc-go through faulty endpoints, and an expired client is recovered',
-    command: ['dist/test/ibc/cosmos/main.js'],
+    command: ['dist/test/scenarios/ibc/cosmos/main.js'],
     cpuSeconds: 94,
     short: ['proofs', 'transfers', 'checks', 'recovery-manual', 'faults', 'backlog', '--packets', '120', ...FIXED_SEED],
     full: [],
@@ -263,7 +274,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'ibc-upgrade',
     summary: 'Channels to ibc-go that an earlier release has opened survive the next protocol version',
-    command: ['dist/test/ibc/cosmos/main.js'],
+    command: ['dist/test/scenarios/ibc/cosmos/main.js'],
     cpuSeconds: 29,
     short: ['transfers', '--released', PREVIOUS_VERSION_RELEASE],
     needs: [programs('go')],
@@ -273,7 +284,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'byron-crashes',
     summary: 'Byron leaders are killed while they make blocks, and take their turns again',
-    command: ['dist/test/storm/byron/main.js', 'blows'],
+    command: ['dist/test/crashes/random-kills/byron/main.js', 'blows'],
     cpuSeconds: 14,
     short: ['--blows', '5', ...FIXED_SEED],
     full: [],
@@ -281,7 +292,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'byron-sync',
     summary: 'A Byron node is killed while it syncs',
-    command: ['dist/test/storm/byron/main.js', 'sync'],
+    command: ['dist/test/crashes/random-kills/byron/main.js', 'sync'],
     cpuSeconds: 22,
     short: ['--blows', '5', ...FIXED_SEED],
     full: [],
@@ -290,7 +301,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'byron-schedule',
     summary: 'Byron leaders miss almost none of their slots, while one is down for an epoch',
-    command: ['dist/test/storm/byron/main.js', 'turns'],
+    command: ['dist/test/crashes/random-kills/byron/main.js', 'turns'],
     cpuSeconds: 23,
     short: ['--slots', '300'],
     full: ['--nodes', '7'],
@@ -300,16 +311,16 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'peers',
     summary: 'A Byron node with programs built on gouroboros and pallas',
-    command: ['dist/test/peers/run.js'],
+    command: ['dist/test/scenarios/byron-peers/run.js'],
     cpuSeconds: 2,
-    needs: [goFor('test/peers/gouroboros'), programs('cargo')],
+    needs: [goFor('test/scenarios/byron-peers/gouroboros'), programs('cargo')],
     prepare: [byronPeer('gouroboros', 'buildGouroboros'), byronPeer('pallas', 'buildPallas')],
     isFullOnly: true,
   },
   {
     name: 'peers-legacy',
     summary: 'The Byron proxy with the legacy transport of python-cardano',
-    command: ['dist/test/peers/legacy.js'],
+    command: ['dist/test/scenarios/byron-peers/legacy.js'],
     cpuSeconds: 16,
     needs: [python, programs('cc')],
     data: PUBLIC_DATA.byron,
@@ -320,7 +331,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'kubernetes',
     summary: 'The Helm chart and the operator on a real control plane',
-    command: ['dist/test/kubernetes/main.js'],
+    command: ['dist/test/scenarios/kubernetes/main.js'],
     cpuSeconds: 142,
     full: ['--long', '--released', RELEASE_0_5],
     needs: [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')],
@@ -328,7 +339,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'release',
     summary: 'The archive and both packages rehearse, launch and use a network. The full size adds images and Git URLs',
-    command: ['dist/test/release/main.js'],
+    command: ['dist/test/scenarios/release/main.js'],
     cpuSeconds: 170,
     full: ['--images', '--git'],
     needs: [chromium, programs('shasum')],
@@ -336,7 +347,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'upgrade',
     summary: 'A network of an earlier release crosses every later protocol version beside released peers',
-    command: ['dist/test/upgrade/main.js'],
+    command: ['dist/test/compatibility/upgrade/main.js'],
     cpuSeconds: 114,
     short: [PREVIOUS_VERSION_RELEASE, ...RECENT_PROGRAMS],
     full: [RELEASE_0_1, ...RECENT_PROGRAMS],
@@ -344,7 +355,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'upgrade-homes',
     summary: 'The homes of the releases that no other scenario upgrades open, and their chains go on',
-    command: ['dist/test/upgrade/stored-homes.js'],
+    command: ['dist/test/compatibility/upgrade/stored-homes.js'],
     cpuSeconds: 120,
     short: [RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, RELEASE_0_9],
     isFullOnly: true,
@@ -352,7 +363,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'upgrade-latest',
     summary: 'A network of the last release gets this build node by node, and keeps its signer, extension and gateway',
-    command: ['dist/test/upgrade/latest-network.js'],
+    command: ['dist/test/compatibility/upgrade/latest-network.js'],
     cpuSeconds: 76,
     short: [LATEST_RELEASE],
     isFullOnly: true,
@@ -361,7 +372,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'compatibility',
     summary:
       "The last release's tests, examples, recipes, defaults and bursts hold, but for the steps of the changelog",
-    command: ['dist/test/compatibility/main.js'],
+    command: ['dist/test/compatibility/programs/main.js'],
     cpuSeconds: 147,
     short: [LATEST_RELEASE],
     full: [LATEST_RELEASE, '--full'],
@@ -370,7 +381,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'go-client',
     summary: 'A generated Go client compiles, and decodes the responses of this and a later release',
-    command: ['dist/test/api-contract/go-client/main.js'],
+    command: ['dist/test/contracts/api/go-client/main.js'],
     cpuSeconds: 21,
     isFullOnly: true,
     needs: [python, programs('java', 'go')],

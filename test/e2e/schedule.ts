@@ -1,4 +1,4 @@
-import { SerialQueue } from '../../runtime/util/serial-queue.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import type { Job } from './plan.ts';
 import type { Task } from './scenario.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { cached, digestOf } from './cache.ts';
 
 test('an entry is built once, and again only after a build that failed', (t) => {

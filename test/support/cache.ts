@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { acquireLock } from '../../runtime/io/files/file-lock.ts';
-import { listDirectory } from '../../runtime/util/list-directory.ts';
+import { acquireLock } from '#runtime/io/files/file-lock.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
 
 /** What tests build or download. All checkouts share it. `.ci/install-programs` uses the same path. */
 export const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'potoroo-tests');

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 
 /** A self-signed certificate for 127.0.0.1 and backend.invalid. */
 export function createCertificate(): { certFile: string; keyFile: string } {

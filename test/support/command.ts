@@ -1,7 +1,7 @@
 import { type ExecFileOptions, execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { exponentialDelayMs } from '../../runtime/util/backoff.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 
 /** The command that users run. */
 export const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));

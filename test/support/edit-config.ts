@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { HomeLayout } from '../../actors/home-layout.ts';
-import { writeConfig } from '../../config/home.ts';
-import type { NodeConfigInput } from '../../config/schema.ts';
+import { writeConfig } from '#config/home.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
 
 /** Replaces a home's configuration with the result of `change`. */
 export function editConfig(home: HomeLayout, change: (config: NodeConfigInput) => NodeConfigInput): void {

@@ -1,5 +1,5 @@
 import type { Server } from 'node:net';
-import { listenHttp } from '../../runtime/io/http/listen.ts';
+import { listenHttp } from '#runtime/io/http/listen.ts';
 
 /** Listens on a free port of 127.0.0.1, and returns the URL. */
 export function listenLocally(server: Server): Promise<string> {

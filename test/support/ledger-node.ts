@@ -1,28 +1,23 @@
-import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
-import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
-import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
-import persistence from '../../actors/pocket/persistence/index.ts';
-import type { PersistenceProtocol } from '../../actors/pocket/persistence/protocol.ts';
-import type { TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
-import { utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
-import utility from '../../actors/pocket/utility/index.ts';
-import type {
-  DeliveryStatus,
-  DryRunReply,
-  SubmitResult,
-  UtilityProtocol,
-} from '../../actors/pocket/utility/protocol.ts';
-import { submitResults } from '../../actors/pocket/utility/protocol.ts';
-import type { Behaviour, Envelope, Peer } from '../../runtime/actor/actor.ts';
-import { systemClock } from '../../runtime/clock.ts';
-import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
-import type { Protocol } from '../../runtime/messaging/protocol.ts';
-import { type Frame, FrameCodec } from '../../runtime/messaging/wire.ts';
-import { testContext } from '../../runtime/testing/context.ts';
+import { databaseConfigSchema } from '#actors/pocket/persistence/config.ts';
+import persistence from '#actors/pocket/persistence/index.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { TestServer } from '#actors/pocket/persistence/testing/harness.ts';
+import { utilityConfigSchema } from '#actors/pocket/utility/config.ts';
+import utility from '#actors/pocket/utility/index.ts';
+import type { DeliveryStatus, DryRunReply, SubmitResult, UtilityProtocol } from '#actors/pocket/utility/protocol.ts';
+import { submitResults } from '#actors/pocket/utility/protocol.ts';
+import { decodeBlock } from '#chain/blocks/block.ts';
+import { encodeQc, STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import type { Behaviour, Envelope, Peer } from '#runtime/actor/actor.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { keptText } from '#runtime/io/files/testing/kept-text.ts';
+import type { Protocol } from '#runtime/messaging/protocol.ts';
+import { type Frame, FrameCodec } from '#runtime/messaging/wire.ts';
+import { testContext } from '#runtime/testing/context.ts';
 import { beaconAfter } from './real-ledger.ts';
 
 const codec = new FrameCodec();

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { listDirectory } from '../../runtime/util/list-directory.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
 import { outputOf } from './command.ts';
 
 /** The checkout, from dist/test/support. */

@@ -1,7 +1,7 @@
 import { chownSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findFreePort } from '../../runtime/testing/free-port.ts';
+import { findFreePort } from '#runtime/testing/free-port.ts';
 import { outputOf, until } from './command.ts';
 import { serverProcesses } from './networks/database-processes.ts';
 import { codeBlocks } from './pages.ts';

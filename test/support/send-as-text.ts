@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type Client, type Message, type Signer, signTransaction } from '../../sdk/client.ts';
+import { type Client, type Message, type Signer, signTransaction } from '#sdk/client.ts';
 
 /** Signs as a wallet would, and waits until the transaction has succeeded in a block. */
 export async function sendAsText(client: Client, signer: Signer, message: Message, memo?: string) {

@@ -1,7 +1,7 @@
-import type { ActorDefinition, Behaviour, Peer } from '../../runtime/actor/actor.ts';
-import { type Clock, systemClock } from '../../runtime/clock.ts';
-import type { Protocol } from '../../runtime/messaging/protocol.ts';
-import { testContext } from '../../runtime/testing/context.ts';
+import type { ActorDefinition, Behaviour, Peer } from '#runtime/actor/actor.ts';
+import { type Clock, systemClock } from '#runtime/clock.ts';
+import type { Protocol } from '#runtime/messaging/protocol.ts';
+import { testContext } from '#runtime/testing/context.ts';
 
 /** Runs one actor in this thread, with the behaviours of others as its peers. */
 export async function startActor<P extends Protocol, C>(

@@ -1,7 +1,7 @@
 import { Piscina } from 'piscina';
-import { EXTENSION } from '../../runtime/built.ts';
-import { afterAwake, type Clock } from '../../runtime/clock.ts';
-import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
+import { EXTENSION } from '#runtime/built.ts';
+import { afterAwake, type Clock } from '#runtime/clock.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import type { SliceAlgorithm } from '../hash/hash-slices.ts';
 import { concatBytes, type GappedSlices, type Slices } from '../slices.ts';
 import type { SignedSlices } from './verify-format.ts';

@@ -1,4 +1,4 @@
-import { requireSameBuild } from '../../runtime/build-identity.ts';
+import { requireSameBuild } from '#runtime/build-identity.ts';
 import { hashSlices, type SliceAlgorithm } from '../hash/hash-slices.ts';
 import type { GappedSlices, Slices } from '../slices.ts';
 import { verifySlices } from './ed25519.ts';

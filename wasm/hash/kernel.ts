@@ -1,4 +1,4 @@
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type Build, instantiateKernel, type KernelExports, vectorBuild } from '../kernel.ts';
 import { SliceLoader } from '../slice-loader.ts';
 import type { GappedSlices, Slices } from '../slices.ts';

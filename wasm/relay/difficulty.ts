@@ -1,4 +1,4 @@
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { assertFits, DIGEST_BYTES, type HashKernel, hashKernel } from '../hash/kernel.ts';
 
 /** Concatenated relays. Relay i spans offsets[i] to offsets[i + 1]. */

@@ -1,4 +1,4 @@
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { equalBytes } from '../bytes.ts';
 import { sha256 } from '../hash/hash.ts';
 import type { TrieEntry } from '../trie/batches.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { TrieKernel } from './kernel.ts';
 import { HASH_BYTES, PATH_ROOM, requireKey, requirePath, requireWeight, TOTALS_BYTES } from './spec.ts';
 

@@ -1,4 +1,4 @@
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { HASH_BYTES, TOTALS_BYTES, type TrieSpec } from './spec.ts';
 
 /** The first byte of an encoding. It separates the domains of leaves and inner nodes. */

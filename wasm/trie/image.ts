@@ -1,4 +1,4 @@
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { TrieKernel } from './kernel.ts';
 
 /** An image is the nodes of a trie with their digests, in parts. wasm/assembly/trie/image.ts has the format. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode, KERNEL_TRAP } from '../../runtime/errors.ts';
+import { hasCode, KERNEL_TRAP } from '#runtime/errors.ts';
 import { toHex } from '../bytes.ts';
 import { vectorBuild } from '../kernel.ts';
 import { PlainTrie } from '../testing/plain-trie.ts';

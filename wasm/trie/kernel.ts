@@ -1,4 +1,4 @@
-import { CodedError, isTrap } from '../../runtime/errors.ts';
+import { CodedError, isTrap } from '#runtime/errors.ts';
 import { sha256 } from '../hash/hash.ts';
 import { type Build, instantiateKernel, type KernelExports, vectorBuild } from '../kernel.ts';
 import type { Fold, ProofHasher } from './encoding.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** How a trie turns keys and values into leaves. Tries with different options have different roots. */
 export interface TrieOptions {

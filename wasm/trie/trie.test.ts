@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../runtime/errors.ts';
+import { hasCode } from '#runtime/errors.ts';
 import { toHex } from '../bytes.ts';
 import { sha256 } from '../hash/hash.ts';
 import { vectorBuild } from '../kernel.ts';

@@ -1,7 +1,7 @@
 import type { ComponentType } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { getAddress } from '../../actors/pocket/api/routes/holders/accounts.ts';
-import { looksLikeBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
+import { getAddress } from '#api/routes/holders/accounts.ts';
+import { looksLikeBech32 } from '#chain/encoding/address-text.ts';
 import { useQuery } from '../data/api.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { Title } from './frame/title.tsx';

@@ -1,4 +1,4 @@
-import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
+import type { BlockSummary } from '#api/routes/blocks.ts';
 import { formatBytes, formatNumber, orUnknown } from '../text/format.ts';
 import { type Column, Table } from './table.tsx';
 import { Address, Height, Hex, Time } from './values.tsx';

@@ -1,4 +1,4 @@
-import { renameToken } from '../../actors/pocket/chain/encoding/token-name.ts';
+import { renameToken } from '#chain/encoding/token-name.ts';
 import { NODE_URL } from '../data/api.ts';
 import { acceptsWallets, addressPrefix, token } from '../data/live.ts';
 import { openWallet } from '../data/wallet.ts';

@@ -1,4 +1,4 @@
-import { earliestTimeMs, estimateTimeMs, roundEstimate } from '../../actors/pocket/api/text/height-dates.ts';
+import { earliestTimeMs, estimateTimeMs, roundEstimate } from '#api/text/height-dates.ts';
 import { blocks, health, nowMs } from '../data/live.ts';
 import { useBlockIntervalMs } from '../data/pace.ts';
 import { formatDay, formatDuration, formatMinute, formatNumber } from '../text/format.ts';

@@ -1,4 +1,4 @@
-import type { CommittedTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
+import type { CommittedTx } from '#api/routes/transactions/transactions.ts';
 import { changeOf, feeOf, messageOf, outcomeOf } from '../data/message.ts';
 import { toHref } from '../data/route.ts';
 import { shortenHex } from '../text/format.ts';

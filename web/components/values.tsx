@@ -1,5 +1,5 @@
-import { explainLedgerError } from '../../actors/pocket/api/text/ledger-errors.ts';
-import { HEX_ADDRESS, toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
+import { explainLedgerError } from '#api/text/ledger-errors.ts';
+import { HEX_ADDRESS, toBech32 } from '#chain/encoding/address-text.ts';
 import { walletAddress } from '../data/connected.ts';
 import { nameOf, rolesOf } from '../data/labels.ts';
 import { addressPrefix, nowMs, token } from '../data/live.ts';

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { Connection } from '../../actors/pocket/api/client/connection.ts';
-import type { RequestOf, ResponseOf, Route } from '../../actors/pocket/api/routes/route.ts';
+import { Connection } from '#api/client/connection.ts';
+import type { RequestOf, ResponseOf, Route } from '#api/routes/route.ts';
 import { PENDING, Query, type QueryState } from './query.ts';
 
 class PageConnection extends Connection {

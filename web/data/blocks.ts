@@ -1,6 +1,6 @@
-import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
-import type { ActivityPeriod } from '../../actors/pocket/api/routes/holders/explorer.ts';
-import { measurePace } from '../../actors/pocket/api/text/height-dates.ts';
+import type { BlockSummary } from '#api/routes/blocks.ts';
+import type { ActivityPeriod } from '#api/routes/holders/explorer.ts';
+import { measurePace } from '#api/text/height-dates.ts';
 
 /** Number of recent blocks that the page keeps. */
 export const KEPT_BLOCKS = 60;

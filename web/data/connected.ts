@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { HEX_ADDRESS } from '../../actors/pocket/chain/encoding/address-text.ts';
+import { HEX_ADDRESS } from '#chain/encoding/address-text.ts';
 
 /** What the browser remembers of a wallet, so that a reload keeps it connected. All of it is public. */
 export interface Remembered {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
-import type { ActorStats } from '../../actors/pocket/api/routes/diagnostics.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import type { BlockSummary } from '#api/routes/blocks.ts';
+import type { ActorStats } from '#api/routes/diagnostics.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { isNameMatch } from '../text/names.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, measureIntervalMs, refreshBlocks } from './blocks.ts';
 import { Query, type QueryState } from './query.ts';

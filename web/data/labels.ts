@@ -1,7 +1,7 @@
 import { computed, signal } from '@preact/signals';
-import { getParam } from '../../actors/pocket/api/routes/governance/governance.ts';
-import { listVotingPowers } from '../../actors/pocket/api/routes/holders/explorer.ts';
-import { hasGroupPrefix, readRecipient } from '../../actors/pocket/api/text/recipient.ts';
+import { getParam } from '#api/routes/governance/governance.ts';
+import { listVotingPowers } from '#api/routes/holders/explorer.ts';
+import { hasGroupPrefix, readRecipient } from '#api/text/recipient.ts';
 import { api } from './api.ts';
 import { Query } from './query.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CommittedTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
+import type { CommittedTx } from '#api/routes/transactions/transactions.ts';
 import { changeOf, outcomeOf } from './message.ts';
 
 const nested = (type: string, message: object) => ({ message_type: `utility.Message${type}`, message });

@@ -1,6 +1,6 @@
-import type { Effects } from '../../actors/pocket/api/routes/transactions/effects.ts';
-import type { CommittedTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
-import type { TypedMessageJson } from '../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { Effects } from '#api/routes/transactions/effects.ts';
+import type { CommittedTx } from '#api/routes/transactions/transactions.ts';
+import type { TypedMessageJson } from '#chain/transactions/message-codecs.ts';
 import { type Moved, type Outcome, plainMessagesOf, runsMessages } from '../text/sentence/sentence.ts';
 
 interface Tokens {

@@ -1,4 +1,4 @@
-import type { StoredTransaction } from '../../sdk/client/transactions/pending.ts';
+import type { StoredTransaction } from '#sdk/client/transactions/pending.ts';
 
 /** The signed transaction whose outcome the holder has not seen. All tabs share it, and it outlasts a reload. */
 

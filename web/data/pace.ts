@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import { getActivity } from '../../actors/pocket/api/routes/holders/explorer.ts';
+import { getActivity } from '#api/routes/holders/explorer.ts';
 import { api } from './api.ts';
 import { measureIntervalMs } from './blocks.ts';
 import { blocks, summaryCount } from './live.ts';

@@ -1,5 +1,5 @@
-import { isOutage } from '../../actors/pocket/api/client/errors.ts';
-import type { CodedError } from '../../runtime/errors.ts';
+import { isOutage } from '#api/client/errors.ts';
+import type { CodedError } from '#runtime/errors.ts';
 
 /** An actor restarts in about a second. */
 const RETRY_MS = 1_000;

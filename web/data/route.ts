@@ -1,6 +1,6 @@
-import { paramMeaning } from '../../actors/pocket/api/text/params.ts';
-import { HEX_ADDRESS, looksLikeBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { paramMeaning } from '#api/text/params.ts';
+import { HEX_ADDRESS, looksLikeBech32 } from '#chain/encoding/address-text.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
 
 /**
  * Routes have the form `#/VIEW/ID?page=N`. They use the URL fragment, so the page works under any path prefix of a

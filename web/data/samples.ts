@@ -1,5 +1,5 @@
-import type { HistorySample } from '../../actors/pocket/api/routes/diagnostics.ts';
-import type { NodeEvent } from '../../actors/pocket/api/routes/events.ts';
+import type { HistorySample } from '#api/routes/diagnostics.ts';
+import type { NodeEvent } from '#api/routes/events.ts';
 
 export type Sample = HistorySample;
 

@@ -1,4 +1,4 @@
-import type { ActorStats } from '../../actors/pocket/api/routes/diagnostics.ts';
+import type { ActorStats } from '#api/routes/diagnostics.ts';
 import { type Point, SPAN_MS } from './samples.ts';
 
 /** A period in which an actor was down. */

@@ -1,9 +1,9 @@
 import { signal } from '@preact/signals';
-import { listReferenda } from '../../actors/pocket/api/routes/governance/referenda.ts';
-import { getSupply } from '../../actors/pocket/api/routes/holders/accounts.ts';
-import { listGroupSummaries } from '../../actors/pocket/api/routes/holders/explorer.ts';
-import { getIbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
-import { listServices } from '../../actors/pocket/api/routes/relays/services.ts';
+import { listReferenda } from '#api/routes/governance/referenda.ts';
+import { getSupply } from '#api/routes/holders/accounts.ts';
+import { listGroupSummaries } from '#api/routes/holders/explorer.ts';
+import { getIbcSummary } from '#api/routes/ibc.ts';
+import { listServices } from '#api/routes/relays/services.ts';
 import { api } from './api.ts';
 import { Query } from './query.ts';
 

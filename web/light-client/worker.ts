@@ -1,11 +1,11 @@
 import { setEnvironmentData } from 'node:worker_threads';
-import { Connection } from '../../actors/pocket/api/client/connection.ts';
-import { getGenesis } from '../../actors/pocket/api/routes/node.ts';
-import { proveAccount } from '../../actors/pocket/api/routes/proofs.ts';
-import type { ResponseOf } from '../../actors/pocket/api/routes/route.ts';
-import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { toErrorRecord } from '../../runtime/errors.ts';
-import { verifyBalance } from '../../sdk/client/verified/balance.ts';
+import { Connection } from '#api/client/connection.ts';
+import { getGenesis } from '#api/routes/node.ts';
+import { proveAccount } from '#api/routes/proofs.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
+import { decodeQc } from '#chain/consensus/consensus.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { verifyBalance } from '#sdk/client/verified/balance.ts';
 import {
   decodeHeader,
   fromHex,
@@ -15,8 +15,8 @@ import {
   toHex,
   trustGenesis,
   trustHeader,
-} from '../../sdk/light-client.ts';
-import { bestBuild, sharedAs, vectorBuild } from '../../wasm/kernel.ts';
+} from '#sdk/light-client.ts';
+import { bestBuild, sharedAs, vectorBuild } from '#wasm/kernel.ts';
 
 /**
  * Runs the light client library (docs/protocol/proofs.md) in a web worker. Each worker

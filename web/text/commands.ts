@@ -1,4 +1,4 @@
-import { ADDRESS_PREFIX, HEX_ADDRESS, toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
+import { ADDRESS_PREFIX, HEX_ADDRESS, toBech32 } from '#chain/encoding/address-text.ts';
 
 /** Commands that a user pastes into a shell. Only addresses and numbers can enter one, so the chain's text cannot. */
 

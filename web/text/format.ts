@@ -1,6 +1,6 @@
-import { hasOneMeaning } from '../../actors/pocket/api/text/amounts.ts';
-import { formatBytes as formatSize } from '../../actors/pocket/api/text/sizes.ts';
-import { replaceInvisible } from '../../runtime/logging/printable.ts';
+import { hasOneMeaning } from '#api/text/amounts.ts';
+import { formatBytes as formatSize } from '#api/text/sizes.ts';
+import { replaceInvisible } from '#runtime/logging/printable.ts';
 
 /** Formats numbers and times for display. Digits follow the user's locale, and units are in the page's language. */
 

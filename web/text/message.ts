@@ -1,4 +1,4 @@
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { capitalize } from './format.ts';
 
 type Suffix<Type> = Type extends `utility.Message${infer Rest}` ? Rest : never;

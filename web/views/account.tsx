@@ -1,8 +1,8 @@
 import { useMemo, useState } from 'preact/hooks';
-import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
-import { getAccount } from '../../actors/pocket/api/routes/holders/accounts.ts';
-import { listAccountTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
-import { hasGroupPrefix } from '../../actors/pocket/api/text/recipient.ts';
+import { ACTOR_ROUTES, type ActorTypeName } from '#api/routes/actors.ts';
+import { getAccount } from '#api/routes/holders/accounts.ts';
+import { listAccountTxs } from '#api/routes/transactions/transactions.ts';
+import { hasGroupPrefix } from '#api/text/recipient.ts';
 import { ChangeTable, readChanges } from '../components/changes/change-table.tsx';
 import { Commands } from '../components/commands.tsx';
 import { Title } from '../components/frame/title.tsx';

@@ -1,10 +1,5 @@
-import {
-  type BlockSummary,
-  type Block as CommittedBlock,
-  getBlock,
-  listBlocks,
-} from '../../actors/pocket/api/routes/blocks.ts';
-import { listBlockTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
+import { type BlockSummary, type Block as CommittedBlock, getBlock, listBlocks } from '#api/routes/blocks.ts';
+import { listBlockTxs } from '#api/routes/transactions/transactions.ts';
 import { Title } from '../components/frame/title.tsx';
 import { Properties } from '../components/properties.tsx';
 import { PagedResult } from '../components/results/paged-result.tsx';

@@ -1,8 +1,8 @@
 import { useEffect } from 'preact/hooks';
-import { isOutage } from '../../actors/pocket/api/client/errors.ts';
-import { getBlock } from '../../actors/pocket/api/routes/blocks.ts';
-import { getTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { isOutage } from '#api/client/errors.ts';
+import { getBlock } from '#api/routes/blocks.ts';
+import { getTx } from '#api/routes/transactions/transactions.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { Title } from '../components/frame/title.tsx';
 import { Failure, Loading } from '../components/results/query-result.tsx';
 import { Hex } from '../components/values.tsx';

@@ -1,4 +1,4 @@
-import { getIbcSummary, type IbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
+import { getIbcSummary, type IbcSummary } from '#api/routes/ibc.ts';
 import { Title } from '../components/frame/title.tsx';
 import { Empty, QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table, type TableProps } from '../components/table.tsx';

@@ -1,5 +1,5 @@
-import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
-import { listTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
+import { listBlocks } from '#api/routes/blocks.ts';
+import { listTxs } from '#api/routes/transactions/transactions.ts';
 import { BlockTable } from '../components/block-table.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { PagedResult } from '../components/results/paged-result.tsx';

@@ -1,4 +1,4 @@
-import { getEpoch, listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import { getEpoch, listValidators, type StakedActor } from '#api/routes/actors.ts';
 import { Figures } from '../components/charts/figures.tsx';
 import { LatestBlock } from '../components/charts/latest-block.tsx';
 import { ParticipationLegend, ParticipationStrip } from '../components/charts/participation.tsx';

@@ -1,11 +1,11 @@
 import type { ComponentChildren } from 'preact';
-import { getParam } from '../../actors/pocket/api/routes/governance/governance.ts';
-import { listReferenda } from '../../actors/pocket/api/routes/governance/referenda.ts';
-import { getSupply } from '../../actors/pocket/api/routes/holders/accounts.ts';
-import { getValidatorStake } from '../../actors/pocket/api/routes/holders/explorer.ts';
-import { listTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
-import { formatPeriod } from '../../actors/pocket/api/text/params.ts';
-import { countSupply } from '../../actors/pocket/api/text/supply.ts';
+import { getParam } from '#api/routes/governance/governance.ts';
+import { listReferenda } from '#api/routes/governance/referenda.ts';
+import { getSupply } from '#api/routes/holders/accounts.ts';
+import { getValidatorStake } from '#api/routes/holders/explorer.ts';
+import { listTxs } from '#api/routes/transactions/transactions.ts';
+import { formatPeriod } from '#api/text/params.ts';
+import { countSupply } from '#api/text/supply.ts';
 import { BlockTable } from '../components/block-table.tsx';
 import { LatestBlock } from '../components/charts/latest-block.tsx';
 import { Title } from '../components/frame/title.tsx';

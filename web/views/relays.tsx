@@ -1,5 +1,5 @@
-import { listApplications, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { getRelayStatus } from '../../actors/pocket/api/routes/relays/relay-status.ts';
+import { listApplications, type StakedActor } from '#api/routes/actors.ts';
+import { getRelayStatus } from '#api/routes/relays/relay-status.ts';
 import { Title } from '../components/frame/title.tsx';
 import { Claims } from '../components/relays/claims.tsx';
 import { Gateway, Servicer } from '../components/relays/relay-roles.tsx';

@@ -1,4 +1,4 @@
-import { describeForeignForm } from '../../actors/pocket/api/text/recipient.ts';
+import { describeForeignForm } from '#api/text/recipient.ts';
 import { Title } from '../components/frame/title.tsx';
 import { ValidatorTable } from '../components/holders/validators.tsx';
 import { Empty, QueryResult } from '../components/results/query-result.tsx';

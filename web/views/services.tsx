@@ -1,5 +1,5 @@
-import { listServices } from '../../actors/pocket/api/routes/relays/services.ts';
-import type { ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
+import { listServices } from '#api/routes/relays/services.ts';
+import type { ServiceJson } from '#chain/state/record-json.ts';
 import { Title } from '../components/frame/title.tsx';
 import { PagedResult } from '../components/results/paged-result.tsx';
 import { type Column, Table } from '../components/table.tsx';

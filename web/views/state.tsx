@@ -1,4 +1,4 @@
-import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '#api/routes/actors.ts';
 import { Title } from '../components/frame/title.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
 import { PagedResult, Pager } from '../components/results/paged-result.tsx';

@@ -1,5 +1,5 @@
-import { getCirculatingSupply, getSupply, getTotalSupply } from '../../actors/pocket/api/routes/holders/accounts.ts';
-import { countSupply } from '../../actors/pocket/api/text/supply.ts';
+import { getCirculatingSupply, getSupply, getTotalSupply } from '#api/routes/holders/accounts.ts';
+import { countSupply } from '#api/text/supply.ts';
 import { Title } from '../components/frame/title.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Table } from '../components/table.tsx';

@@ -1,4 +1,4 @@
-import { type CommittedTx, getTx } from '../../actors/pocket/api/routes/transactions/transactions.ts';
+import { type CommittedTx, getTx } from '#api/routes/transactions/transactions.ts';
 import { TransactionChanges } from '../components/changes/transaction-changes.tsx';
 import { Deadline } from '../components/deadline.tsx';
 import { Field } from '../components/field.tsx';

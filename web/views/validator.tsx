@@ -1,4 +1,4 @@
-import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
 import { ParticipationLegend, ParticipationStrip } from '../components/charts/participation.tsx';
 import { Commands } from '../components/commands.tsx';
 import { Deadline } from '../components/deadline.tsx';

@@ -1,4 +1,4 @@
-import { parseTokens } from '../../actors/pocket/api/text/amounts.ts';
+import { parseTokens } from '#api/text/amounts.ts';
 import { amountFormatOf } from '../text/format.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { Client } from '../../sdk/client/client.ts';
+import { Client } from '#sdk/client/client.ts';
 import { NODE_URL } from '../data/api.ts';
 
 export const client = new Client(NODE_URL);

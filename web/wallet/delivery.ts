@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
-import { hasCode } from '../../runtime/errors.ts';
-import type { CommittedTransaction } from '../../sdk/client/queries/types.ts';
-import type { StoredTransaction } from '../../sdk/client/transactions/pending.ts';
+import { hasCode } from '#runtime/errors.ts';
+import type { CommittedTransaction } from '#sdk/client/queries/types.ts';
+import type { StoredTransaction } from '#sdk/client/transactions/pending.ts';
 import { networkId } from '../data/live.ts';
 import { clearOutbox, readOutbox, writeOutbox } from '../data/outbox.ts';
 import { client } from './client.ts';

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { WalletSigner } from '../../sdk/client/wallet.ts';
+import type { WalletSigner } from '#sdk/client/wallet.ts';
 import { connection } from '../data/live.ts';
 import { fieldName } from '../text/message.ts';
 import { delivery, dismiss, isSettled } from './delivery.ts';

@@ -1,9 +1,9 @@
-import { readRecipient } from '../../actors/pocket/api/text/recipient.ts';
-import { divideUp, max } from '../../actors/pocket/chain/encoding/bigint.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import type { Delegation } from '../../sdk/client/queries/types.ts';
-import { feesToLeave, isNearlyAll, minimumDelegationOf, readPositions } from '../../sdk/client/transactions/leaving.ts';
-import * as messages from '../../sdk/client/transactions/messages.ts';
+import { readRecipient } from '#api/text/recipient.ts';
+import { divideUp, max } from '#chain/encoding/bigint.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { Delegation } from '#sdk/client/queries/types.ts';
+import { feesToLeave, isNearlyAll, minimumDelegationOf, readPositions } from '#sdk/client/transactions/leaving.ts';
+import * as messages from '#sdk/client/transactions/messages.ts';
 import { formatAmount } from '../components/values.tsx';
 import type { Moved } from '../text/sentence/sentence.ts';
 import { parseAmountField } from './amount.ts';

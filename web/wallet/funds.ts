@@ -1,5 +1,5 @@
-import { listDelegations } from '../../actors/pocket/api/routes/holders/delegations.ts';
-import { MAX_POSITIONS } from '../../actors/pocket/chain/state/delegation/delegator.ts';
+import { listDelegations } from '#api/routes/holders/delegations.ts';
+import { MAX_POSITIONS } from '#chain/state/delegation/delegator.ts';
 import { useLoaded } from '../data/api.ts';
 import { withoutWithdrawable } from '../data/holders/positions.ts';
 import { refreshCount } from '../data/live.ts';

@@ -1,4 +1,4 @@
-import type { VoteOption } from '../../sdk/client/queries/types.ts';
+import type { VoteOption } from '#sdk/client/queries/types.ts';
 
 /** What a button asks the wallet to do. Addresses are hex, and the form asks for the rest. */
 export type Intent =

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { formatTokens, parseTokens, setTokenName } from '../../actors/pocket/api/text/amounts.ts';
-import { readRecipient } from '../../actors/pocket/api/text/recipient.ts';
-import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
-import { MAX_AMOUNT } from '../../actors/pocket/chain/encoding/amounts.ts';
-import { parseAmountOf } from '../../cli/client/amount.ts';
-import { parseCellAmount } from '../../cli/lists/amount.ts';
+import { formatTokens, parseTokens, setTokenName } from '#api/text/amounts.ts';
+import { readRecipient } from '#api/text/recipient.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { parseAmountOf } from '#cli/client/amount.ts';
+import { parseCellAmount } from '#cli/lists/amount.ts';
 import { resolveSearch } from '../data/route.ts';
 import { amountFormatOf, formatPoktWith, shortenBech32 } from '../text/format.ts';
 import { parseAmountField } from './amount.ts';

@@ -1,9 +1,9 @@
-import { transactionText } from '../../actors/pocket/chain/transactions/signed-text.ts';
-import type { DryRun } from '../../sdk/client/queries/types.ts';
-import { findHazards } from '../../sdk/client/review/find-hazards.ts';
-import { describeLargeValidators } from '../../sdk/client/review/powers.ts';
-import { readReviewState } from '../../sdk/client/review/read-state.ts';
-import type { Hazard } from '../../sdk/client/review/types.ts';
+import { transactionText } from '#chain/transactions/signed-text.ts';
+import type { DryRun } from '#sdk/client/queries/types.ts';
+import { findHazards } from '#sdk/client/review/find-hazards.ts';
+import { describeLargeValidators } from '#sdk/client/review/powers.ts';
+import { readReviewState } from '#sdk/client/review/read-state.ts';
+import type { Hazard } from '#sdk/client/review/types.ts';
 import { client } from './client.ts';
 import { type Draft, draftMessage } from './draft.ts';
 import { explain } from './explain.ts';

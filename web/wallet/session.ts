@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import {
   canSignMessages,
   connectAccount,
@@ -8,7 +8,7 @@ import {
   untestedSigner,
   type Wallet,
   type WalletSigner,
-} from '../../sdk/client/wallet.ts';
+} from '#sdk/client/wallet.ts';
 import { readRemembered, rememberConnection } from '../data/connected.ts';
 
 /** The browser's wallets, and the connected account. */

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { toErrorRecord } from '../../runtime/errors.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { ChainText } from '../components/values.tsx';
 import { explain } from './explain.ts';
 

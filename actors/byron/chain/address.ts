@@ -1,6 +1,6 @@
 import { base58 } from '@scure/base';
-import { hasCode } from '../../../runtime/errors.ts';
-import { crc32 } from '../../../wasm/hash/hash.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { crc32 } from '#wasm/hash/hash.ts';
 import { CborReader } from './cbor-reader.ts';
 import { blob, embedded, head, join, record, uint } from './cbor-writer.ts';
 import { ROOT_BYTES } from './hashes.ts';

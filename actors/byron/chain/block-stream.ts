@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { CborReader } from './cbor-reader.ts';
 
 /** Larger than any block that a Byron network allowed. */

@@ -1,5 +1,5 @@
-import { CodedError } from '../../../runtime/errors.ts';
-import { equalBytes } from '../../../wasm/bytes.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { equalBytes } from '#wasm/bytes.ts';
 import { readAttributes, readEmptyAttributes } from './address.ts';
 import { CborReader } from './cbor-reader.ts';
 import { join } from './cbor-writer.ts';

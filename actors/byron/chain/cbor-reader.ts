@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** Maximum nesting of arrays, maps and tags. Real blocks use less than half of it. */
 const DEPTH_MAX = 32;

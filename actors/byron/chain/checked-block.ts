@@ -1,7 +1,7 @@
-import { equalBytes } from '../../../wasm/bytes.ts';
-import { verifyAll, verifyBatch } from '../../../wasm/ed25519/ed25519.ts';
-import { verifyPlain } from '../../../wasm/ed25519/plain.ts';
-import type { SignedMessage } from '../../../wasm/ed25519/verify-format.ts';
+import { equalBytes } from '#wasm/bytes.ts';
+import { verifyAll, verifyBatch } from '#wasm/ed25519/ed25519.ts';
+import { verifyPlain } from '#wasm/ed25519/plain.ts';
+import type { SignedMessage } from '#wasm/ed25519/verify-format.ts';
 import { type Block, headerHashInput, type MainBlock } from './block.ts';
 import { merkleRoot } from './body-proof.ts';
 import { blob, list, uint } from './cbor-writer.ts';

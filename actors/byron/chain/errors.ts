@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** Error codes for Byron blocks and data files. The error reference is generated from this table. */
 export const BYRON_ERRORS = {

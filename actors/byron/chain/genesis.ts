@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { CodedError } from '../../../runtime/errors.ts';
-import { verify } from '../../../wasm/ed25519/ed25519.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { verify } from '#wasm/ed25519/ed25519.ts';
 import { encodeAddress, fromBase58, magicAttributes, REDEEM_KEY, readAddress } from './address.ts';
 import { CborReader } from './cbor-reader.ts';
 import { uint } from './cbor-writer.ts';

@@ -1,4 +1,4 @@
-import { compareBytes, toHex } from '../../../wasm/bytes.ts';
+import { compareBytes, toHex } from '#wasm/bytes.ts';
 import { readEmptyAttributes } from './address.ts';
 import type { CborReader } from './cbor-reader.ts';
 import { HASH_BYTES, KEY_BYTES, SIGNATURE_BYTES } from './hashes.ts';

@@ -1,7 +1,7 @@
 import { blake2b } from '@noble/hashes/blake2.js';
-import { toHex } from '../../../wasm/bytes.ts';
-import { hashMany } from '../../../wasm/hash/hash-many.ts';
-import { LruMap } from '../../../wasm/lru.ts';
+import { toHex } from '#wasm/bytes.ts';
+import { hashMany } from '#wasm/hash/hash-many.ts';
+import { LruMap } from '#wasm/lru.ts';
 import { blob, join, record, uint } from './cbor-writer.ts';
 
 export const HASH_BYTES = 32;

@@ -1,5 +1,5 @@
 import { base58 } from '@scure/base';
-import { toHex } from '../../../wasm/bytes.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { blob, record, uint } from './cbor-writer.ts';
 import { hashKey } from './hashes.ts';
 import { certificateMessage } from './signing.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { L, littleEndian, numberOf, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519-cases.ts';
+import { L, littleEndian, numberOf, signWithTorsion, Y8 } from '#wasm/testing/ed25519-cases.ts';
 import { decodeBlock, type MainBlock } from './block.ts';
 import { join } from './cbor-writer.ts';
 import { checkBlocks } from './checked-block.ts';

@@ -1,5 +1,5 @@
-import { toHex } from '../../../wasm/bytes.ts';
-import type { SignedMessage } from '../../../wasm/ed25519/verify-format.ts';
+import { toHex } from '#wasm/bytes.ts';
+import type { SignedMessage } from '#wasm/ed25519/verify-format.ts';
 import type { MainBlock } from './block.ts';
 import { blob, join, uint } from './cbor-writer.ts';
 import type { Certificate, Proposal, Vote } from './governance.ts';

@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes } from '../../../wasm/bytes.ts';
+import { compareBytes, equalBytes } from '#wasm/bytes.ts';
 import { CborReader } from './cbor-reader.ts';
 import { blob, head, join } from './cbor-writer.ts';
 import { addressHashes, digest, KEY_BYTES } from './hashes.ts';

@@ -1,4 +1,4 @@
-import type { Version } from '../chain/governance.ts';
+import type { Version } from '#actors/byron/chain/governance.ts';
 
 /** The actor's start parameters. */
 export interface ForgeStart {

@@ -3,15 +3,10 @@ import { rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import type { Behaviour, Envelope } from '../../../runtime/actor/actor.ts';
-import type { Protocol } from '../../../runtime/messaging/protocol.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
-import { startActor } from '../../../test/support/start-actor.ts';
-import { decodeBlock } from '../chain/block.ts';
-import { record } from '../chain/cbor-writer.ts';
-import { readGenesis } from '../chain/genesis.ts';
-import { hashKey } from '../chain/hashes.ts';
+import { decodeBlock } from '#actors/byron/chain/block.ts';
+import { record } from '#actors/byron/chain/cbor-writer.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
+import { hashKey } from '#actors/byron/chain/hashes.ts';
 import {
   addressOf,
   delegateOf,
@@ -23,9 +18,14 @@ import {
   RICH,
   RICH_INPUT,
   transferItem,
-} from '../chain/testing/fixtures.ts';
-import storageActor from '../storage/index.ts';
-import { ORIGIN, type StorageProtocol } from '../storage/protocol.ts';
+} from '#actors/byron/chain/testing/fixtures.ts';
+import storageActor from '#actors/byron/storage/index.ts';
+import { ORIGIN, type StorageProtocol } from '#actors/byron/storage/protocol.ts';
+import type { Behaviour, Envelope } from '#runtime/actor/actor.ts';
+import type { Protocol } from '#runtime/messaging/protocol.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import { startActor } from '#test/support/start-actor.ts';
 import forgeActor from './index.ts';
 import { formatKeyFile } from './io/keys.ts';
 

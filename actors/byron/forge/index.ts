@@ -1,5 +1,5 @@
-import { defineActor } from '../../../runtime/actor/actor.ts';
-import { storageProtocol } from '../storage/protocol.ts';
+import { storageProtocol } from '#actors/byron/storage/protocol.ts';
+import { defineActor } from '#runtime/actor/actor.ts';
 import type { ForgeStart } from './config.ts';
 import { Forge } from './forge.ts';
 import { type ForgeProtocol, forgeProtocol } from './protocol.ts';

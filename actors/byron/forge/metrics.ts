@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { MetricAliases } from '../metric-aliases.ts';
+import { MetricAliases } from '#actors/byron/metric-aliases.ts';
 
 export type ForgeMetrics = ReturnType<typeof forgeMetrics>;
 

@@ -1,4 +1,4 @@
-import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol } from '#runtime/messaging/protocol.ts';
 
 /**
  * Forges a block when this node is the slot leader. It accepts no messages: it requests a template from storage and

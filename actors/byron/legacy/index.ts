@@ -1,5 +1,5 @@
-import { defineActor, listen } from '../../../runtime/actor/actor.ts';
-import { storageProtocol } from '../storage/protocol.ts';
+import { storageProtocol } from '#actors/byron/storage/protocol.ts';
+import { defineActor, listen } from '#runtime/actor/actor.ts';
 import type { LegacyStart } from './config.ts';
 import { LegacyNetwork } from './io/legacy-network.ts';
 import { legacyProtocol } from './protocol.ts';

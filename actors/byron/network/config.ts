@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { HttpAddress } from '../../../runtime/io/http/listen.ts';
-import type { TraceName } from '../traces.ts';
+import type { TraceName } from '#actors/byron/traces.ts';
+import type { HttpAddress } from '#runtime/io/http/listen.ts';
 
 const peers = (most: number, standard: number) => z.int().min(0).max(most).default(standard);
 

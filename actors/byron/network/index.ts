@@ -1,5 +1,5 @@
-import { defineActor, listen } from '../../../runtime/actor/actor.ts';
-import { storageProtocol } from '../storage/protocol.ts';
+import { storageProtocol } from '#actors/byron/storage/protocol.ts';
+import { defineActor, listen } from '#runtime/actor/actor.ts';
 import type { NetworkStart } from './config.ts';
 import { Network } from './io/network.ts';
 import { networkProtocol } from './protocol.ts';

@@ -1,4 +1,4 @@
-import { defineProtocol, request } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, request } from '#runtime/messaging/protocol.ts';
 
 export interface ByronPeer {
   /** `host:port`. For an inbound peer, the source address of its connection. */

@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
-import { systemClock } from '../../../runtime/clock.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { withShortSocketPath } from '../../../runtime/io/files/socket-directory.ts';
-import { toHex } from '../../../wasm/bytes.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { withShortSocketPath } from '#runtime/io/files/socket-directory.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { localSubmission } from './core/protocols/local-submission.ts';
 import { encodeItem } from './core/protocols/transaction-encoding.ts';
 import { Connection } from './io/mux/connection.ts';

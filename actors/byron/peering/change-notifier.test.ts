@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { queryObjects } from 'node:v8';
-import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { ChangeNotifier } from './change-notifier.ts';
 
 const TIMEOUT_MS = 1_000;

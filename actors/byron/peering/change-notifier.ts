@@ -1,4 +1,4 @@
-import type { Clock } from '../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 
 /** Lets many tasks wait for the next change without missing one that happens while they read. */
 export class ChangeNotifier {

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** A protocol violation. It closes only that peer's connection. */
 export function protocolViolation(what: string): CodedError {

@@ -1,10 +1,10 @@
-import type { Peer } from '../../../runtime/actor/actor.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
-import { hasCode } from '../../../runtime/errors.ts';
-import type { ReplyOf, RequestOf } from '../../../runtime/messaging/protocol.ts';
-import type { Random } from '../../../runtime/random.ts';
-import { backoffMs } from '../../../runtime/util/backoff.ts';
-import type { MempoolItem, StorageProtocol, SubmitResult } from '../storage/protocol.ts';
+import type { MempoolItem, StorageProtocol, SubmitResult } from '#actors/byron/storage/protocol.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { type Clock, sleep } from '#runtime/clock.ts';
+import { hasCode } from '#runtime/errors.ts';
+import type { ReplyOf, RequestOf } from '#runtime/messaging/protocol.ts';
+import type { Random } from '#runtime/random.ts';
+import { backoffMs } from '#runtime/util/backoff.ts';
 import { ChangeNotifier } from './change-notifier.ts';
 
 /** Longer than a restart of storage. */

@@ -1,7 +1,3 @@
-import type { Clock } from '../../../runtime/clock.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { toHex } from '../../../wasm/bytes.ts';
-import { LruMap } from '../../../wasm/lru.ts';
 import {
   type Block,
   decodeBlock,
@@ -10,13 +6,17 @@ import {
   hashOfHeader,
   headerOf,
   slotOfHeader,
-} from '../chain/block.ts';
-import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
-import { hashKey, latin1 } from '../chain/hashes.ts';
-import { slotAt, slotStartMs } from '../chain/slots.ts';
-import type { DeviationFinder } from '../ledger/core/deviations.ts';
-import { type Tip, validateEnvelope } from '../ledger/core/header-envelope.ts';
-import { checkBlockIntegrity } from '../ledger/core/ledger.ts';
+} from '#actors/byron/chain/block.ts';
+import { type CheckedBlock, checkBlocks } from '#actors/byron/chain/checked-block.ts';
+import { hashKey, latin1 } from '#actors/byron/chain/hashes.ts';
+import { slotAt, slotStartMs } from '#actors/byron/chain/slots.ts';
+import type { DeviationFinder } from '#actors/byron/ledger/core/deviations.ts';
+import { type Tip, validateEnvelope } from '#actors/byron/ledger/core/header-envelope.ts';
+import { checkBlockIntegrity } from '#actors/byron/ledger/core/ledger.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { toHex } from '#wasm/bytes.ts';
+import { LruMap } from '#wasm/lru.ts';
 import { baseOf, type ChainState, endOf, tipOf } from './chain-state.ts';
 import { isPreferred } from './core/block-tree.ts';
 import { HEADER_OFFSET } from './io/chunk.ts';

@@ -1,4 +1,4 @@
-import { leaderAt } from '../ledger/core/delegation.ts';
+import { leaderAt } from '#actors/byron/ledger/core/delegation.ts';
 import type { ChainDb } from './chain-db.ts';
 import type { Mempool } from './core/mempool.ts';
 import type { BlockTemplate } from './protocol.ts';

@@ -2,13 +2,9 @@ import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { systemClock } from '../../../runtime/clock.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { toHex } from '../../../wasm/bytes.ts';
-import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519-cases.ts';
-import { latin1 } from '../chain/hashes.ts';
-import { makeTransaction } from '../chain/make-transaction.ts';
-import { slotStartMs } from '../chain/slots.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
+import { makeTransaction } from '#actors/byron/chain/make-transaction.ts';
+import { slotStartMs } from '#actors/byron/chain/slots.ts';
 import {
   addressOf,
   boundaryBlock,
@@ -19,8 +15,12 @@ import {
   RICH,
   RICH_INPUT,
   signer,
-} from '../chain/testing/fixtures.ts';
-import { saveState } from '../ledger/core/state-json.ts';
+} from '#actors/byron/chain/testing/fixtures.ts';
+import { saveState } from '#actors/byron/ledger/core/state-json.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { toHex } from '#wasm/bytes.ts';
+import { littleEndian, signWithTorsion, Y8 } from '#wasm/testing/ed25519-cases.ts';
 import type { ChainDb } from './chain-db.ts';
 import { HashIndex } from './hash-index.ts';
 import { ImmutableDb } from './io/immutable-db.ts';

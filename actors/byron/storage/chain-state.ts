@@ -1,7 +1,7 @@
-import type { LruMap } from '../../../wasm/lru.ts';
-import type { Genesis } from '../chain/genesis.ts';
-import { latin1 } from '../chain/hashes.ts';
-import type { Tip } from '../ledger/core/header-envelope.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
+import type { Tip } from '#actors/byron/ledger/core/header-envelope.ts';
+import type { LruMap } from '#wasm/lru.ts';
 import type { BlockTree, VolatileBlock } from './core/block-tree.ts';
 import type { Fragment } from './core/fragment.ts';
 import { hashOf } from './core/stored-block.ts';

@@ -1,4 +1,4 @@
-import type { TraceName } from '../traces.ts';
+import type { TraceName } from '#actors/byron/traces.ts';
 
 /** The actor's start parameters. */
 export interface StorageStart {

@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import { latin1 } from '../chain/hashes.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
 import type { ChainState } from './chain-state.ts';
 import { HashPrefixes, newestPosition } from './core/hash-prefixes.ts';
 import { hashOf } from './core/stored-block.ts';

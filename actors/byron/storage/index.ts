@@ -1,8 +1,8 @@
-import { defineActor } from '../../../runtime/actor/actor.ts';
-import { hasCode } from '../../../runtime/errors.ts';
-import { toHex } from '../../../wasm/bytes.ts';
-import { readGenesis } from '../chain/genesis.ts';
-import { openTraces } from '../traces.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
+import { openTraces } from '#actors/byron/traces.ts';
+import { defineActor } from '#runtime/actor/actor.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { buildBlockTemplate } from './block-template.ts';
 import { ChainDb } from './chain-db.ts';
 import type { StorageStart } from './config.ts';

@@ -2,14 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { Registry } from 'prom-client';
-import { systemClock } from '../../../runtime/clock.ts';
-import { encodeAddress, magicAttributes } from '../chain/address.ts';
-import { decodeBlock } from '../chain/block.ts';
-import { record, uint } from '../chain/cbor-writer.ts';
-import { checkBlocks } from '../chain/checked-block.ts';
-import { type Genesis, readGenesis } from '../chain/genesis.ts';
-import { hashKey } from '../chain/hashes.ts';
-import { flatFee } from '../chain/testing/alter.ts';
+import { encodeAddress, magicAttributes } from '#actors/byron/chain/address.ts';
+import { decodeBlock } from '#actors/byron/chain/block.ts';
+import { record, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { checkBlocks } from '#actors/byron/chain/checked-block.ts';
+import { type Genesis, readGenesis } from '#actors/byron/chain/genesis.ts';
+import { hashKey } from '#actors/byron/chain/hashes.ts';
+import { flatFee } from '#actors/byron/chain/testing/alter.ts';
 import {
   addressOf,
   boundaryBlock,
@@ -24,11 +23,12 @@ import {
   RICH,
   RICH_INPUT,
   voteFor,
-} from '../chain/testing/fixtures.ts';
-import { leaderAt } from '../ledger/core/delegation.ts';
-import { DeviationFinder } from '../ledger/core/deviations.ts';
-import { Ledger, type Undo } from '../ledger/core/ledger.ts';
-import { utxoKey } from '../ledger/core/utxo.ts';
+} from '#actors/byron/chain/testing/fixtures.ts';
+import { leaderAt } from '#actors/byron/ledger/core/delegation.ts';
+import { DeviationFinder } from '#actors/byron/ledger/core/deviations.ts';
+import { Ledger, type Undo } from '#actors/byron/ledger/core/ledger.ts';
+import { utxoKey } from '#actors/byron/ledger/core/utxo.ts';
+import { systemClock } from '#runtime/clock.ts';
 import type { Item } from './core/mempool-item.ts';
 import { MempoolAdmission } from './mempool-admission.ts';
 import { storageMetrics } from './metrics.ts';

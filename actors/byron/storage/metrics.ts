@@ -1,6 +1,6 @@
 import type { Registry } from 'prom-client';
-import { metricFactory } from '../../../runtime/metrics/metric-factory.ts';
-import { MetricAliases } from '../metric-aliases.ts';
+import { MetricAliases } from '#actors/byron/metric-aliases.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 
 export type StorageMetrics = ReturnType<typeof storageMetrics>;
 

@@ -3,11 +3,11 @@ import { statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { toHex } from '../../../wasm/bytes.ts';
-import { addressOf, K, pay, RICH, RICH_INPUT } from '../chain/testing/fixtures.ts';
-import { Ledger } from '../ledger/core/ledger.ts';
-import { replay } from '../ledger/core/replay.ts';
+import { addressOf, K, pay, RICH, RICH_INPUT } from '#actors/byron/chain/testing/fixtures.ts';
+import { Ledger } from '#actors/byron/ledger/core/ledger.ts';
+import { replay } from '#actors/byron/ledger/core/replay.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { toHex } from '#wasm/bytes.ts';
 import type { ChainDb } from './chain-db.ts';
 import {
   boundary,

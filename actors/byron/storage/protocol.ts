@@ -1,4 +1,4 @@
-import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, message, request } from '#runtime/messaging/protocol.ts';
 
 /** A position on a chain. A boundary block may share its slot with the next block, so points are compared by hash. */
 export interface Point {

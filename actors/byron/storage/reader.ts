@@ -1,5 +1,5 @@
-import { latin1 } from '../chain/hashes.ts';
-import type { Tip as ChainTip } from '../ledger/core/header-envelope.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
+import type { Tip as ChainTip } from '#actors/byron/ledger/core/header-envelope.ts';
 import { unknownPoint } from './block-precheck.ts';
 import { baseOf, type ChainState, tipOf } from './chain-state.ts';
 import type { VolatileBlock } from './core/block-tree.ts';

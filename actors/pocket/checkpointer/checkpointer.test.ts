@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { testContext } from '../../../runtime/testing/context.ts';
-import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
-import { decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
-import { encodeValidatorSet, validatorSet } from '../chain/consensus/validators.ts';
-import { testHeaders, testValidators } from '../chain/testing/fixtures.ts';
-import { CatchUp } from '../persistence/core/catch-up.ts';
+import { CatchUp } from '#actors/pocket/persistence/core/catch-up.ts';
+import { decodeHeader, encodeHeader } from '#chain/blocks/block.ts';
+import { encodeValidatorSet, validatorSet } from '#chain/consensus/validators.ts';
+import { testHeaders, testValidators } from '#chain/testing/fixtures.ts';
+import { testContext } from '#runtime/testing/context.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { Checkpointer } from './checkpointer.ts';
 
 const BLOCKS = 20;

@@ -1,12 +1,12 @@
-import type { Context, Peer } from '../../../runtime/actor/actor.ts';
-import { RateLimiter } from '../../../runtime/util/rate-limiter.ts';
-import { decodeHeader } from '../chain/blocks/block.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { decodeSignedHeader } from '../chain/ibc/checkpoint.ts';
-import { encodeCheckpointVote, votesOfCommit } from '../chain/ibc/checkpoint-vote.ts';
-import { type P2pProtocol, p2pProtocol } from '../p2p/protocol.ts';
-import { type PersistenceProtocol, persistenceProtocol } from '../persistence/protocol.ts';
-import { signerProtocol } from '../signer/protocol.ts';
+import { type P2pProtocol, p2pProtocol } from '#actors/pocket/p2p/protocol.ts';
+import { type PersistenceProtocol, persistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import { signerProtocol } from '#actors/pocket/signer/protocol.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { decodeSignedHeader } from '#chain/ibc/checkpoint.ts';
+import { encodeCheckpointVote, votesOfCommit } from '#chain/ibc/checkpoint-vote.ts';
+import type { Context, Peer } from '#runtime/actor/actor.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 import type { CheckpointerStart } from './config.ts';
 import {
   Collector,

@@ -1,4 +1,4 @@
-import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, message, request } from '#runtime/messaging/protocol.ts';
 
 /** The checkpointer runs only while the feature `ibc` is on. Otherwise messages are dropped and requests fail. */
 export const checkpointerProtocol = defineProtocol('checkpointer', {

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { UpgradeV2 } from '../chain/activation/activation.ts';
-import { EARLY_BLOCKS } from '../chain/consensus/early-blocks.ts';
-import type { Genesis } from '../chain/genesis/genesis.ts';
+import type { UpgradeV2 } from '#chain/activation/activation.ts';
+import { EARLY_BLOCKS } from '#chain/consensus/early-blocks.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
 
 /** The `consensus` section of the node configuration. Block intervals are set in the genesis file, not here. */
 export const consensusConfigSchema = z.strictObject({

@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { plainMetricFactory } from '../../../runtime/metrics/metric-factory.ts';
+import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
 import type { SyncStatus } from './protocol.ts';
 
 /** A phase can take anything from a millisecond to the longest timeout. */

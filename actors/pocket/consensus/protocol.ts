@@ -1,5 +1,5 @@
-import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
-import type { HealthCause } from '../api/health-reason.ts';
+import type { HealthCause } from '#api/health-reason.ts';
+import { defineProtocol, message, request } from '#runtime/messaging/protocol.ts';
 
 export interface ConsensusState {
   /** The height being decided: the last committed height + 1. */

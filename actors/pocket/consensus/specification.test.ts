@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { listDirectory } from '../../../runtime/util/list-directory.ts';
-import { ROOT, readPage } from '../../../test/support/pages.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
+import { ROOT, readPage } from '#test/support/pages.ts';
 
 const PAGE = 'docs/protocol/consensus.md';
 const DIRECTORIES = ['consensus', 'signer', 'p2p'].map((name) => join('actors/pocket', name));

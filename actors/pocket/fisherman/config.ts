@@ -1,7 +1,12 @@
 import * as z from 'zod';
-import { serviceIdSchema } from '../chain/encoding/schemas.ts';
-import { nodeUrlSchema } from '../relay/chain/config.ts';
-import { hasHttpScheme, metricsPortSchema, passwordFileSchema, type RoleStart } from '../relay/chain/role-config.ts';
+import { nodeUrlSchema } from '#actors/pocket/relay/chain/config.ts';
+import {
+  hasHttpScheme,
+  metricsPortSchema,
+  passwordFileSchema,
+  type RoleStart,
+} from '#actors/pocket/relay/chain/role-config.ts';
+import { serviceIdSchema } from '#chain/encoding/schemas.ts';
 
 const httpUrlSchema = z.string().refine(hasHttpScheme, 'must be a URL such as http://127.0.0.1:8800');
 

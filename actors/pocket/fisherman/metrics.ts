@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { metricFactory } from '../../../runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 
 export function fishermanMetrics(registry: Registry) {
   const { collected, counter, gauge } = metricFactory(registry, 'potoroo_fisherman');

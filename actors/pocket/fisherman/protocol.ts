@@ -1,4 +1,4 @@
-import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol } from '#runtime/messaging/protocol.ts';
 
 /** The fisherman is an HTTP client of gateways and of a node. It receives no messages from other actors. */
 export const fishermanProtocol = defineProtocol('fisherman', {});

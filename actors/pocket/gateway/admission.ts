@@ -1,7 +1,7 @@
-import { CodedError } from '../../../runtime/errors.ts';
-import type { ParsedRequest } from '../relay/wire/json-rpc.ts';
-import { quoteName } from '../relay/wire/method-policy.ts';
-import { findRestricted } from '../relay/wire/restricted-requests.ts';
+import type { ParsedRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { quoteName } from '#actors/pocket/relay/wire/method-policy.ts';
+import { findRestricted } from '#actors/pocket/relay/wire/restricted-requests.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Account } from './accounts/account.ts';
 import type { Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';

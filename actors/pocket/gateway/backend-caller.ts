@@ -1,4 +1,4 @@
-import { encodeHttpRequest } from '../chain/relays/relay.ts';
+import { encodeHttpRequest } from '#chain/relays/relay.ts';
 import type { Accounts } from './accounts/accounts.ts';
 import { Latencies } from './core/latency.ts';
 import { priceWithin } from './core/price-limit.ts';

@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { parseAddressRule } from '../../../runtime/formats/ip-address.ts';
-import { valkeyUrlSchema } from '../../../runtime/io/valkey/url.ts';
-import { isValidMemo } from '../chain/encoding/memo.ts';
-import { serviceIdSchema } from '../chain/encoding/schemas.ts';
-import type { BackendConfig } from '../relay/backend/config.ts';
-import { nodeUrlSchema } from '../relay/chain/config.ts';
-import { metricsPortSchema, passwordFileSchema, type RoleStart } from '../relay/chain/role-config.ts';
-import { namePatternsSchema } from '../relay/wire/name-patterns.ts';
+import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
+import { nodeUrlSchema } from '#actors/pocket/relay/chain/config.ts';
+import { metricsPortSchema, passwordFileSchema, type RoleStart } from '#actors/pocket/relay/chain/role-config.ts';
+import { namePatternsSchema } from '#actors/pocket/relay/wire/name-patterns.ts';
+import { isValidMemo } from '#chain/encoding/memo.ts';
+import { serviceIdSchema } from '#chain/encoding/schemas.ts';
+import { parseAddressRule } from '#runtime/formats/ip-address.ts';
+import { valkeyUrlSchema } from '#runtime/io/valkey/url.ts';
 import {
   addressSchema,
   batchCallsSchema,

@@ -1,6 +1,6 @@
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import type { HttpResponse } from '../chain/relays/relay.ts';
-import type { ParsedRequest, RpcCall } from '../relay/wire/json-rpc.ts';
+import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import type { HttpResponse } from '#chain/relays/relay.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { toErrorResponse } from './core/error-response.ts';
 import { isRead } from './core/read-calls.ts';
 import { routeOf } from './core/route-name.ts';

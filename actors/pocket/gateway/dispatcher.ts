@@ -1,5 +1,5 @@
-import { sleep } from '../../../runtime/clock.ts';
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import { sleep } from '#runtime/clock.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { BackendCaller, type BackendCallerOptions, type Received } from './backend-caller.ts';
 import { blame } from './core/scoreboard.ts';
 import { Delivery } from './delivery.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** Errors that the gateway returns to its clients. */
 export const GATEWAY_ERRORS = {

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
-import { until } from '../../../test/support/command.ts';
-import { startSocketServer } from '../../../test/support/relays/relay-transport.ts';
-import { RelayWorld } from '../../../test/support/relays/relay-world.ts';
+import { until } from '#test/support/command.ts';
+import { startSocketServer } from '#test/support/relays/relay-transport.ts';
+import { RelayWorld } from '#test/support/relays/relay-world.ts';
 import { callOf, post, type RpcReply, readReadiness, ThreeServicers } from './testing/three-servicers.ts';
 
 const API_KEY = 'a-key-of-sixteen-characters';

@@ -1,4 +1,4 @@
-import type { RpcCall } from '../relay/wire/json-rpc.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { mayReadPending } from './core/affinity/request-traits.ts';
 import { isFilterMethod } from './filters/filter-methods.ts';
 import type { RelayCall } from './relay-call.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../test/support/command.ts';
-import { LaggingBalancer } from '../../../test/support/relays/lagging-balancer.ts';
-import { StandInNode } from '../../../test/support/relays/relay-node.ts';
-import { RelayWorld } from '../../../test/support/relays/relay-world.ts';
+import { until } from '#test/support/command.ts';
+import { LaggingBalancer } from '#test/support/relays/lagging-balancer.ts';
+import { StandInNode } from '#test/support/relays/relay-node.ts';
+import { RelayWorld } from '#test/support/relays/relay-world.ts';
 import { readReadiness } from './testing/three-servicers.ts';
 
 test('a gateway and a servicer use the current session, although one node is a session behind', async (t) => {

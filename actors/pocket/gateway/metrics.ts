@@ -1,5 +1,5 @@
 import type { Gauge, Registry } from 'prom-client';
-import { plainMetricFactory } from '../../../runtime/metrics/metric-factory.ts';
+import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
 import { accountMetrics } from './accounts/metrics.ts';
 import type { ReadinessReport } from './core/readiness-report.ts';
 import { STATES } from './core/reputation.ts';

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../runtime/clock.ts';
-import type { Random } from '../../../runtime/random.ts';
+import type { Clock } from '#runtime/clock.ts';
+import type { Random } from '#runtime/random.ts';
 import type { Settings } from './core/settings.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { Decision } from './tracker/core/rules.ts';

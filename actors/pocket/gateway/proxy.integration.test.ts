@@ -5,11 +5,11 @@ import { text } from 'node:stream/consumers';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
-import { NO_VALKEY, ValkeyServer } from '../../../runtime/io/valkey/testing/server.ts';
-import type { GatewayInput, TestGateway } from '../../../test/support/relays/relay-world.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { decodeCountedRelay } from '../chain/relays/counted-relay.ts';
-import { decodeRelayMeta } from '../chain/relays/relay.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { decodeCountedRelay } from '#chain/relays/counted-relay.ts';
+import { decodeRelayMeta } from '#chain/relays/relay.ts';
+import { NO_VALKEY, ValkeyServer } from '#runtime/io/valkey/testing/server.ts';
+import type { GatewayInput, TestGateway } from '#test/support/relays/relay-world.ts';
 import { hex } from './testing/forking-chain.ts';
 import { callOf, post, readReadiness, ThreeServicers } from './testing/three-servicers.ts';
 

@@ -1,6 +1,6 @@
-import { toErrorRecord } from '../../../runtime/errors.ts';
-import type { ChainView } from '../relay/chain/chain-view.ts';
-import type { StakeMonitor } from '../relay/chain/stake-monitor.ts';
+import type { ChainView } from '#actors/pocket/relay/chain/chain-view.ts';
+import type { StakeMonitor } from '#actors/pocket/relay/chain/stake-monitor.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import type { ReadinessReport, ServiceReport } from './core/readiness-report.ts';
 import { stateOf } from './core/selection.ts';
 import type { CommonOptions } from './options.ts';

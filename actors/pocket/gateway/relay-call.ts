@@ -1,4 +1,4 @@
-import type { ParsedRequest, RpcCall } from '../relay/wire/json-rpc.ts';
+import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import type { Account } from './accounts/account.ts';
 import type { MinBlock } from './core/rpc/block-number.ts';
 import type { Outcome } from './tracker/core/summary.ts';

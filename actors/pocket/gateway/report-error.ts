@@ -1,4 +1,4 @@
-import type { RpcBody } from '../relay/wire/json-rpc.ts';
+import type { RpcBody } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { type ErrorResponse, toErrorResponse } from './core/error-response.ts';
 import type { CommonOptions } from './options.ts';
 

@@ -1,15 +1,15 @@
 import type { IncomingMessage } from 'node:http';
 import { finished, type Readable } from 'node:stream';
-import { CodedError } from '../../../runtime/errors.ts';
-import type { Exchange, Handler, ServerReply } from '../../../runtime/io/http/server.ts';
-import { isForwarded, isHostAllowed } from '../api/origin-check.ts';
 import {
   formatRpcResponse,
   type ParsedRequest,
   parseRequest,
   parseRpcBody,
   type RpcBody,
-} from '../relay/wire/json-rpc.ts';
+} from '#actors/pocket/relay/wire/json-rpc.ts';
+import { isForwarded, isHostAllowed } from '#api/origin-check.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { Exchange, Handler, ServerReply } from '#runtime/io/http/server.ts';
 import type { Account } from './accounts/account.ts';
 import type { Accounts } from './accounts/accounts.ts';
 import type { Admission } from './admission.ts';

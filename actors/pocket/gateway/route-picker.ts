@@ -1,9 +1,9 @@
-import { sleep } from '../../../runtime/clock.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { RateLimiter } from '../../../runtime/util/rate-limiter.ts';
-import { fromHex, toHex } from '../chain/encoding/hex.ts';
-import type { LoadedKey } from '../keys/keystore.ts';
-import type { Session } from '../relay/chain/session-api.ts';
+import type { Session } from '#actors/pocket/relay/chain/session-api.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { LoadedKey } from '#keys/keystore.ts';
+import { sleep } from '#runtime/clock.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 import { Assignments } from './core/affinity/assignments.ts';
 import { blame, type Circumstances, Scoreboard } from './core/scoreboard.ts';
 import { type Candidate, type SelectionOptions, selectServicer } from './core/selection.ts';

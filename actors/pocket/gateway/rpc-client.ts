@@ -1,7 +1,7 @@
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import type { HttpHeader } from '../chain/relays/relay.ts';
-import { formatRpcCall, parseRequest } from '../relay/wire/json-rpc.ts';
-import { decodeText, isObject, parseJson } from '../relay/wire/json-text.ts';
+import { formatRpcCall, parseRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { decodeText, isObject, parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import type { HttpHeader } from '#chain/relays/relay.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { VIA } from './core/client-request.ts';
 import type { MinBlock } from './core/rpc/block-number.ts';
 import { JSON_HEADERS, memberText } from './core/rpc/rpc-exchange.ts';

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { hexSchema } from '../chain/encoding/schemas.ts';
-import { MAX_COMPUTE_UNITS } from '../chain/pricing/price.ts';
-import { hasHttpScheme } from '../relay/chain/role-config.ts';
-import { MAX_BATCH_CALLS } from '../relay/wire/json-rpc.ts';
-import { namePatternsSchema } from '../relay/wire/name-patterns.ts';
+import { hasHttpScheme } from '#actors/pocket/relay/chain/role-config.ts';
+import { MAX_BATCH_CALLS } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { namePatternsSchema } from '#actors/pocket/relay/wire/name-patterns.ts';
+import { hexSchema } from '#chain/encoding/schemas.ts';
+import { MAX_COMPUTE_UNITS } from '#chain/pricing/price.ts';
 
 /** The most entries of a list of servicers. */
 const MAX_ENTRIES = 1_000;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../test/support/command.ts';
-import { RelayWorld } from '../../../test/support/relays/relay-world.ts';
+import { until } from '#test/support/command.ts';
+import { RelayWorld } from '#test/support/relays/relay-world.ts';
 
 test('only the first calls of an outage wait for the node before they use the fallback URL', async (t) => {
   const world = await RelayWorld.start(t);

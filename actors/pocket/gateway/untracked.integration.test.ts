@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../test/support/command.ts';
+import { until } from '#test/support/command.ts';
 import { hex, word } from './testing/forking-chain.ts';
 import { subscribe, ThreeNodes } from './testing/three-nodes.ts';
 import { callOf } from './testing/three-servicers.ts';

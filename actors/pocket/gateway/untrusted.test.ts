@@ -3,18 +3,18 @@ import { get, type IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { testKey } from '../../../test/support/relays/relay-node.ts';
-import { RelayWorld } from '../../../test/support/relays/relay-world.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
-import { signBatch } from '../chain/relays/batch-signature.ts';
+import { signBatch } from '#chain/relays/batch-signature.ts';
 import {
   decodeRelayBatch,
   encodeHttpResponse,
   encodeRelayAnswers,
   encodeRelayResult,
   type HttpResponse,
-} from '../chain/relays/relay.ts';
-import { encodeMetas } from '../chain/relays/relay-leaves.ts';
+} from '#chain/relays/relay.ts';
+import { encodeMetas } from '#chain/relays/relay-leaves.ts';
+import { testKey } from '#test/support/relays/relay-node.ts';
+import { RelayWorld } from '#test/support/relays/relay-world.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 const CALL = { method: 'POST', body: '{"jsonrpc":"2.0","id":1,"method":"eth_chainId"}' };
 const RESULT = '{"jsonrpc":"2.0","id":1,"result":"0x1"}';

@@ -1,9 +1,9 @@
-import { CodedError } from '../../../runtime/errors.ts';
-import { BoundedMap } from '../../../runtime/util/bounded-map.ts';
-import { min } from '../chain/encoding/bigint.ts';
-import type { Header } from '../chain/gen/ibc/cometbft_pb.ts';
-import { heightOf, revisionOf } from '../chain/ibc/tendermint/height.ts';
-import { NS_PER_MS, toNs } from '../chain/ibc/tendermint/time.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import type { Header } from '#chain/gen/ibc/cometbft_pb.ts';
+import { heightOf, revisionOf } from '#chain/ibc/tendermint/height.ts';
+import { NS_PER_MS, toNs } from '#chain/ibc/tendermint/time.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import type { CommittedHeader, StoredState } from './core/chain.ts';
 import {
   type ClientView,

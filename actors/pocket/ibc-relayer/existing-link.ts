@@ -1,7 +1,7 @@
-import { ChannelSchema } from '../chain/gen/ibc/channel_pb.ts';
-import { ConnectionEndSchema, State } from '../chain/gen/ibc/connection_pb.ts';
-import { ClientStateSchema } from '../chain/gen/ibc/tendermint_pb.ts';
-import { clientStateKey, TRANSFER_PORT } from '../chain/ibc/paths.ts';
+import { ChannelSchema } from '#chain/gen/ibc/channel_pb.ts';
+import { ConnectionEndSchema, State } from '#chain/gen/ibc/connection_pb.ts';
+import { ClientStateSchema } from '#chain/gen/ibc/tendermint_pb.ts';
+import { clientStateKey, TRANSFER_PORT } from '#chain/ibc/paths.ts';
 import type { CompleteLink } from './config.ts';
 import type { Chain } from './core/chain.ts';
 import { endKey } from './core/handshake.ts';

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
-import { openResources } from '../../../runtime/actor/resources.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { parseJson } from '../../../runtime/formats/text.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
+import { type Behaviour, type Context, defineActor } from '#runtime/actor/actor.ts';
+import { openResources } from '#runtime/actor/resources.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
 import { checkLinks } from './check/check.ts';
 import { CheckJob } from './check/check-job.ts';
 import { type IbcRelayerConfig, type Substitute, substitutesSchema } from './config.ts';

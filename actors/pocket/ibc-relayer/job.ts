@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
-import { HTTP_ERRORS } from '../../../runtime/io/http/errors.ts';
-import { IBC_ERRORS } from '../chain/ibc/errors.ts';
+import { IBC_ERRORS } from '#chain/ibc/errors.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { HTTP_ERRORS } from '#runtime/io/http/errors.ts';
 import { IBC_RELAYER_ERRORS } from './errors.ts';
 import type { IbcRelayerMetrics } from './metrics.ts';
 

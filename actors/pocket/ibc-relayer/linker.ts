@@ -1,9 +1,9 @@
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import type { ClientState } from '../chain/gen/ibc/tendermint_pb.ts';
-import { knownSpecs } from '../chain/ibc/ics23/specs.ts';
-import type { IbcMessage } from '../chain/ibc/messages.ts';
-import { heightOf } from '../chain/ibc/tendermint/height.ts';
-import { toNs } from '../chain/ibc/tendermint/time.ts';
+import type { ClientState } from '#chain/gen/ibc/tendermint_pb.ts';
+import { knownSpecs } from '#chain/ibc/ics23/specs.ts';
+import type { IbcMessage } from '#chain/ibc/messages.ts';
+import { heightOf } from '#chain/ibc/tendermint/height.ts';
+import { toNs } from '#chain/ibc/tendermint/time.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import type { Link, LinkEnd } from './config.ts';
 import type { Chain, CreatedIds } from './core/chain.ts';
 import {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
-import { CodedError } from '../../../runtime/errors.ts';
-import { MsgRecoverClientSchema } from '../chain/gen/ibc/client_pb.ts';
-import { NS_PER_MS, NS_PER_SECOND } from '../chain/ibc/tendermint/time.ts';
-import { testKey } from '../utility/testing/fixtures.ts';
-import { updateOf } from '../utility/testing/ibc/endpoint.ts';
-import { BOB, type Forgery, ibcOf, OWNER } from '../utility/testing/ibc/ibc-chain.ts';
+import { testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { updateOf } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { BOB, type Forgery, ibcOf, OWNER } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { MsgRecoverClientSchema } from '#chain/gen/ibc/client_pb.ts';
+import { NS_PER_MS, NS_PER_SECOND } from '#chain/ibc/tendermint/time.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { ClientJob } from './client-job.ts';
 import type { Link } from './config.ts';
 import { choosePeriods, clientStatus } from './core/client.ts';

@@ -1,5 +1,5 @@
-import { CodedError } from '../../../runtime/errors.ts';
-import { backoffMs } from '../../../runtime/util/backoff.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { backoffMs } from '#runtime/util/backoff.ts';
 import { BalanceJob } from './balance-job.ts';
 import type { CheckJob } from './check/check-job.ts';
 import { ClientJob } from './client-job.ts';

@@ -1,11 +1,11 @@
 /** The relayer with nodes that refuse, lose and prune, and with chains that are idle. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../../runtime/clock.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { NS_PER_MS, NS_PER_SECOND, toNs } from '../chain/ibc/tendermint/time.ts';
-import { testKey } from '../utility/testing/fixtures.ts';
-import { BOB } from '../utility/testing/ibc/ibc-chain.ts';
+import { testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { BOB } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { NS_PER_MS, NS_PER_SECOND, toNs } from '#chain/ibc/tendermint/time.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { BalanceJob } from './balance-job.ts';
 import { CheckJob } from './check/check-job.ts';
 import type { Finding } from './check/finding.ts';

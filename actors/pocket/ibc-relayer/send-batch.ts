@@ -1,5 +1,5 @@
-import { hasCode } from '../../../runtime/errors.ts';
-import type { IbcMessage } from '../chain/ibc/messages.ts';
+import type { IbcMessage } from '#chain/ibc/messages.ts';
+import { hasCode } from '#runtime/errors.ts';
 import type { Chain, CreatedIds, Head } from './core/chain.ts';
 import { type Task, wouldArriveLate } from './core/plan.ts';
 import { mayBeTooLarge, TransactionSizer } from './core/transactions.ts';

@@ -2,18 +2,24 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Registry } from 'prom-client';
-import { LedgerNode } from '../../../test/support/ledger-node.ts';
-import { LaggingBalancer } from '../../../test/support/relays/lagging-balancer.ts';
-import { recordsOf } from '../../../test/support/relays/relay-records.ts';
-import type { CallOptions } from '../api/client/connection.ts';
-import type { ResponseSchema } from '../api/routes/route.ts';
-import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
-import type { SessionRequest } from '../persistence/protocol.ts';
-import { silent, testServer } from '../persistence/testing/harness.ts';
-import { NodeApi } from '../relay/chain/node-api.ts';
-import { healthyPeers, startNode } from '../rpc/testing/node.ts';
-import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../utility/testing/fixtures.ts';
-import { submitReply, submitted } from '../utility/testing/submit.ts';
+import type { SessionRequest } from '#actors/pocket/persistence/protocol.ts';
+import { silent, testServer } from '#actors/pocket/persistence/testing/harness.ts';
+import { NodeApi } from '#actors/pocket/relay/chain/node-api.ts';
+import { healthyPeers, startNode } from '#actors/pocket/rpc/testing/node.ts';
+import {
+  genesisText,
+  SHORT_SESSIONS,
+  stakedEntry,
+  type TestKey,
+  testKey,
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { submitReply, submitted } from '#actors/pocket/utility/testing/submit.ts';
+import type { CallOptions } from '#api/client/connection.ts';
+import type { ResponseSchema } from '#api/routes/route.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { LedgerNode } from '#test/support/ledger-node.ts';
+import { LaggingBalancer } from '#test/support/relays/lagging-balancer.ts';
+import { recordsOf } from '#test/support/relays/relay-records.ts';
 import { Claimer } from './claimer.ts';
 import type { Earning } from './core/earnings.ts';
 import { ChainApi } from './io/chain-api.ts';

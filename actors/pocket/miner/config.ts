@@ -1,4 +1,4 @@
-import type { RoleStart } from '../relay/chain/role-config.ts';
+import type { RoleStart } from '#actors/pocket/relay/chain/role-config.ts';
 
 /** The miner's configuration: the keys of the `servicer` section that concern claims. */
 export interface MinerStart extends RoleStart {

@@ -1,5 +1,5 @@
-import { defineProtocol, request } from '../../../runtime/messaging/protocol.ts';
-import type { RelayLogId } from '../relay/wire/log-name.ts';
+import type { RelayLogId } from '#actors/pocket/relay/wire/log-name.ts';
+import { defineProtocol, request } from '#runtime/messaging/protocol.ts';
 
 export type { RelayLogId };
 

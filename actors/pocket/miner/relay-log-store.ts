@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { logName, parseLogName } from '../relay/wire/log-name.ts';
+import { logName, parseLogName } from '#actors/pocket/relay/wire/log-name.ts';
 import { type Earning, isSameSession, isSettled, newEarning } from './core/earnings.ts';
 import { RelayLog } from './io/relay-log.ts';
 import type { RelayLogId, ServedRelays } from './protocol.ts';

@@ -1,10 +1,10 @@
 import type { Logger } from 'pino';
-import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
-import { max } from '../chain/encoding/bigint.ts';
-import { fromHex } from '../chain/encoding/hex.ts';
-import { canDelayClaim, type SessionWindows } from '../chain/relays/windows.ts';
-import type { SharedLogs } from '../relay/shared-log/shared-logs.ts';
-import { logName, type RelayLogId } from '../relay/wire/log-name.ts';
+import type { SharedLogs } from '#actors/pocket/relay/shared-log/shared-logs.ts';
+import { logName, type RelayLogId } from '#actors/pocket/relay/wire/log-name.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { canDelayClaim, type SessionWindows } from '#chain/relays/windows.ts';
+import { hasCode, toErrorRecord } from '#runtime/errors.ts';
 import { type Earning, isSameSession, isSettled, newEarning } from './core/earnings.ts';
 import type { RelayLogStore } from './relay-log-store.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { normalizeHex } from '../chain/encoding/hex.ts';
-import type { Genesis } from '../chain/genesis/genesis.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
 import { findAddressProblem, isPeerId } from './core/address.ts';
 import { isValidatorAddress } from './core/peer-rules.ts';
 

@@ -1,4 +1,4 @@
-import { request } from '../../../runtime/messaging/protocol.ts';
+import { request } from '#runtime/messaging/protocol.ts';
 
 /** The requests of `persistenceProtocol` that concern IBC checkpoints. */
 export const CHECKPOINT_REQUESTS = {

@@ -1,8 +1,8 @@
 import { isAbsolute } from 'node:path';
 import * as z from 'zod';
-import type { PinnedText } from '../../../runtime/io/files/pinned-text.ts';
-import type { Schedule } from '../chain/activation/activation.ts';
-import type { Genesis } from '../chain/genesis/genesis.ts';
+import type { Schedule } from '#chain/activation/activation.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import type { PinnedText } from '#runtime/io/files/pinned-text.ts';
 
 /** More than a century of blocks. */
 export const MAX_KEEP_BLOCKS = 10_000_000_000;

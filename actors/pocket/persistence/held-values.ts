@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { CodedError } from '../../../runtime/errors.ts';
-import { BoundedMap } from '../../../runtime/util/bounded-map.ts';
-import { MAX_VALUE_PARTS } from '../chain/blocks/value-parts.ts';
+import { MAX_VALUE_PARTS } from '#chain/blocks/value-parts.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import type { ValueChange } from './protocol.ts';
 
 /** The values that were sent ahead of their `stage` request, for up to two blocks. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
-import { hasCode } from '../../../runtime/errors.ts';
-import { sha3_256 } from '../../../wasm/hash/hash.ts';
-import { blockHash, decodeBlock, decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { POOL_DAO } from '../chain/state/pools.ts';
+import { blockHash, decodeBlock, decodeHeader, encodeHeader } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 import { damageBalance } from './testing/damage.ts';
 import { commit, comparable, pay } from './testing/fixtures.ts';
 import { address, advance, connect, draft, qcOf, type TestActor, testGenesis } from './testing/harness.ts';

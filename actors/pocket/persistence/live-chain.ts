@@ -1,11 +1,11 @@
-import { CodedError } from '../../../runtime/errors.ts';
-import { paramsAt, type Schedule } from '../chain/activation/activation.ts';
-import { beaconOf } from '../chain/blocks/beacon.ts';
-import { firstEpoch } from '../chain/consensus/epochs.ts';
-import { protocolVersion } from '../chain/governance/protocol-state.ts';
-import { hasRule } from '../chain/governance/versions.ts';
-import { type IbcNetwork, isIbcEnabled } from '../chain/ibc/ibc-feature.ts';
-import type { Epoch } from '../chain/state/epoch.ts';
+import { paramsAt, type Schedule } from '#chain/activation/activation.ts';
+import { beaconOf } from '#chain/blocks/beacon.ts';
+import { firstEpoch } from '#chain/consensus/epochs.ts';
+import { protocolVersion } from '#chain/governance/protocol-state.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { type IbcNetwork, isIbcEnabled } from '#chain/ibc/ibc-feature.ts';
+import type { Epoch } from '#chain/state/epoch.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { ChainState } from './core/chain-state.ts';
 import type { EpochLeaders, Tip } from './protocol.ts';
 

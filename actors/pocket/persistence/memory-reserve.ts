@@ -1,4 +1,4 @@
-import { LARGEST_STATE_BYTES } from '../chain/encoding/sizes.ts';
+import { LARGEST_STATE_BYTES } from '#chain/encoding/sizes.ts';
 
 /** Tables double when they grow, and a checkpoint of the balances is sorted in memory. */
 const BYTES_PER_STATE_BYTE = 2;

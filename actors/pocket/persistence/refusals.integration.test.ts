@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { proveBeacon } from '../chain/blocks/beacon.ts';
-import { decodeHeader, encodeHeader, type Header } from '../chain/blocks/block.ts';
+import { proveBeacon } from '#chain/blocks/beacon.ts';
+import { decodeHeader, encodeHeader, type Header } from '#chain/blocks/block.ts';
 import { commit, pay } from './testing/fixtures.ts';
 import { advance, draft, qcOf, seedOf, VALIDATOR } from './testing/harness.ts';
 import { suiteDatabases } from './testing/suite.ts';

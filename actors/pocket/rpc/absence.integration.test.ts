@@ -1,20 +1,27 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
-import { systemClock } from '../../../runtime/clock.ts';
-import { HEIGHT_HEADER } from '../api/routes/route.ts';
-import { broadcastTxSync, broadcastTxsSync } from '../api/routes/transactions/broadcast.ts';
-import { getTx } from '../api/routes/transactions/transactions.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
-import { RESULT_COMMITTED, RESULT_EXPIRED } from '../chain/transactions/submission-codes.ts';
-import { databaseConfigSchema } from '../persistence/config.ts';
-import { prune } from '../persistence/io/pruning/prune.ts';
-import { createSnapshot, restoreFrom } from '../persistence/io/snapshots/snapshot-directory.ts';
-import { type TestDatabases, testDatabases } from '../persistence/testing/databases.ts';
-import { withDatabase } from '../persistence/testing/earlier-rows.ts';
-import { address, decide, silent, startActor, type TestActor, testGenesis } from '../persistence/testing/harness.ts';
-import { submitReply, submitted } from '../utility/testing/submit.ts';
+import { databaseConfigSchema } from '#actors/pocket/persistence/config.ts';
+import { prune } from '#actors/pocket/persistence/io/pruning/prune.ts';
+import { createSnapshot, restoreFrom } from '#actors/pocket/persistence/io/snapshots/snapshot-directory.ts';
+import { type TestDatabases, testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
+import { withDatabase } from '#actors/pocket/persistence/testing/earlier-rows.ts';
+import {
+  address,
+  decide,
+  silent,
+  startActor,
+  type TestActor,
+  testGenesis,
+} from '#actors/pocket/persistence/testing/harness.ts';
+import { submitReply, submitted } from '#actors/pocket/utility/testing/submit.ts';
+import { HEIGHT_HEADER } from '#api/routes/route.ts';
+import { broadcastTxSync, broadcastTxsSync } from '#api/routes/transactions/broadcast.ts';
+import { getTx } from '#api/routes/transactions/transactions.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { RESULT_COMMITTED, RESULT_EXPIRED } from '#chain/transactions/submission-codes.ts';
+import { systemClock } from '#runtime/clock.ts';
 import { healthyPeers, nodesOfEachTest, type TestNode } from './testing/node.ts';
 
 const GENESIS = testGenesis({ window: 2 });

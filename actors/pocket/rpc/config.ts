@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { PinnedText } from '../../../runtime/io/files/pinned-text.ts';
-import { printable } from '../../../runtime/logging/printable.ts';
-import { MAX_DRY_RUNS } from '../utility/protocol.ts';
+import { MAX_DRY_RUNS } from '#actors/pocket/utility/protocol.ts';
+import type { PinnedText } from '#runtime/io/files/pinned-text.ts';
+import { printable } from '#runtime/logging/printable.ts';
 import type { LogoFormat } from './core/chain-identity.ts';
 
 /** The limit of the copy of all balances: 2.3 million accounts. Those of a larger state are read from persistence. */

@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Client, type DryRun, type Message, messages, toHex, type UnsignedTransaction } from '../../../sdk/client.ts';
-import { until } from '../../../test/support/command.ts';
-import { signerOf } from '../chain/transactions/message-codecs.ts';
-import { encodeWithBlankSignature, signedBytes, signTransaction } from '../chain/transactions/transaction.ts';
-import { withDatabase } from '../persistence/testing/earlier-rows.ts';
-import { doubleSign } from '../utility/testing/chain.ts';
-import { changeOf, featureOf, NETWORK, sendOf, type TestKey, testKey, upgradeOf } from '../utility/testing/fixtures.ts';
+import { withDatabase } from '#actors/pocket/persistence/testing/earlier-rows.ts';
+import { doubleSign } from '#actors/pocket/utility/testing/chain.ts';
+import {
+  changeOf,
+  featureOf,
+  NETWORK,
+  sendOf,
+  type TestKey,
+  testKey,
+  upgradeOf,
+} from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   A,
   ALICE,
@@ -24,7 +28,11 @@ import {
   undelegateOf,
   voteOf,
   withdrawOf,
-} from '../utility/testing/holders.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { signerOf } from '#chain/transactions/message-codecs.ts';
+import { encodeWithBlankSignature, signedBytes, signTransaction } from '#chain/transactions/transaction.ts';
+import { Client, type DryRun, type Message, messages, toHex, type UnsignedTransaction } from '#sdk/client.ts';
+import { until } from '#test/support/command.ts';
 import { startLedgerApi } from './testing/ledger-api.ts';
 import { healthyPeers, refused, startNode } from './testing/node.ts';
 

@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { pruneAll } from '../../../test/support/real-ledger.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { signerOf } from '../chain/transactions/message-codecs.ts';
-import type { Message } from '../chain/transactions/messages.ts';
-import { connect } from '../persistence/testing/harness.ts';
-import { sendOf } from '../utility/testing/fixtures.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   A,
   ALICE,
@@ -19,7 +15,11 @@ import {
   redelegateOf,
   undelegateOf,
   withdrawOf,
-} from '../utility/testing/holders.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { pruneAll } from '#test/support/real-ledger.ts';
 import { signedBy, startLedgerApi } from './testing/ledger-api.ts';
 import { refused } from './testing/node.ts';
 

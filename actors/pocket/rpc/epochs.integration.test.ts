@@ -1,16 +1,23 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { runCommandWith } from '../../../cli/testing/in-process.ts';
-import { Client } from '../../../sdk/client.ts';
-import { until } from '../../../test/support/command.ts';
-import { pruneAll } from '../../../test/support/real-ledger.ts';
-import { documentedQueries } from '../../../test/support/sql-page.ts';
-import { toBech32 } from '../chain/encoding/address-text.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { epochJson } from '../chain/state/record-json.ts';
-import { connect } from '../persistence/testing/harness.ts';
-import { actorMessageOf, doubleSign, stakeOf } from '../utility/testing/chain.ts';
-import { changeOf, genesisText, NETWORK, SHORT_SESSIONS, testKeys, upgradeOf } from '../utility/testing/fixtures.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { actorMessageOf, doubleSign, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import {
+  changeOf,
+  genesisText,
+  NETWORK,
+  SHORT_SESSIONS,
+  testKeys,
+  upgradeOf,
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { epochJson } from '#chain/state/record-json.ts';
+import { runCommandWith } from '#cli/testing/in-process.ts';
+import { Client } from '#sdk/client.ts';
+import { until } from '#test/support/command.ts';
+import { pruneAll } from '#test/support/real-ledger.ts';
+import { documentedQueries } from '#test/support/sql-page.ts';
 import { signedBy, startLedgerApi } from './testing/ledger-api.ts';
 import { healthyPeers, refused, startNode } from './testing/node.ts';
 

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { pruneAll, type RealLedger } from '../../../test/support/real-ledger.ts';
-import { toBech32 } from '../chain/encoding/address-text.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
-import { signerOf } from '../chain/transactions/message-codecs.ts';
-import type { Message } from '../chain/transactions/messages.ts';
-import { connect } from '../persistence/testing/harness.ts';
-import { genesisText, SHORT_SESSIONS, type TestKey, testKey } from '../utility/testing/fixtures.ts';
-import { approve, execute, policyOf, propose, revoke, TestGroup } from '../utility/testing/groups.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { genesisText, SHORT_SESSIONS, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { approve, execute, policyOf, propose, revoke, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseStateProof } from '#chain/proofs/parse-state-proof.ts';
+import { signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { pruneAll, type RealLedger } from '#test/support/real-ledger.ts';
 import { signedBy, startLedgerApi, tipHashOf } from './testing/ledger-api.ts';
 import { refused } from './testing/node.ts';
 

@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
-import { bodyRoot, decodeBlock, decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { MAX_IBC_TRANSACTION_BYTES } from '../chain/encoding/sizes.ts';
-import { MsgUpdateClientSchema } from '../chain/gen/ibc/client_pb.ts';
-import { signTransaction } from '../chain/transactions/transaction.ts';
-import { indexEntry } from '../persistence/core/index-entry.ts';
-import { type TestDatabases, testDatabases } from '../persistence/testing/databases.ts';
+import { indexEntry } from '#actors/pocket/persistence/core/index-entry.ts';
+import { type TestDatabases, testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
 import {
   address,
   connect,
@@ -17,7 +12,12 @@ import {
   startActor,
   type TestActor,
   testGenesis,
-} from '../persistence/testing/harness.ts';
+} from '#actors/pocket/persistence/testing/harness.ts';
+import { bodyRoot, decodeBlock, decodeHeader, encodeHeader } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { MAX_IBC_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
+import { MsgUpdateClientSchema } from '#chain/gen/ibc/client_pb.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
 import { healthyPeers, nodesOfEachTest, refused } from './testing/node.ts';
 
 const genesis = testGenesis({ accounts: 20 });

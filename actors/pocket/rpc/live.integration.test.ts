@@ -8,15 +8,9 @@ import { text as readText } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { EventSource } from 'undici';
 import { WebSocket } from 'ws';
-import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
-import type { ActorEvent } from '../../../runtime/supervision/main-protocol.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { until } from '../../../test/support/command.ts';
-import { getNodeHistory } from '../api/routes/diagnostics.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import type { Tip } from '../persistence/protocol.ts';
-import { SharedTip } from '../persistence/shared-tip.ts';
-import { type TestDatabases, testDatabases } from '../persistence/testing/databases.ts';
+import type { Tip } from '#actors/pocket/persistence/protocol.ts';
+import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { type TestDatabases, testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
 import {
   address,
   advance,
@@ -24,7 +18,13 @@ import {
   startActor,
   type TestActor,
   VALIDATOR,
-} from '../persistence/testing/harness.ts';
+} from '#actors/pocket/persistence/testing/harness.ts';
+import { getNodeHistory } from '#api/routes/diagnostics.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
+import type { ActorEvent } from '#runtime/supervision/main-protocol.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { until } from '#test/support/command.ts';
 import type { RpcConfig } from './config.ts';
 import { type Answer, call, healthyPeers, nodesOfEachTest, refused, startNode, type TestNode } from './testing/node.ts';
 

@@ -1,6 +1,6 @@
 import type { Registry } from 'prom-client';
-import { metricFactory, plainMetricFactory } from '../../../runtime/metrics/metric-factory.ts';
-import type { StandbyStatus } from '../api/routes/node.ts';
+import type { StandbyStatus } from '#api/routes/node.ts';
+import { metricFactory, plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
 
 const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10];
 

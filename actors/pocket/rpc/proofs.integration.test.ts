@@ -1,17 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { CodedError } from '../../../runtime/errors.ts';
-import { getIbcSummary, listRateLimits } from '../api/routes/ibc.ts';
-import { decodeHeader } from '../chain/blocks/block.ts';
-import { fromHex, toHex } from '../chain/encoding/hex.ts';
-import { genesisValidators } from '../chain/genesis/genesis.ts';
-import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
-import { checkpointOf, checkpointSet, encodeCheckpointSet, encodeSignedHeader } from '../chain/ibc/checkpoint.ts';
-import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
-import { type Proven, trustGenesis, verifyStateProof } from '../chain/proofs/state-proof.ts';
-import { stateProofJsonSchema } from '../chain/proofs/state-proof-schema.ts';
-import { type TestDatabases, testDatabases } from '../persistence/testing/databases.ts';
-import { address, decide, startActor, type TestActor, testGenesis, VALIDATOR } from '../persistence/testing/harness.ts';
+import { type TestDatabases, testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
+import {
+  address,
+  decide,
+  startActor,
+  type TestActor,
+  testGenesis,
+  VALIDATOR,
+} from '#actors/pocket/persistence/testing/harness.ts';
 import {
   ATOM,
   ATOM_PATH,
@@ -22,7 +19,17 @@ import {
   OSMO_PATH,
   RECEIPT_KEY,
   verifyIbcProof,
-} from '../persistence/testing/ibc-history.ts';
+} from '#actors/pocket/persistence/testing/ibc-history.ts';
+import { getIbcSummary, listRateLimits } from '#api/routes/ibc.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { genesisValidators } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { checkpointOf, checkpointSet, encodeCheckpointSet, encodeSignedHeader } from '#chain/ibc/checkpoint.ts';
+import { parseStateProof } from '#chain/proofs/parse-state-proof.ts';
+import { type Proven, trustGenesis, verifyStateProof } from '#chain/proofs/state-proof.ts';
+import { stateProofJsonSchema } from '#chain/proofs/state-proof-schema.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { RpcConfig } from './config.ts';
 import { type Answer, healthyPeers, nodesOfEachTest, refused, type TestNode } from './testing/node.ts';
 

@@ -1,5 +1,5 @@
-import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
-import { readyRequest } from '../../telemetry/protocol.ts';
+import { readyRequest } from '#actors/telemetry/protocol.ts';
+import { defineProtocol } from '#runtime/messaging/protocol.ts';
 
 /** The HTTP API. Apart from readiness probes, it serves only HTTP clients. */
 export const rpcProtocol = defineProtocol('rpc', { ask: { ready: readyRequest } });

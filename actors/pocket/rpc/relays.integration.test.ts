@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { fromHex, toHex } from '../chain/encoding/hex.ts';
-import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
-import { genesisText, type TestKey, testKey } from '../utility/testing/fixtures.ts';
-import { claimOf, serve } from '../utility/testing/relays.ts';
+import { genesisText, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { claimOf, serve } from '#actors/pocket/utility/testing/relays.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { parseStateProof } from '#chain/proofs/parse-state-proof.ts';
 import { signedBy, startLedgerApi } from './testing/ledger-api.ts';
 import { refused } from './testing/node.ts';
 

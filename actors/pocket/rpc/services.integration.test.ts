@@ -1,20 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { runCommand } from '../../../cli/testing/in-process.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { codeBlocks } from '../../../test/support/pages.ts';
-import { checkAndRollBack, type RealLedger } from '../../../test/support/real-ledger.ts';
-import { toBech32 } from '../chain/encoding/address-text.ts';
-import { fromHex, toHex } from '../chain/encoding/hex.ts';
-import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
-import { ACTOR_SERVICER } from '../chain/state/actor.ts';
-import type { Message } from '../chain/transactions/messages.ts';
-import { buildReportProof } from '../chain/transactions/report-proof.ts';
-import { createKey } from '../keys/keystore.ts';
-import { connect } from '../persistence/testing/harness.ts';
-import { stakedEntry, type TestKey } from '../utility/testing/fixtures.ts';
-import { claimOf, serve } from '../utility/testing/relays.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { stakedEntry, type TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { claimOf, serve } from '#actors/pocket/utility/testing/relays.ts';
 import {
   APP,
   FISHERMAN,
@@ -25,7 +14,18 @@ import {
   STAKE,
   serviceGenesis,
   serviceOf,
-} from '../utility/testing/service-network.ts';
+} from '#actors/pocket/utility/testing/service-network.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { parseStateProof } from '#chain/proofs/parse-state-proof.ts';
+import { ACTOR_SERVICER } from '#chain/state/actor.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { buildReportProof } from '#chain/transactions/report-proof.ts';
+import { runCommand } from '#cli/testing/in-process.ts';
+import { createKey } from '#keys/keystore.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { codeBlocks } from '#test/support/pages.ts';
+import { checkAndRollBack, type RealLedger } from '#test/support/real-ledger.ts';
 import { signedBy, startLedgerApi, tipHashOf } from './testing/ledger-api.ts';
 
 const [SERVICER, , LEAVER] = SERVICERS;

@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import { Registry } from 'prom-client';
-import { systemClock } from '../../../runtime/clock.ts';
-import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
-import { until } from '../../../test/support/command.ts';
-import { SharedTip } from '../persistence/shared-tip.ts';
+import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
 import {
   advance,
   draft,
@@ -13,8 +10,11 @@ import {
   startActor,
   type TestActor,
   testGenesis,
-} from '../persistence/testing/harness.ts';
-import { queryValue, type ReplicaPair, startReplicaPair } from '../persistence/testing/replica.ts';
+} from '#actors/pocket/persistence/testing/harness.ts';
+import { queryValue, type ReplicaPair, startReplicaPair } from '#actors/pocket/persistence/testing/replica.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { refusingPort } from '#runtime/testing/refusing-port.ts';
+import { until } from '#test/support/command.ts';
 import { Database, type Sql } from './io/database.ts';
 import { rpcMetrics } from './metrics.ts';
 import { healthyPeers, startNode } from './testing/node.ts';

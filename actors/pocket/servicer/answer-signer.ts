@@ -1,7 +1,7 @@
-import { leafSignature, signBatch } from '../chain/relays/batch-signature.ts';
-import { encodeCountedRelay } from '../chain/relays/counted-relay.ts';
-import { ANSWER, encodeRelayResult } from '../chain/relays/relay.ts';
-import { sha256Each } from '../chain/relays/relay-leaves.ts';
+import { leafSignature, signBatch } from '#chain/relays/batch-signature.ts';
+import { encodeCountedRelay } from '#chain/relays/counted-relay.ts';
+import { ANSWER, encodeRelayResult } from '#chain/relays/relay.ts';
+import { sha256Each } from '#chain/relays/relay-leaves.ts';
 import type { AcceptedRelay } from './batch-handler.ts';
 import type { ServicerMetrics } from './metrics.ts';
 import type { RelayStore } from './relay-store.ts';

@@ -1,11 +1,11 @@
 import type { Logger } from 'pino';
-import { toErrorRecord } from '../../../runtime/errors.ts';
-import { SignatureBatcher } from '../../../wasm/ed25519/signature-batcher.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { countComputeUnits } from '../chain/pricing/price.ts';
-import { type SignedBatch, unverifiedBatch } from '../chain/relays/batch-signature.ts';
-import { ANSWER, decodeHttpRequest, type HttpRequest, type RelayBatch } from '../chain/relays/relay.ts';
-import { encodeMetas, sha256Each } from '../chain/relays/relay-leaves.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { countComputeUnits } from '#chain/pricing/price.ts';
+import { type SignedBatch, unverifiedBatch } from '#chain/relays/batch-signature.ts';
+import { ANSWER, decodeHttpRequest, type HttpRequest, type RelayBatch } from '#chain/relays/relay.ts';
+import { encodeMetas, sha256Each } from '#chain/relays/relay-leaves.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { SignatureBatcher } from '#wasm/ed25519/signature-batcher.ts';
 import type { ServedSession } from './core/served-session.ts';
 import { createServicerError, type ServicerErrorCode, toServicerHttpStatus } from './errors.ts';
 import type { Backend } from './io/backend.ts';

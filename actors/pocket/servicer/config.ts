@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { valkeyUrlSchema } from '../../../runtime/io/valkey/url.ts';
-import { backendSchema } from '../relay/backend/config.ts';
-import { nodeUrlSchema } from '../relay/chain/config.ts';
-import { metricsPortSchema, passwordFileSchema, type RoleStart } from '../relay/chain/role-config.ts';
+import { backendSchema } from '#actors/pocket/relay/backend/config.ts';
+import { nodeUrlSchema } from '#actors/pocket/relay/chain/config.ts';
+import { metricsPortSchema, passwordFileSchema, type RoleStart } from '#actors/pocket/relay/chain/role-config.ts';
+import { valkeyUrlSchema } from '#runtime/io/valkey/url.ts';
 
 const backendNameSchema = z
   .string()

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** Reasons for rejecting a whole batch. Single relays are rejected with a number: see docs/reference/servicer.md. */
 export const SERVICER_ERRORS = {

@@ -1,6 +1,6 @@
-import { defineProtocol, request } from '../../../runtime/messaging/protocol.ts';
-import { readyRequest } from '../../telemetry/protocol.ts';
-import type { RelayLogId } from '../miner/protocol.ts';
+import type { RelayLogId } from '#actors/pocket/miner/protocol.ts';
+import { readyRequest } from '#actors/telemetry/protocol.ts';
+import { defineProtocol, request } from '#runtime/messaging/protocol.ts';
 
 /** The codes with which a servicer rejects a whole batch. Gateways need them too. */
 export { SERVICER_ERRORS } from './errors.ts';

@@ -2,28 +2,23 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { readEarnings } from '../../../cli/relays/earnings-command.ts';
-import { NO_VALKEY, ValkeyServer } from '../../../runtime/io/valkey/testing/server.ts';
-import { until } from '../../../test/support/command.ts';
-import {
-  batchOfPaths,
-  postBatch,
-  startSender,
-  startSocketServer,
-} from '../../../test/support/relays/relay-transport.ts';
-import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
-import { compareBytes, toHex } from '../chain/encoding/hex.ts';
-import { DEFAULT_PRICES } from '../chain/pricing/price.ts';
-import { BASE_TARGET, encodeTarget } from '../chain/pricing/relay-mining.ts';
-import { decodeCountedRelay, relayDigest } from '../chain/relays/counted-relay.ts';
-import { ANSWER, decodeRelayBatch, decodeRelayMeta } from '../chain/relays/relay.ts';
-import { encodeMetas } from '../chain/relays/relay-leaves.ts';
-import { relayRules } from '../chain/relays/relay-rules.ts';
-import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
-import { V2_PARAMS } from '../chain/state/params.ts';
-import { RelayLog } from '../miner/io/relay-log.ts';
-import { parseLogName } from '../relay/wire/log-name.ts';
+import { RelayLog } from '#actors/pocket/miner/io/relay-log.ts';
+import { parseLogName } from '#actors/pocket/relay/wire/log-name.ts';
+import { compareBytes, toHex } from '#chain/encoding/hex.ts';
+import { DEFAULT_PRICES } from '#chain/pricing/price.ts';
+import { BASE_TARGET, encodeTarget } from '#chain/pricing/relay-mining.ts';
+import { decodeCountedRelay, relayDigest } from '#chain/relays/counted-relay.ts';
+import { ANSWER, decodeRelayBatch, decodeRelayMeta } from '#chain/relays/relay.ts';
+import { encodeMetas } from '#chain/relays/relay-leaves.ts';
+import { relayRules } from '#chain/relays/relay-rules.ts';
+import { proveRelaySecret } from '#chain/relays/relay-secret.ts';
+import { V2_PARAMS } from '#chain/state/params.ts';
+import { readEarnings } from '#cli/relays/earnings-command.ts';
+import { NO_VALKEY, ValkeyServer } from '#runtime/io/valkey/testing/server.ts';
+import { until } from '#test/support/command.ts';
+import { batchOfPaths, postBatch, startSender, startSocketServer } from '#test/support/relays/relay-transport.ts';
+import { RelayWorld, type TestServicer } from '#test/support/relays/relay-world.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { ServedSession } from './core/served-session.ts';
 
 const TENTH = encodeTarget(BASE_TARGET / 10n);

@@ -1,7 +1,7 @@
-import type { Peer } from '../../../runtime/actor/actor.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
-import { ANSWER } from '../chain/relays/relay.ts';
-import type { MinerProtocol } from '../miner/protocol.ts';
+import type { MinerProtocol } from '#actors/pocket/miner/protocol.ts';
+import { ANSWER } from '#chain/relays/relay.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { RecentRequests } from './core/recent-requests.ts';
 import type { ServedSession } from './core/served-session.ts';
 import { createServicerError } from './errors.ts';

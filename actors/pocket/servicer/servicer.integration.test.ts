@@ -4,13 +4,8 @@ import { readdirSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
-import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
-import { until } from '../../../test/support/command.ts';
-import { type TestKey, testKey } from '../../../test/support/relays/relay-node.ts';
-import { postBatch } from '../../../test/support/relays/relay-transport.ts';
-import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
-import { signBatch } from '../chain/relays/batch-signature.ts';
+import { RelayLog } from '#actors/pocket/miner/io/relay-log.ts';
+import { signBatch } from '#chain/relays/batch-signature.ts';
 import {
   ANSWER,
   decodeHttpResponse,
@@ -19,9 +14,14 @@ import {
   encodeRelayBatch,
   type HttpRequest,
   type RelayBatch,
-} from '../chain/relays/relay.ts';
-import { encodeMetas } from '../chain/relays/relay-leaves.ts';
-import { RelayLog } from '../miner/io/relay-log.ts';
+} from '#chain/relays/relay.ts';
+import { encodeMetas } from '#chain/relays/relay-leaves.ts';
+import { refusingPort } from '#runtime/testing/refusing-port.ts';
+import { until } from '#test/support/command.ts';
+import { type TestKey, testKey } from '#test/support/relays/relay-node.ts';
+import { postBatch } from '#test/support/relays/relay-transport.ts';
+import { RelayWorld, type TestServicer } from '#test/support/relays/relay-world.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 let world: RelayWorld;
 let servicer: TestServicer;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { readEarnings } from '../../../cli/relays/earnings-command.ts';
-import { NO_VALKEY, ValkeyServer } from '../../../runtime/io/valkey/testing/server.ts';
-import { until } from '../../../test/support/command.ts';
-import { batchOfPaths, countLoggedRelays, postBatch } from '../../../test/support/relays/relay-transport.ts';
-import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
-import { ANSWER } from '../chain/relays/relay.ts';
+import { ANSWER } from '#chain/relays/relay.ts';
+import { readEarnings } from '#cli/relays/earnings-command.ts';
+import { NO_VALKEY, ValkeyServer } from '#runtime/io/valkey/testing/server.ts';
+import { until } from '#test/support/command.ts';
+import { batchOfPaths, countLoggedRelays, postBatch } from '#test/support/relays/relay-transport.ts';
+import { RelayWorld, type TestServicer } from '#test/support/relays/relay-world.ts';
 
 /** The session of height 20 is claimed from this height on. */
 const CLAIM_OPEN = 31;

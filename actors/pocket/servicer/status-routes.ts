@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
-import type { ServerReply } from '../../../runtime/io/http/server.ts';
-import type { BalanceMonitor } from '../relay/chain/balance-monitor.ts';
-import type { ChainView } from '../relay/chain/chain-view.ts';
-import type { StakeMonitor } from '../relay/chain/stake-monitor.ts';
+import type { BalanceMonitor } from '#actors/pocket/relay/chain/balance-monitor.ts';
+import type { ChainView } from '#actors/pocket/relay/chain/chain-view.ts';
+import type { StakeMonitor } from '#actors/pocket/relay/chain/stake-monitor.ts';
+import type { ServerReply } from '#runtime/io/http/server.ts';
 import type { Backend } from './io/backend.ts';
 import type { RelayStore } from './relay-store.ts';
 

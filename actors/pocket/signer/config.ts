@@ -1,6 +1,6 @@
 import { multiaddr } from '@multiformats/multiaddr';
 import * as z from 'zod';
-import type { Validator } from '../chain/consensus/validators.ts';
+import type { Validator } from '#chain/consensus/validators.ts';
 
 /** The `signer` section of the node configuration. */
 export const signerConfigSchema = z.strictObject({

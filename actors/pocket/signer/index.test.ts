@@ -2,12 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { defineActor, type Peer } from '../../../runtime/actor/actor.ts';
-import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
-import { type HostedActor, SingleThreadHost } from '../../../runtime/testing/single-thread.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { sign, verify } from '../../../wasm/ed25519/ed25519.ts';
-import { blockHash as blockHashOf, encodeHeader } from '../chain/blocks/block.ts';
+import { blockHash as blockHashOf, encodeHeader } from '#chain/blocks/block.ts';
 import {
   consensusSignBytes,
   encodeQc,
@@ -17,10 +12,15 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../chain/consensus/consensus.ts';
-import { type Validator, validatorSet, validatorSetHash } from '../chain/consensus/validators.ts';
-import { TEST_NETWORK, testHeader, testQc, testValidators } from '../chain/testing/fixtures.ts';
-import { createKey } from '../keys/keystore.ts';
+} from '#chain/consensus/consensus.ts';
+import { type Validator, validatorSet, validatorSetHash } from '#chain/consensus/validators.ts';
+import { TEST_NETWORK, testHeader, testQc, testValidators } from '#chain/testing/fixtures.ts';
+import { createKey } from '#keys/keystore.ts';
+import { defineActor, type Peer } from '#runtime/actor/actor.ts';
+import { defineProtocol } from '#runtime/messaging/protocol.ts';
+import { type HostedActor, SingleThreadHost } from '#runtime/testing/single-thread.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { sign, verify } from '#wasm/ed25519/ed25519.ts';
 import type { SignerStart } from './config.ts';
 import type { Hold } from './core/guard.ts';
 import signer from './index.ts';

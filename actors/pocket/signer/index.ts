@@ -1,4 +1,4 @@
-import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
+import { type Behaviour, type Context, defineActor } from '#runtime/actor/actor.ts';
 import type { SignerStart } from './config.ts';
 import { signerMetrics } from './metrics.ts';
 import { type SignerProtocol, signerProtocol } from './protocol.ts';

@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { plainMetricFactory } from '../../../runtime/metrics/metric-factory.ts';
+import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
 
 /** The metrics of a signer. */
 export type SignerMetrics = ReturnType<typeof signerMetrics>;

@@ -1,4 +1,4 @@
-import { defineProtocol, request } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, request } from '#runtime/messaging/protocol.ts';
 
 /** The fields of a consensus message. The signer encodes the signed bytes itself, so they cannot differ from these. */
 export interface SignRequest {

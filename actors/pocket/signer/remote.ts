@@ -1,5 +1,5 @@
-import type { Behaviour, Context } from '../../../runtime/actor/actor.ts';
-import { loadNodeKey } from '../../../runtime/io/libp2p/node-key.ts';
+import type { Behaviour, Context } from '#runtime/actor/actor.ts';
+import { loadNodeKey } from '#runtime/io/libp2p/node-key.ts';
 import type { SignerStart } from './config.ts';
 import { RemoteClient } from './io/remote-client.ts';
 import { SignerIdentityCache } from './io/signer-identity-cache.ts';

@@ -1,16 +1,16 @@
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { ABSENT } from '../../../wasm/key-table.ts';
-import { concatBytes, type Slices } from '../../../wasm/slices.ts';
-import { splitBlock, splitBody } from '../chain/blocks/body.ts';
-import { hashAt } from '../chain/encoding/hash-list.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { isInvalidData } from '../chain/encoding/invalid-data.ts';
-import type { BatchView } from './core/batch/batch-ledger.ts';
-import type { RecentTransfers } from './core/batch/recent-transfers.ts';
-import type { TransactionBatch } from './core/batch/transaction-batch.ts';
+import { splitBlock, splitBody } from '#chain/blocks/body.ts';
+import { hashAt } from '#chain/encoding/hash-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { ABSENT } from '#wasm/key-table.ts';
+import { concatBytes, type Slices } from '#wasm/slices.ts';
+import type { BatchView } from './core/ledger/batch/batch-ledger.ts';
+import type { RecentTransfers } from './core/ledger/batch/recent-transfers.ts';
+import type { TransactionBatch } from './core/ledger/batch/transaction-batch.ts';
+import { RelayOverlay } from './core/ledger/relays/relay-overlay.ts';
+import type { LedgerRules } from './core/ledger/rules.ts';
 import type { Mempool } from './core/mempool/mempool.ts';
-import { RelayOverlay } from './core/relays/relay-overlay.ts';
-import type { LedgerRules } from './core/rules.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { Verifier } from './verifier.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { Schedule } from '../chain/activation/activation.ts';
-import type { Genesis } from '../chain/genesis/genesis.ts';
+import type { Schedule } from '#chain/activation/activation.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
 import type { JournalSettings } from './journal/journal.ts';
 
 /** Section `utility` of the node's configuration. */

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../runtime/clock.ts';
-import { type HashList, hexHashes } from '../chain/encoding/hash-list.ts';
-import { HASH_BYTES } from '../chain/encoding/sizes.ts';
+import { type HashList, hexHashes } from '#chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { Mempool } from './core/mempool/mempool.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import { type DeliveryStatus, DROP_REASONS, type DropReason, type PendingCause } from './protocol.ts';

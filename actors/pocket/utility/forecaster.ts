@@ -1,15 +1,21 @@
-import type { Peer } from '../../../runtime/actor/behaviour.ts';
-import { viewOf } from '../../../wasm/slices.ts';
-import { AMOUNT_BYTES, amountAt } from '../chain/state/balance-list.ts';
-import type { PersistenceProtocol } from '../persistence/protocol.ts';
-import type { TransactionBatch } from './core/batch/transaction-batch.ts';
-import { beginBlock, type Forecast, forecastEach, type NextBlock, quickForecast } from './core/forecast/forecast.ts';
-import { canChangePowers } from './core/forecast/power-changes.ts';
-import type { QuorumGuard } from './core/forecast/quorum-guard.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import { AMOUNT_BYTES, amountAt } from '#chain/state/balance-list.ts';
+import type { Peer } from '#runtime/actor/behaviour.ts';
+import { viewOf } from '#wasm/slices.ts';
+import type { TransactionBatch } from './core/ledger/batch/transaction-batch.ts';
+import {
+  beginBlock,
+  type Forecast,
+  forecastEach,
+  type NextBlock,
+  quickForecast,
+} from './core/ledger/forecast/forecast.ts';
+import { canChangePowers } from './core/ledger/forecast/power-changes.ts';
+import type { QuorumGuard } from './core/ledger/forecast/quorum-guard.ts';
+import type { PreparedTransaction } from './core/ledger/prepared-transaction.ts';
+import type { LedgerRules } from './core/ledger/rules.ts';
 import type { TipView } from './core/mempool/admission.ts';
-import type { PreparedTransaction } from './core/prepared-transaction.ts';
 import { readForTrial } from './core/reads/views.ts';
-import type { LedgerRules } from './core/rules.ts';
 import { loadState } from './state-loader.ts';
 
 /** Makes the forecasts for admission. It reads the validators once for each height, and other state only if it must. */

@@ -1,10 +1,10 @@
-import { toErrorRecord } from '../../../runtime/errors.ts';
-import { countItems } from '../chain/encoding/byte-list.ts';
-import { RESULT_DUPLICATE, RESULT_OK } from '../chain/transactions/submission-codes.ts';
-import { p2pProtocol } from '../p2p/protocol.ts';
+import { p2pProtocol } from '#actors/pocket/p2p/protocol.ts';
+import { countItems } from '#chain/encoding/byte-list.ts';
+import { RESULT_DUPLICATE, RESULT_OK } from '#chain/transactions/submission-codes.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
+import { isAlwaysInvalid } from './core/ledger/result-codes.ts';
 import { DEFER_MS, type Gossip, type TakenGossip } from './core/mempool/gossip-queue.ts';
-import { isAlwaysInvalid } from './core/result-codes.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { PendingTransactions, UtilityContext } from './pending-transactions.ts';
 

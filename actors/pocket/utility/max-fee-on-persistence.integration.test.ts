@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../test/support/command.ts';
-import { documentedQueries } from '../../../test/support/sql-page.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import type { Message } from '../chain/transactions/messages.ts';
-import { transactionHash } from '../chain/transactions/transaction.ts';
-import { connect } from '../persistence/testing/harness.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { transactionHash } from '#chain/transactions/transaction.ts';
+import { until } from '#test/support/command.ts';
+import { documentedQueries } from '#test/support/sql-page.ts';
 import { testDatabase } from './testing/database.ts';
 import { changeOf, genesisText, send, signMessage, testKey } from './testing/fixtures.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { bodyRoot, decodeBlock, decodeHeader, encodeBlock } from '../chain/blocks/block.ts';
-import { decodeValidatorSet, validatorSetHash } from '../chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../chain/encoding/hex.ts';
+import { bodyRoot, decodeBlock, decodeHeader, encodeBlock } from '#chain/blocks/block.ts';
+import { decodeValidatorSet, validatorSetHash } from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import { actorMessageOf, doubleSign, stakeOf } from './testing/chain.ts';
 import { testDatabase } from './testing/database.ts';
 import { genesisText, signMessage, type TestKey, testKeys } from './testing/fixtures.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { bodyRoot, decodeBlock, encodeBlock, type Header } from '../chain/blocks/block.ts';
-import { encodeBody } from '../chain/blocks/body.ts';
-import { encodeDraft, MIN_PREVIEWED_BYTES } from './core/preview.ts';
+import { bodyRoot, decodeBlock, encodeBlock, type Header } from '#chain/blocks/block.ts';
+import { encodeBody } from '#chain/blocks/body.ts';
+import { encodeDraft, MIN_PREVIEWED_BYTES } from './core/ledger/preview.ts';
 import { genesisText, send, testKeys } from './testing/fixtures.ts';
 import { World } from './testing/world.ts';
 

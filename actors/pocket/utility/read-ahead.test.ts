@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { bodyRoot, decodeBlock, encodeBlock } from '../chain/blocks/block.ts';
+import { bodyRoot, decodeBlock, encodeBlock } from '#chain/blocks/block.ts';
 import type { NextLeader } from './protocol.ts';
 import { genesisText, send, testKeys } from './testing/fixtures.ts';
 import { World } from './testing/world.ts';

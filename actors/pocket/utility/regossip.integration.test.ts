@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { toHex } from '../chain/encoding/hex.ts';
-import { transactionHash } from '../chain/transactions/transaction.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { transactionHash } from '#chain/transactions/transaction.ts';
 import { genesisText, send, testKey } from './testing/fixtures.ts';
 import { World } from './testing/world.ts';
 

@@ -1,6 +1,6 @@
-import type { Clock } from '../../../runtime/clock.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import type { Genesis } from '../chain/genesis/genesis.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
 import type { UtilityMetrics } from './metrics.ts';

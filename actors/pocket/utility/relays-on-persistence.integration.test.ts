@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { checkAndRollBack, type RealLedger } from '../../../test/support/real-ledger.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { ACTOR_APP } from '../chain/state/actor.ts';
-import type { Message } from '../chain/transactions/messages.ts';
-import { connect } from '../persistence/testing/harness.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_APP } from '#chain/state/actor.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { checkAndRollBack, type RealLedger } from '#test/support/real-ledger.ts';
 import { editOf } from './testing/chain.ts';
 import { testDatabase } from './testing/database.ts';
 import { genesisText, SHORT_SESSIONS, signMessage, stakedEntry, type TestKey, testKeys } from './testing/fixtures.ts';

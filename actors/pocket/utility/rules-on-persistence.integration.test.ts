@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Message } from '../chain/transactions/messages.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { testDatabase } from './testing/database.ts';
 import {
   changeOf,

@@ -1,8 +1,8 @@
-import type { Peer } from '../../../runtime/actor/actor.ts';
-import { hasCode, isTrap } from '../../../runtime/errors.ts';
-import type { ReplyOf, RequestOf } from '../../../runtime/messaging/protocol.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
-import type { PersistenceProtocol } from '../persistence/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { hasCode, isTrap } from '#runtime/errors.ts';
+import type { ReplyOf, RequestOf } from '#runtime/messaging/protocol.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { BlockExecutor } from './block-executor.ts';
 
 type Persistence = Peer<PersistenceProtocol>;

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../test/support/command.ts';
-import type { LedgerNode } from '../../../test/support/ledger-node.ts';
-import { sign } from '../../../wasm/ed25519/ed25519.ts';
-import { bodyRoot, decodeBlock, encodeBlock } from '../chain/blocks/block.ts';
-import { joinByteList } from '../chain/encoding/byte-list.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { transactionText } from '../chain/transactions/signed-text.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { bodyRoot, decodeBlock, encodeBlock } from '#chain/blocks/block.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { transactionText } from '#chain/transactions/signed-text.ts';
 import {
   decodeTransaction,
   encodeTransaction,
@@ -14,9 +12,11 @@ import {
   signTransaction,
   type Transaction,
   transactionHash,
-} from '../chain/transactions/transaction.ts';
-import { connect } from '../persistence/testing/harness.ts';
-import { prepareTransaction } from './core/prepared-transaction.ts';
+} from '#chain/transactions/transaction.ts';
+import { until } from '#test/support/command.ts';
+import type { LedgerNode } from '#test/support/ledger-node.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
+import { prepareTransaction } from './core/ledger/prepared-transaction.ts';
 import { doubleSign } from './testing/chain.ts';
 import { testDatabase } from './testing/database.ts';
 import { changeOf, genesisText, NETWORK, send, sendOf, testKeys } from './testing/fixtures.ts';

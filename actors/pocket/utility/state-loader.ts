@@ -1,7 +1,7 @@
-import type { Peer } from '../../../runtime/actor/actor.ts';
-import { hasCode } from '../../../runtime/errors.ts';
-import type { Params } from '../chain/governance/protocol-state.ts';
-import type { PersistenceProtocol } from '../persistence/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { hasCode } from '#runtime/errors.ts';
 import type { Reading } from './core/reads/read-state.ts';
 
 /** The only file of utility that requests ledger state. `at` is the hash of the tip or a staged block, or null for the tip. */

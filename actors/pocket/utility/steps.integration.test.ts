@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { ADDRESS_BYTES } from '../chain/encoding/address.ts';
-import { STEP_WEIGHT } from '../chain/transactions/weight.ts';
-import { ChainState } from '../persistence/core/chain-state.ts';
+import { ChainState } from '#actors/pocket/persistence/core/chain-state.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { STEP_WEIGHT } from '#chain/transactions/weight.ts';
 import { BatchAdmitter } from './batch-admitter.ts';
 import { testDatabase } from './testing/database.ts';
 import { genesisText, SHORT_SESSIONS, send, sendOf, signMessage, testKey } from './testing/fixtures.ts';

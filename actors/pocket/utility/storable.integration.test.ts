@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { assertHistoriesAddUp } from '../../../test/sql/views.ts';
-import { MAX_AMOUNT } from '../chain/encoding/amounts.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { hasControlCharacter } from '../chain/encoding/text.ts';
-import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
-import { ACTOR_APP, ACTOR_SERVICER, ACTOR_TYPE_NAMES, ACTOR_VALIDATOR } from '../chain/state/actor.ts';
-import type { Message } from '../chain/transactions/messages.ts';
-import { connect } from '../persistence/testing/harness.ts';
-import { healthyPeers, startNode } from '../rpc/testing/node.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { healthyPeers, startNode } from '#actors/pocket/rpc/testing/node.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasControlCharacter } from '#chain/encoding/text.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { ACTOR_APP, ACTOR_SERVICER, ACTOR_TYPE_NAMES, ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { assertHistoriesAddUp } from '#test/contracts/sql/views.ts';
 import { doubleSign, editOf, stakeOf } from './testing/chain.ts';
 import { testDatabase } from './testing/database.ts';
 import {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../test/support/command.ts';
-import type { LedgerNode } from '../../../test/support/ledger-node.ts';
-import type { Message } from '../chain/transactions/messages.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { until } from '#test/support/command.ts';
+import type { LedgerNode } from '#test/support/ledger-node.ts';
 import { doubleSign, editOf } from './testing/chain.ts';
 import { testDatabase } from './testing/database.ts';
 import {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { until } from '../../../test/support/command.ts';
-import { LATEST_VERSION } from '../chain/governance/versions.ts';
-import { accountPrice } from './core/max-fee.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { until } from '#test/support/command.ts';
+import { accountPrice } from './core/ledger/max-fee.ts';
 import { testDatabase } from './testing/database.ts';
 import { changeOf, genesisText, send, sendOf, signMessage, testKeys } from './testing/fixtures.ts';
 import { batchMessageOf } from './testing/holders.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { checkAndRollBack, pruneAll, type RealLedger } from '../../../test/support/real-ledger.ts';
-import { sign } from '../../../wasm/ed25519/ed25519.ts';
-import { decodeBlock, decodeHeader, encodeBlock } from '../chain/blocks/block.ts';
-import { encodeQc, STEP_COMMIT, voteSignBytes } from '../chain/consensus/consensus.ts';
-import { decodeValidatorSet } from '../chain/consensus/validators.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { signKeyProof } from '../chain/transactions/key-proof.ts';
-import type { Message } from '../chain/transactions/messages.ts';
+import { decodeBlock, decodeHeader, encodeBlock } from '#chain/blocks/block.ts';
+import { encodeQc, STEP_COMMIT, voteSignBytes } from '#chain/consensus/consensus.ts';
+import { decodeValidatorSet } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { signKeyProof } from '#chain/transactions/key-proof.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { checkAndRollBack, pruneAll, type RealLedger } from '#test/support/real-ledger.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 import { actorMessageOf, doubleSign, stakeOf } from './testing/chain.ts';
 import { testDatabase } from './testing/database.ts';
 import {

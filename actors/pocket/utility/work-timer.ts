@@ -1,4 +1,4 @@
-import type { Clock } from '../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 
 /**
  * Adds up the steps of a block that grow with its size: verification, the ledger and hashing. The flush and the waits

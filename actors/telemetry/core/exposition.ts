@@ -1,4 +1,4 @@
-import type { Observation } from '../../../runtime/actor/actor.ts';
+import type { Observation } from '#runtime/actor/actor.ts';
 
 /** Content type of the Prometheus text format. */
 export const EXPOSITION_TYPE = 'text/plain; version=0.0.4; charset=utf-8';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { Packr } from 'msgpackr/pack';
 import { Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
-import type { Observation } from '../../../runtime/actor/actor.ts';
+import type { Observation } from '#runtime/actor/actor.ts';
 import { encodeWithinLimit } from './checkpoint.ts';
 import { checkpointSchema } from './checkpoint-schema.ts';
 import { formatExposition } from './exposition.ts';

@@ -1,4 +1,4 @@
-import type { Observation } from '../../../runtime/actor/actor.ts';
+import type { Observation } from '#runtime/actor/actor.ts';
 import type { TotalsCheckpoint } from './checkpoint-schema.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { Packr } from 'msgpackr/pack';
 import type { Logger } from 'pino';
-import type { Peer } from '../../../runtime/actor/actor.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
-import { MAX_NOTE_BYTES, type MainProtocol } from '../../../runtime/supervision/main-protocol.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { MAX_NOTE_BYTES, type MainProtocol } from '#runtime/supervision/main-protocol.ts';
 import { encodeWithinLimit } from '../core/checkpoint.ts';
 import { Totals } from '../core/totals.ts';
 

@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
-import type { Observation } from '../../../runtime/actor/actor.ts';
-import type { Clock } from '../../../runtime/clock.ts';
+import type { Observation } from '#runtime/actor/actor.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { TelemetryConfig } from '../config.ts';
 import { formatExposition } from '../core/exposition.ts';
 import type { Totals } from '../core/totals.ts';

@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from 'pino';
-import type { Clock } from '../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
-import { listenHttp } from '../../../runtime/io/http/listen.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { listenHttp } from '#runtime/io/http/listen.ts';
 import type { TelemetryStart } from '../config.ts';
 import { findEkgSubtree, toEkgTree } from '../core/ekg.ts';
 import { EXPOSITION_TYPE } from '../core/exposition.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { walkAllPaths } from '../testing/all-paths.ts';
 import { begin, decide, type Step, type Verdict } from './failover.ts';
 

@@ -1,5 +1,5 @@
-import type { CodedError } from '../../../../../runtime/errors.ts';
-import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
+import type { CodedError } from '#runtime/errors.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import { isBusy, isOutage, isProxyOutage, isTimeout } from '../errors.ts';
 
 /**

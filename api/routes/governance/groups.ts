@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { groupSchema, proposalSchema } from '../../../chain/state/groups/group-schema.ts';
+import { groupSchema, proposalSchema } from '#chain/state/groups/group-schema.ts';
 import { addressField, addressHeightRequest, heightField, lenient, listRequest, paged } from '../fields.ts';
 import { defineRoute } from '../route.ts';
 import { proposedMessage } from '../transactions/messages.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { referendumSchema, tallySchema } from '../../../chain/state/referenda/referendum-schema.ts';
+import { referendumSchema, tallySchema } from '#chain/state/referenda/referendum-schema.ts';
 import {
   heightRequest,
   hex,

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { BALANCE_REASONS } from '../../../chain/state/balance-changes.ts';
+import { BALANCE_REASONS } from '#chain/state/balance-changes.ts';
 import { addressField, hex, integer, nextCursor, openEnum, pageFields, prunedBelow, sortField } from '../fields.ts';
 import { defineRoute } from '../route.ts';
 import { CURSOR_PATTERN, fromCursor } from './change-position.ts';

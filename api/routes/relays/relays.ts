@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { serviceSettingsSchema } from '../../../chain/state/record-schema.ts';
+import { serviceSettingsSchema } from '#chain/state/record-schema.ts';
 import { stakedActor } from '../actors.ts';
 import {
   addressField,

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { reportCardSchema, reportSchema, serviceSchema } from '../../../chain/state/record-schema.ts';
+import { reportCardSchema, reportSchema, serviceSchema } from '#chain/state/record-schema.ts';
 import { addressField, heightField, hex, lenient, listRequest, paged, serviceField } from '../fields.ts';
 import { defineRoute } from '../route.ts';
 

@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { policySchema } from '../../../chain/state/groups/group-schema.ts';
+import { policySchema } from '#chain/state/groups/group-schema.ts';
 import {
   actorOptionsSchema,
   measurementsSchema,
   pricesSchema,
   reportIdSchema,
   revenueSharesSchema,
-} from '../../../chain/state/record-schema.ts';
+} from '#chain/state/record-schema.ts';
 import { coin, hex, integer, openEnum } from '../fields.ts';
 
 /** The JSON forms of the messages in transactions. */

@@ -1,5 +1,5 @@
-import { blockHashes } from '../../../sdk/node/block-hashes.ts';
-import { withClient } from '../../../sdk/node/node-client.ts';
+import { blockHashes } from '#sdk/node/block-hashes.ts';
+import { withClient } from '#sdk/node/node-client.ts';
 import { sum } from '../../support/sums.ts';
 
 /** Times heights from outside, so that stages which overlap count once. The validators must share this machine's clock. */

@@ -1,6 +1,6 @@
 /** The workloads that leave most of the machine idle. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LoadSupply } from '../../../local-network/load/driver.ts';
+import type { LoadSupply } from '#local-network/load/driver.ts';
 import type { Network } from '../network.ts';
 import { thaw } from '../process.ts';
 import { BASELINE } from '../systems.ts';

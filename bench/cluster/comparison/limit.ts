@@ -1,5 +1,5 @@
 /** What limited a row that measures the highest rate of transfers or reads. */
-import { MAX_BLOCK_TRANSACTIONS } from '../../../actors/pocket/utility/core/rules.ts';
+import { MAX_BLOCK_TRANSACTIONS } from '#actors/pocket/utility/core/ledger/rules.ts';
 import type { ReadFigures } from '../readers.ts';
 import type { LoadMetrics } from '../window.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { broadcastTxCommit } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { percentile } from '../../../local-network/report.ts';
+import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
+import { percentile } from '#local-network/report.ts';
 import { mean } from '../../support/sums.ts';
 import { Connection } from '../connection.ts';
 import { Tally } from '../tally.ts';

@@ -1,6 +1,6 @@
 /** The workload of single payments on a chain that is otherwise idle. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Random, seededRandom } from '../../../runtime/random.ts';
+import { type Random, seededRandom } from '#runtime/random.ts';
 import { sum } from '../../support/sums.ts';
 import { urlsOf } from '../network.ts';
 import { measureDuring } from '../window.ts';

@@ -1,4 +1,4 @@
-import type { Random } from '../../../runtime/random.ts';
+import type { Random } from '#runtime/random.ts';
 import { choices, wholeNumber } from '../../support/options.ts';
 import { mean } from '../../support/sums.ts';
 import type { Row } from '../table.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../../../test/support/command.ts';
+import { until } from '#test/support/command.ts';
 import { scrape } from '../../support/exposition.ts';
 import { table } from '../../support/table.ts';
 import { type Network, urlsOf, withNetwork } from '../network.ts';

@@ -2,13 +2,13 @@
 
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { genesisStatePath } from '../../../actors/home-layout.ts';
-import { AdminClient } from '../../../actors/nodes/admin.ts';
-import { getRetention } from '../../../actors/pocket/api/routes/node.ts';
-import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
-import { BIN, outputOf, pauseBetweenPolls, retryUntil } from '../../../test/support/command.ts';
-import type { StateSize } from '../../../test/support/networks/large-genesis.ts';
-import type { TestNetwork } from '../../../test/support/networks/test-network.ts';
+import { getRetention } from '#api/routes/node.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { genesisStatePath } from '#config/home-layout.ts';
+import { AdminClient } from '#nodes/admin.ts';
+import { BIN, outputOf, pauseBetweenPolls, retryUntil } from '#test/support/command.ts';
+import type { StateSize } from '#test/support/networks/large-genesis.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { scrape } from '../../support/exposition.ts';
 import { ROOT } from '../../support/measure.ts';
 import { pssMb } from '../../support/resource-usage.ts';

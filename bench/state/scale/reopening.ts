@@ -1,7 +1,7 @@
 /** What it costs a build to open a large state again. */
-import { RELEASED_VERSION } from '../../../test/e2e/releases.ts';
-import type { StateSize } from '../../../test/support/networks/large-genesis.ts';
-import type { TestNetwork } from '../../../test/support/networks/test-network.ts';
+import { RELEASED_VERSION } from '#test/e2e/releases.ts';
+import type { StateSize } from '#test/support/networks/large-genesis.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { medianOf } from '../../cluster/median.ts';
 import { table, whole } from '../../support/table.ts';
 import { type Cost, commitBlocks, costOf, restartActor, untilIdle, withLargeChain } from './large-chain.ts';

@@ -1,5 +1,5 @@
-import { type RouteSample, routeSamples } from '../../../test/support/checks/route-samples.ts';
-import type { TestNetwork } from '../../../test/support/networks/test-network.ts';
+import { type RouteSample, routeSamples } from '#test/support/checks/route-samples.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { medianOf } from '../../cluster/median.ts';
 import { coresBetween, readCpuTimes } from '../../cluster/threads.ts';
 import { sum } from '../../support/sums.ts';

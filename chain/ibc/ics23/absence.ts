@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { compareBytes, equalBytes } from '../../encoding/hex.ts';
 import type { InnerOp, NonExistenceProof, ProofSpec } from '../../gen/ibc/ics23_pb.ts';
 import { isFromLeft, requireProof, rootOfExistence } from './existence.ts';

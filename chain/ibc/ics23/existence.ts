@@ -1,6 +1,6 @@
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { equalBytes } from '../../encoding/hex.ts';
 import {
   type ExistenceProof,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import fc from 'fast-check';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { compareBytes } from '../../encoding/hex.ts';
 import { MerkleProofSchema } from '../../gen/ibc/commitment_pb.ts';
 import { CommitmentProofSchema, ProofSpecSchema } from '../../gen/ibc/ics23_pb.ts';

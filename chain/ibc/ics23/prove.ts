@@ -3,9 +3,9 @@
  * and `encodeProof` adds the keys and values, which the caller has looked up meanwhile.
  */
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { bitAt } from '../../../../../wasm/trie/spec.ts';
-import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { bitAt } from '#wasm/trie/spec.ts';
+import { SparseMerkleTrie } from '#wasm/trie/trie.ts';
 import { encodeCanonical } from '../../encoding/canonical.ts';
 import { compareBytes } from '../../encoding/hex.ts';
 import { HASH_BYTES } from '../../encoding/sizes.ts';

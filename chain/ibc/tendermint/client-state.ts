@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { HASH_BYTES } from '../../encoding/sizes.ts';
 import type { ClientState, ConsensusState } from '../../gen/ibc/tendermint_pb.ts';
 import { knownSpecs } from '../ics23/specs.ts';

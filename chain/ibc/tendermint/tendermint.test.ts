@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import fc from 'fast-check';
-import { publicKeyOf, sign } from '../../../../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { isInvalidData } from '../../encoding/invalid-data.ts';
 import { HeaderSchema as CometHeaderSchema, CommitSchema, ValidatorSetSchema } from '../../gen/ibc/cometbft_pb.ts';
 import {

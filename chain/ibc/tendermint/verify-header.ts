@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { verifyAll } from '../../../../../wasm/ed25519/ed25519.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { verifyAll } from '#wasm/ed25519/ed25519.ts';
 import { MAX_VALIDATORS } from '../../consensus/validators.ts';
 import { equalBytes, toHex } from '../../encoding/hex.ts';
 import { HASH_BYTES, PUBLIC_KEY_BYTES } from '../../encoding/sizes.ts';

@@ -1,4 +1,4 @@
-import { sign } from '../../../../../wasm/ed25519/ed25519.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 import { encodeHeader, type Header } from '../../blocks/block.ts';
 import { STEP_COMMIT } from '../../consensus/consensus.ts';
 import { validatorSet } from '../../consensus/validators.ts';

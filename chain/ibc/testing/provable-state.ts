@@ -1,5 +1,5 @@
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { SparseMerkleTrie } from '#wasm/trie/trie.ts';
 import { toHex } from '../../encoding/hex.ts';
 import { rootKey, stateHashOf } from '../../state/state-root.ts';
 import { type Entry, encodeProof, traceKey } from '../ics23/prove.ts';

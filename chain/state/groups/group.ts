@@ -1,5 +1,5 @@
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { equalRanges } from '../../../../../wasm/slices.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { equalRanges } from '#wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../encoding/address.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../../encoding/canonical.ts';
 import { compareBytes, equalBytes } from '../../encoding/hex.ts';

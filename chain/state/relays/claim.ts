@@ -1,4 +1,4 @@
-import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../../encoding/address.ts';
 import { formatAmount, parseAmount } from '../../encoding/amounts.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint64 } from '../../encoding/canonical.ts';

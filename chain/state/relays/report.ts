@@ -1,4 +1,4 @@
-import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../../encoding/address.ts';
 import {
   decodeCanonical,

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { program } from '../../../../../cli/program.ts';
-import { messageFormats } from '../../../persistence/io/schema/message-formats.ts';
+import { messageFormats } from '#actors/pocket/persistence/io/schema/message-formats.ts';
+import { program } from '#cli/program.ts';
 import { hasRule } from '../../governance/versions.ts';
 import { messageTypes } from '../message-codecs.ts';
 import type { Message } from '../messages.ts';
@@ -102,7 +102,7 @@ test("the client's declarations, which include the rows, name no package", () =>
   const files = readdirSync('dist/types', { recursive: true, encoding: 'utf8' }).filter((one) => one.endsWith('.d.ts'));
   assert.ok(files.some((file) => file.endsWith('traits.d.ts')));
   const naming = files.filter((file) =>
-    /(from |import\()['"][^.]/.test(readFileSync(join('dist/types', file), 'utf8')),
+    /(from |import\()['"][^.#]/.test(readFileSync(join('dist/types', file), 'utf8')),
   );
   assert.deepEqual(naming, [], 'an export of a row file has a type from row.ts or gen/. Annotate it');
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { changeOf, sendOf } from '../../../utility/testing/fixtures.ts';
+import { changeOf, sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   A,
   ALICE,
@@ -15,7 +15,7 @@ import {
   undelegateOf,
   voteOf,
   withdrawOf,
-} from '../../../utility/testing/holders.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
 import { fromHex, toHex } from '../../encoding/hex.ts';
 import { checkMessage, decodeMessage, encodeMessage } from '../message-codecs.ts';
 import type { Message } from '../messages.ts';

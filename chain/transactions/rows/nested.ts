@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { check } from '../../encoding/canonical.ts';
 import { isInvalidData } from '../../encoding/invalid-data.ts';
 import type { ChainErrorCode } from '../../errors.ts';

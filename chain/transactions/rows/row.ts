@@ -1,5 +1,5 @@
 import type { DescMessage, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
-import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { ADDRESS_BYTES } from '../../encoding/address.ts';
 import { MAX_AMOUNT, parseAmount } from '../../encoding/amounts.ts';
 import { check, decodeCanonical, encodeCanonical, type Format } from '../../encoding/canonical.ts';

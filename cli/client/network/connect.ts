@@ -1,6 +1,6 @@
-import type { ConnectionOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
+import type { ConnectionOptions } from '#api/client/connection.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { type NodeClient, withClient } from '#sdk/node/node-client.ts';
 import type { SelectedNode } from '../resolve-node.ts';
 
 /** Runs `use` with a client that refuses any response from outside the remembered network. */

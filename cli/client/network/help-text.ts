@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { setTokenName, withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
+import { setTokenName, withTokenName } from '#api/text/amounts.ts';
 import type { TargetFlags } from '../resolve-node.ts';
 import { unlessUnavailable } from '../text/optional.ts';
 import { findToken, learnTokenOffline } from './token.ts';

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync } from 'node:fs';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { TOKEN_NAME } from '../../../actors/pocket/chain/encoding/token-name.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { parseJson } from '../../../runtime/formats/text.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
-import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+import { ADDRESS_PREFIX } from '#chain/encoding/address-text.ts';
+import { TOKEN_NAME } from '#chain/encoding/token-name.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { useHome } from '../../terminal/home-owner.ts';
 
 const MAX_FILE_BYTES = 2 ** 20;

@@ -1,11 +1,11 @@
 /** Finds the name of the token, so that a command can read and print amounts. */
 import { existsSync } from 'node:fs';
 import { type Command, Option } from 'commander';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { setTokenName, tokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import { loadConfig } from '../../../config/load.ts';
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
+import { setTokenName, tokenName } from '#api/text/amounts.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { loadConfig } from '#config/load.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { type NodeClient, withClient } from '#sdk/node/node-client.ts';
 import { localNetwork, resolveNode, type TargetFlags } from '../resolve-node.ts';
 import { unlessUnavailable } from '../text/optional.ts';
 import { connect } from './connect.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
 import { COSMOS_NAMES, hintAtParam } from './cosmos-names.ts';
 
 test('each Cosmos name leads to a parameter that exists, however it is spelled', () => {

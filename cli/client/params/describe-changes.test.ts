@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EVIDENCE_AGE } from '../../../actors/pocket/chain/governance/param-rules.ts';
-import { V2_PARAMS } from '../../../actors/pocket/chain/state/params.ts';
-import {
-  changeParameter,
-  propose,
-  REFERENDUM_ADDRESS,
-  submitReferendum,
-} from '../../../sdk/client/transactions/messages.ts';
+import { EVIDENCE_AGE } from '#chain/governance/param-rules.ts';
+import { V2_PARAMS } from '#chain/state/params.ts';
+import { changeParameter, propose, REFERENDUM_ADDRESS, submitReferendum } from '#sdk/client/transactions/messages.ts';
 import { describeChanges, type ParamChange, paramChangesIn } from './describe-changes.ts';
 
 const [ALICE, BOB] = ['aa'.repeat(20), 'bb'.repeat(20)];

@@ -1,13 +1,13 @@
-import { withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import { formatParam, formatRange, paramMeaning } from '../../../actors/pocket/api/text/params.ts';
-import { EVIDENCE_AGE, explainRule, findBrokenRules } from '../../../actors/pocket/chain/governance/param-rules.ts';
-import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
-import type { Params } from '../../../actors/pocket/chain/governance/protocol-state.ts';
-import { checkParamValue, splitAddresses } from '../../../actors/pocket/chain/state/param-value.ts';
-import { isOwnerParam } from '../../../actors/pocket/chain/state/params.ts';
-import { carriedBy } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { REFERENDUM_ADDRESS } from '../../../sdk/client/transactions/messages.ts';
+import { withTokenName } from '#api/text/amounts.ts';
+import { formatParam, formatRange, paramMeaning } from '#api/text/params.ts';
+import { EVIDENCE_AGE, explainRule, findBrokenRules } from '#chain/governance/param-rules.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { checkParamValue, splitAddresses } from '#chain/state/param-value.ts';
+import { isOwnerParam } from '#chain/state/params.ts';
+import { carriedBy } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { REFERENDUM_ADDRESS } from '#sdk/client/transactions/messages.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { hintAtParam } from './cosmos-names.ts';
 

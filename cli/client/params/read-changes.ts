@@ -1,6 +1,6 @@
-import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { getGovernance } from '#api/routes/governance/governance.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { readAddressFormat } from '../text/display.ts';
 import { unlessUnavailable } from '../text/optional.ts';
 import { describeChanges, describeNewValues, paramChangesIn } from './describe-changes.ts';

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander';
-import { HAZARD_ERRORS } from '../../../sdk/client/errors.ts';
-import type { HazardCode } from '../../../sdk/client/review/types.ts';
+import { HAZARD_ERRORS } from '#sdk/client/errors.ts';
+import type { HazardCode } from '#sdk/client/review/types.ts';
 import type { Command } from '../../command.ts';
 
 /** The hazards of lists lie in a file or a journal, and not in a message. */

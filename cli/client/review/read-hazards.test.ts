@@ -1,12 +1,12 @@
 // @own-process: it sets the default home.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { createKey } from '../../../actors/pocket/keys/keystore.ts';
-import { type TestKey, testKeys } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { localnetLayout } from '../../../local-network/files.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import * as messages from '../../../sdk/client/transactions/messages.ts';
+import { type TestKey, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { createKey } from '#keys/keystore.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import * as messages from '#sdk/client/transactions/messages.ts';
 import { reviewOffline } from './read-hazards.ts';
 
 test("a local network's accounts are own output addresses only for each other", async () => {

@@ -1,8 +1,8 @@
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { explainLedgerError } from '../../../actors/pocket/api/text/ledger-errors.ts';
-import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import type { Hazard } from '../../../sdk/client/review/types.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { explainLedgerError } from '#api/text/ledger-errors.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { Hazard } from '#sdk/client/review/types.ts';
 import { confirm, note } from '../../terminal/terminal.ts';
 import { listPlaces } from '../../terminal/warnings.ts';
 import { type AllowedCode, isAllowed, type ReviewFlags } from './options.ts';

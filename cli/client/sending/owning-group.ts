@@ -1,5 +1,5 @@
-import { CodedError } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { readAddressFormat } from '../text/display.ts';
 import { unlessUnavailable } from '../text/optional.ts';
 

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { listUnconfirmedTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
-import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import type { DryRunResult } from '#api/routes/transactions/dry-run.ts';
+import { listUnconfirmedTxs } from '#api/routes/transactions/transactions.ts';
+import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { tryDryRun, wouldFail } from '../forecast.ts';
 import { unlessUnavailable } from '../text/optional.ts';
 

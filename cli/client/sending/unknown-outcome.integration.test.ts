@@ -3,10 +3,10 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { healthJson, signUntil } from '../../../sdk/client/testing/scripted-node.ts';
-import { toTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
-import { listenLocally } from '../../../test/support/http.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { healthJson, signUntil } from '#sdk/client/testing/scripted-node.ts';
+import { toTransactionFile } from '#sdk/client/transactions/transaction-file.ts';
+import { listenLocally } from '#test/support/http.ts';
 import { runCommand } from '../../testing/in-process.ts';
 
 const READS: Readonly<Record<string, readonly [status: number, body: object]>> = {

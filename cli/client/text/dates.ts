@@ -1,5 +1,5 @@
-import { listBlocks } from '../../../actors/pocket/api/routes/blocks.ts';
-import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
+import { listBlocks } from '#api/routes/blocks.ts';
+import { getGovernance } from '#api/routes/governance/governance.ts';
 import {
   type ChainPace,
   earliestTimeMs,
@@ -8,9 +8,9 @@ import {
   formatUtcMinute,
   measurePace,
   paceHeights,
-} from '../../../actors/pocket/api/text/height-dates.ts';
-import { formatPeriod } from '../../../actors/pocket/api/text/params.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+} from '#api/text/height-dates.ts';
+import { formatPeriod } from '#api/text/params.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { note } from '../../terminal/terminal.ts';
 import { unlessUnavailable } from './optional.ts';
 

@@ -1,6 +1,6 @@
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { HEX_ADDRESS, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { HEX_ADDRESS, toBech32 } from '#chain/encoding/address-text.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { connect } from '../network/connect.ts';
 import { resolveNode, type TargetFlags } from '../resolve-node.ts';
 import { type FormatHeight, readDates } from './dates.ts';

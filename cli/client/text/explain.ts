@@ -1,6 +1,6 @@
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { explainLedgerError } from '../../../actors/pocket/api/text/ledger-errors.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { explainLedgerError } from '#api/text/ledger-errors.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { withDates } from './dates.ts';
 import { readAddressFormat } from './display.ts';
 

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** For a detail that must not fail its command: null if a node is too old or too busy, or a file is unusable. */
 export async function unlessUnavailable<T>(detail: Promise<T>): Promise<T | null> {

@@ -1,4 +1,4 @@
-import { normalizeAddress, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { normalizeAddress, toBech32 } from '#chain/encoding/address-text.ts';
 import { ADDRESS_FORMS, addressText, nodeAddressPrefix } from '../../client/address.ts';
 import { addressPrefixOption, type CommonFlags, localAddressPrefix, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

@@ -1,6 +1,6 @@
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
-import * as messages from '../../../sdk/client/transactions/messages.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { NATIVE_DENOM } from '#chain/ibc/packet.ts';
+import * as messages from '#sdk/client/transactions/messages.ts';
 import { ADDRESS_FORMS } from '../../client/address.ts';
 import { AMOUNT_FORMS, parseAmountOrAll } from '../../client/amount.ts';
 import { withDenom } from '../../client/denom.ts';

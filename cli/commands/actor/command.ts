@@ -1,8 +1,8 @@
 import { Option } from 'commander';
-import { AdminClient, findActor } from '../../../actors/nodes/admin.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { formatDuration } from '../../../runtime/logging/duration.ts';
-import { FAULTS, type Fault } from '../../../runtime/supervision/child-spec.ts';
+import { AdminClient, findActor } from '#nodes/admin.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { formatDuration } from '#runtime/logging/duration.ts';
+import { FAULTS, type Fault } from '#runtime/supervision/child-spec.ts';
 import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';

@@ -1,7 +1,7 @@
-import { formatDuration } from '../../../runtime/logging/duration.ts';
-import type { CrashReport } from '../../../runtime/supervision/records/crash-report.ts';
-import type { DeadLetter } from '../../../runtime/supervision/records/dead-letters.ts';
-import type { StoredEntry } from '../../../runtime/supervision/records/files.ts';
+import { formatDuration } from '#runtime/logging/duration.ts';
+import type { CrashReport } from '#runtime/supervision/records/crash-report.ts';
+import type { DeadLetter } from '#runtime/supervision/records/dead-letters.ts';
+import type { StoredEntry } from '#runtime/supervision/records/files.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { formatMegabytes } from './format-status.ts';
 

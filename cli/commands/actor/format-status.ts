@@ -1,5 +1,5 @@
-import { formatDuration } from '../../../runtime/logging/duration.ts';
-import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
+import { formatDuration } from '#runtime/logging/duration.ts';
+import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 
 const COLUMNS = [

@@ -1,11 +1,11 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import {
   crashReportSchema,
   deadLetterSchema,
   readRecord,
   readRecords,
   type StoredEntry,
-} from '../../../runtime/supervision/records/files.ts';
+} from '#runtime/supervision/records/files.ts';
 import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';

@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { record, uint } from '../../../actors/byron/chain/cbor-writer.ts';
-import { readGenesis } from '../../../actors/byron/chain/genesis.ts';
+import { record, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
 import {
   boundaryBlock,
   certificate,
   delegateOf,
   genesisText,
   mainBlock,
-} from '../../../actors/byron/chain/testing/fixtures.ts';
-import { bytesOf, FIRST, grow } from '../../../actors/byron/storage/testing/chains.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { potoroo } from '../../../test/support/command.ts';
-import { toHex } from '../../../wasm/bytes.ts';
+} from '#actors/byron/chain/testing/fixtures.ts';
+import { bytesOf, FIRST, grow } from '#actors/byron/storage/testing/chains.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { potoroo } from '#test/support/command.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { runCommand } from '../../testing/in-process.ts';
 
 const directory = temporaryDirectory();

@@ -1,5 +1,5 @@
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import type { ByronConfig } from '../../../config/byron.ts';
+import type { ByronConfig } from '#config/byron.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
 import { type Endpoints, readPublishedUrl } from '../../process/run-files.ts';
 
 /** The addresses that a running Byron node listens on. */

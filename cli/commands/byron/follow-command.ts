@@ -1,9 +1,9 @@
 import { InvalidArgumentError } from 'commander';
-import { decodeBlock } from '../../../actors/byron/chain/block.ts';
-import { readGenesisFile } from '../../../actors/byron/genesis-file.ts';
-import { followChain } from '../../../actors/byron/network/client.ts';
-import type { Point } from '../../../actors/byron/storage/protocol.ts';
-import { toHex } from '../../../wasm/bytes.ts';
+import { decodeBlock } from '#actors/byron/chain/block.ts';
+import { readGenesisFile } from '#actors/byron/genesis-file.ts';
+import { followChain } from '#actors/byron/network/client.ts';
+import type { Point } from '#actors/byron/storage/protocol.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 

@@ -1,5 +1,5 @@
-import { sendCommand } from '../../../local-network/byron/control.ts';
-import { localnetLayout } from '../../../local-network/files.ts';
+import { sendCommand } from '#local-network/byron/control.ts';
+import { localnetLayout } from '#local-network/files.ts';
 import { Command } from '../../command.ts';
 import { SCRIPT } from '../../script.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';

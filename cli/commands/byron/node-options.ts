@@ -1,8 +1,8 @@
 import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { type ByronConfig, type ByronOverrides, loadByronConfig } from '../../../config/byron.ts';
-import { version } from '../../../runtime/io/process/version.ts';
+import { type ByronConfig, type ByronOverrides, loadByronConfig } from '#config/byron.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { version } from '#runtime/io/process/version.ts';
 import type { Command } from '../../command.ts';
 import { runNodeProcess } from '../../process/node-process.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
@@ -39,7 +39,7 @@ export async function runByronNode(
 ): Promise<never> {
   const home = homeOf(flags);
   // Loaded lazily: the node's libraries are slow to load, and other commands do not need them.
-  const { startByronNode } = await import('../../../actors/nodes/byron.ts');
+  const { startByronNode } = await import('#nodes/byron.ts');
   return runNodeProcess(
     { home, version: version(), logFormat: flags.logFormat },
     {

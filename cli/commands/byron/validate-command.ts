@@ -1,16 +1,16 @@
 import { dirname } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
-import { readBlockFile } from '../../../actors/byron/block-file.ts';
-import { readGenesisFile } from '../../../actors/byron/genesis-file.ts';
-import { Ledger } from '../../../actors/byron/ledger/core/ledger.ts';
-import { replay } from '../../../actors/byron/ledger/core/replay.ts';
-import { loadState, saveState } from '../../../actors/byron/ledger/core/state-json.ts';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { loadByronConfig } from '../../../config/byron.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { readParsed } from '../../../runtime/io/files/file.ts';
-import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
-import { toHex } from '../../../wasm/bytes.ts';
+import { readBlockFile } from '#actors/byron/block-file.ts';
+import { readGenesisFile } from '#actors/byron/genesis-file.ts';
+import { Ledger } from '#actors/byron/ledger/core/ledger.ts';
+import { replay } from '#actors/byron/ledger/core/replay.ts';
+import { loadState, saveState } from '#actors/byron/ledger/core/state-json.ts';
+import { loadByronConfig } from '#config/byron.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { readParsed } from '#runtime/io/files/file.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 

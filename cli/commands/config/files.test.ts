@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { traceConfig } from '../../../config/load.ts';
-import { configJsonSchema } from '../../../config/schema.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import { traceConfig } from '#config/load.ts';
+import { configJsonSchema } from '#config/schema.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { checkFiles } from './files.ts';
 
 const REMOTE = '/ip4/127.0.0.1/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp';

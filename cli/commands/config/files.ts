@@ -1,9 +1,9 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readLogo } from '../../../config/logo.ts';
-import type { NodeConfig } from '../../../config/schema.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { parseValkeyUrl } from '../../../runtime/io/valkey/url.ts';
+import { readLogo } from '#config/logo.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { parseValkeyUrl } from '#runtime/io/valkey/url.ts';
 
 /** A file that the operator supplies, with the key that names it. An empty path means none. */
 type NamedFile = readonly [key: string, path: string];

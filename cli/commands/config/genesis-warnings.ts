@@ -1,9 +1,9 @@
-import { renameToken } from '../../../actors/pocket/chain/encoding/token-name.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { findUngovernable } from '../../../actors/pocket/chain/governance/param-checks.ts';
-import type { Params } from '../../../actors/pocket/chain/governance/protocol-state.ts';
-import { checkOwner } from '../../../actors/pocket/chain/state/param-value.ts';
-import { DEFAULT_OWNER, ownerParamsIn } from '../../../actors/pocket/chain/state/params.ts';
+import { renameToken } from '#chain/encoding/token-name.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { findUngovernable } from '#chain/governance/param-checks.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { checkOwner } from '#chain/state/param-value.ts';
+import { DEFAULT_OWNER, ownerParamsIn } from '#chain/state/params.ts';
 import { note } from '../../terminal/terminal.ts';
 
 /** Warns of the values of a genesis file that governance could not set, and returns those warnings. */

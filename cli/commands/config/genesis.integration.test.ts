@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
-import { testDatabase } from '../../../actors/pocket/utility/testing/database.ts';
-import { genesisText, stakedEntry, testKeys } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import { testDatabase } from '#actors/pocket/utility/testing/database.ts';
+import { genesisText, stakedEntry, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { POOL_IBC_ESCROW } from '#chain/state/pools.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { runCommand } from '../../testing/in-process.ts';
 import { hashGenesisText } from '../init/genesis.ts';
 

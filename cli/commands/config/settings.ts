@@ -1,6 +1,6 @@
-import { isContainer, type Path } from '../../../config/environment.ts';
-import { isSecret, overrideAt, type TracedConfig, valueAt } from '../../../config/load.ts';
-import { HIDDEN, withoutPassword } from '../../../runtime/logging/secrets.ts';
+import { isContainer, type Path } from '#config/environment.ts';
+import { isSecret, overrideAt, type TracedConfig, valueAt } from '#config/load.ts';
+import { HIDDEN, withoutPassword } from '#runtime/logging/secrets.ts';
 
 export interface Setting {
   readonly key: string;

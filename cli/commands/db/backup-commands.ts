@@ -1,6 +1,6 @@
-import { formatBytes } from '../../../actors/pocket/api/text/sizes.ts';
-import type { BackupSource, BackupSummary, OnBytes } from '../../../actors/pocket/persistence/io/backup/backup.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import type { BackupSource, BackupSummary, OnBytes } from '#actors/pocket/persistence/io/backup/backup.ts';
+import { formatBytes } from '#api/text/sizes.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson, progressNotes, usageError } from '../../terminal/terminal.ts';
@@ -28,7 +28,7 @@ It holds no keys, no configuration and no safety record. The command changes not
       }
       const [{ withChain }, { createBackup }, { withTarget }] = await Promise.all([
         import('../../chain/home-chain.ts'),
-        import('../../../actors/pocket/persistence/io/backup/create-backup.ts'),
+        import('#actors/pocket/persistence/io/backup/create-backup.ts'),
         import('./backup-location.ts'),
       ]);
       const summary = await withChain({ ...target, mayRun: true, keepsSchema: true }, ({ database, genesis }) =>
@@ -53,7 +53,7 @@ the database had before the backup is found only by \`potoroo db check\`. Exits 
     .examples('potoroo db verify-backup /mnt/backups/monday', 'ssh vault cat monday.gz | potoroo db verify-backup -')
     .action(async (path: string, { json }: CommonFlags) => {
       const [{ verifyBackup }, { withSource }] = await Promise.all([
-        import('../../../actors/pocket/persistence/io/backup/verify-backup.ts'),
+        import('#actors/pocket/persistence/io/backup/verify-backup.ts'),
         import('./backup-location.ts'),
       ]);
       await withSource(path, async (source) => {
@@ -90,12 +90,12 @@ async function restore(path: string, source: BackupSource, { json, ...target }: 
     { hasGenesis },
   ] = await Promise.all([
     import('../../chain/home-chain.ts'),
-    import('../../../actors/pocket/persistence/io/backup/restore-backup.ts'),
+    import('#actors/pocket/persistence/io/backup/restore-backup.ts'),
     import('./restore-signer.ts'),
     import('../signer/home.ts'),
     import('../signer/unrecorded-key.ts'),
     import('../kubernetes/default-retention.ts'),
-    import('../../../actors/pocket/persistence/io/open-chain.ts'),
+    import('#actors/pocket/persistence/io/open-chain.ts'),
   ]);
   const { header } = source;
   const home = signerHome(target);

@@ -1,11 +1,7 @@
 import { createReadStream, statSync } from 'node:fs';
-import {
-  type BackupSource,
-  type BackupTarget,
-  invalidBackup,
-} from '../../../actors/pocket/persistence/io/backup/backup.ts';
-import { directorySource, directoryTarget } from '../../../actors/pocket/persistence/io/backup/directory.ts';
-import { fileTarget, pipeTarget, streamSource } from '../../../actors/pocket/persistence/io/backup/stream.ts';
+import { type BackupSource, type BackupTarget, invalidBackup } from '#actors/pocket/persistence/io/backup/backup.ts';
+import { directorySource, directoryTarget } from '#actors/pocket/persistence/io/backup/directory.ts';
+import { fileTarget, pipeTarget, streamSource } from '#actors/pocket/persistence/io/backup/stream.ts';
 import { withCleanUp } from '../../process/signals.ts';
 import { usageError } from '../../terminal/terminal.ts';
 

@@ -1,5 +1,5 @@
-import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/check-chain.ts';
-import { shellWord } from '../../../runtime/formats/shell.ts';
+import type { ChainReport } from '#actors/pocket/persistence/io/repair/check-chain.ts';
+import { shellWord } from '#runtime/formats/shell.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { displayPath, EXIT_FAILED, print, printJson, programName, progressNotes } from '../../terminal/terminal.ts';
@@ -54,7 +54,7 @@ Exit codes: 0 if the database is intact, 1 if it is damaged or could not be chec
     .action(async ({ json, ...target }: CommonFlags) => {
       const [{ withChain }, { checkChain }] = await Promise.all([
         import('../../chain/home-chain.ts'),
-        import('../../../actors/pocket/persistence/io/repair/check-chain.ts'),
+        import('#actors/pocket/persistence/io/repair/check-chain.ts'),
       ]);
       await withChain({ ...target, mayRun: true }, async ({ database, layout }) => {
         const progress = progressNotes();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
 import { checkHexLiterals } from './hex-literals.ts';
 
 const HEX = 'ab'.repeat(20);

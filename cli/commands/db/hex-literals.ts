@@ -1,6 +1,6 @@
-import { fromBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { fromBech32 } from '#chain/encoding/address-text.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** Comments and quoted names are matched too, because an apostrophe in them begins no string. */
 const STRING = /--.*|\/\*[\s\S]*?\*\/|"[^"]*"|'((?:[^']|'')*)'(\s*::\s*text\b)?/gi;

@@ -1,8 +1,8 @@
 import { basename, dirname } from 'node:path';
-import { CodedError } from '../../../runtime/errors.ts';
-import { type ServerLocation, STATE_DIRECTORY } from '../../../runtime/io/postgres/embedded/location.ts';
-import { findOrphanedLocations, removeLocation } from '../../../runtime/io/postgres/embedded/orphans.ts';
-import { isSocketListening } from '../../../runtime/io/postgres/embedded/server-process.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { type ServerLocation, STATE_DIRECTORY } from '#runtime/io/postgres/embedded/location.ts';
+import { findOrphanedLocations, removeLocation } from '#runtime/io/postgres/embedded/orphans.ts';
+import { isSocketListening } from '#runtime/io/postgres/embedded/server-process.ts';
 import { Command } from '../../command.ts';
 import { confirm, print, printJson, usageError } from '../../terminal/terminal.ts';
 

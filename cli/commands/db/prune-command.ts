@@ -1,8 +1,8 @@
-import { formatBytes } from '../../../actors/pocket/api/text/sizes.ts';
-import { MAX_KEEP_BLOCKS } from '../../../actors/pocket/persistence/config.ts';
-import { type Hold, MIN_KEEP_BLOCKS } from '../../../actors/pocket/persistence/core/retention.ts';
-import type { PruneResult } from '../../../actors/pocket/persistence/io/pruning/prune.ts';
-import { systemClock } from '../../../runtime/clock.ts';
+import { MAX_KEEP_BLOCKS } from '#actors/pocket/persistence/config.ts';
+import { type Hold, MIN_KEEP_BLOCKS } from '#actors/pocket/persistence/core/retention.ts';
+import type { PruneResult } from '#actors/pocket/persistence/io/pruning/prune.ts';
+import { formatBytes } from '#api/text/sizes.ts';
+import { systemClock } from '#runtime/clock.ts';
 import type { HomeChain } from '../../chain/home-chain.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
@@ -51,8 +51,8 @@ On a full disk, the command uses the space that the node has reserved for it.
 
 async function run(chain: HomeChain, keep: bigint, isDryRun: boolean): Promise<Report> {
   const [{ planPrune, prune }, { measureDatabase, measureHistory }] = await Promise.all([
-    import('../../../actors/pocket/persistence/io/pruning/prune.ts'),
-    import('../../../actors/pocket/persistence/io/pruning/stats.ts'),
+    import('#actors/pocket/persistence/io/pruning/prune.ts'),
+    import('#actors/pocket/persistence/io/pruning/stats.ts'),
   ]);
   const { database, settings, genesis, layout, dataDirectory, isRunning, log } = chain;
   const target = { settings, genesis, snapshots: layout.snapshots, isEmbedded: dataDirectory !== undefined };

@@ -3,20 +3,15 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { ACTOR_SERVICER } from '../../../actors/pocket/chain/state/actor.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { signTransaction, transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import type { Transaction } from '../../../actors/pocket/persistence/io/database.ts';
-import { migrate } from '../../../actors/pocket/persistence/io/migrate.ts';
-import { MIGRATIONS } from '../../../actors/pocket/persistence/io/migrations/index.ts';
-import { createReader, grantReader, removeReader } from '../../../actors/pocket/persistence/io/reader/reader-role.ts';
-import { withDatabase } from '../../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { connect, silent, type TestServer, testServer } from '../../../actors/pocket/persistence/testing/harness.ts';
-import { queryValue } from '../../../actors/pocket/persistence/testing/replica.ts';
-import { NETWORK, send, type TestKey, testKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { claimOf, serve } from '../../../actors/pocket/utility/testing/relays.ts';
+import type { Transaction } from '#actors/pocket/persistence/io/database.ts';
+import { migrate } from '#actors/pocket/persistence/io/migrate.ts';
+import { MIGRATIONS } from '#actors/pocket/persistence/io/migrations/index.ts';
+import { createReader, grantReader, removeReader } from '#actors/pocket/persistence/io/reader/reader-role.ts';
+import { withDatabase } from '#actors/pocket/persistence/testing/earlier-rows.ts';
+import { connect, silent, type TestServer, testServer } from '#actors/pocket/persistence/testing/harness.ts';
+import { queryValue } from '#actors/pocket/persistence/testing/replica.ts';
+import { NETWORK, send, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { claimOf, serve } from '#actors/pocket/utility/testing/relays.ts';
 import {
   APP,
   DAO_FUNDS,
@@ -26,12 +21,17 @@ import {
   SERVICERS,
   STAKE,
   serviceGenesis,
-} from '../../../actors/pocket/utility/testing/service-network.ts';
-import { untilRowsFilled } from '../../../test/sql/views.ts';
-import { potoroo } from '../../../test/support/command.ts';
-import { ROOT } from '../../../test/support/pages.ts';
-import { RealLedger } from '../../../test/support/real-ledger.ts';
-import { documentedQueries } from '../../../test/support/sql-page.ts';
+} from '#actors/pocket/utility/testing/service-network.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_SERVICER } from '#chain/state/actor.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { signTransaction, transactionHash } from '#chain/transactions/transaction.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { untilRowsFilled } from '#test/contracts/sql/views.ts';
+import { potoroo } from '#test/support/command.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { RealLedger } from '#test/support/real-ledger.ts';
+import { documentedQueries } from '#test/support/sql-page.ts';
 import { lockHome } from '../../process/lock.ts';
 
 const [SERVICER, RATED, PAUSED] = SERVICERS;
@@ -123,7 +123,7 @@ test('every documented query gives the right answer to the reader', async () => 
   const [funds, fees] = [10n * STAKE, 51_000n];
   const holding = (amount: bigint, ...keys: TestKey[]) => keys.map(({ hex }) => `${hex} ${amount}`).sort();
   assert.deepEqual(answers, {
-    // `test/sql/holders.integration.test.ts` has a chain that answers these three.
+    // `test/contracts/sql/holders.integration.test.ts` has a chain that answers these three.
     'What has an account delegated, and what can it withdraw?': [],
     "How much has a validator's share gained since a height?": [],
     'How did the latest referenda go?': [],

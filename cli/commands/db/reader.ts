@@ -1,18 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Transaction } from '../../../actors/pocket/persistence/io/database.ts';
+import type { Transaction } from '#actors/pocket/persistence/io/database.ts';
 import {
   createReader,
   grantReader,
   type Reader,
   ROLE_NAME,
   removeReader,
-} from '../../../actors/pocket/persistence/io/reader/reader-role.ts';
-import { readerSchemaOf } from '../../../actors/pocket/persistence/io/reader/reader-schema.ts';
-import { passwordLine } from '../../../runtime/io/postgres/password-file.ts';
-import { urlForRole } from '../../../runtime/io/postgres/url.ts';
-import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+} from '#actors/pocket/persistence/io/reader/reader-role.ts';
+import { readerSchemaOf } from '#actors/pocket/persistence/io/reader/reader-schema.ts';
+import { passwordLine } from '#runtime/io/postgres/password-file.ts';
+import { urlForRole } from '#runtime/io/postgres/url.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { type HomeChain, withChain } from '../../chain/home-chain.ts';
 import type { CommonFlags } from '../../client/resolve-node.ts';
 import { newPasswordFromFile } from '../../terminal/password.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { BackupHeader } from '../../../actors/pocket/persistence/io/backup/backup.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import type { BackupHeader } from '#actors/pocket/persistence/io/backup/backup.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { programName, shellPath } from '../../terminal/terminal.ts';
 import { recordOwner, type SignerHome } from '../signer/home.ts';
 import { recordStatus } from '../signer/status.ts';

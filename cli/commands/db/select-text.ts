@@ -1,6 +1,6 @@
-import type { Database, Transaction } from '../../../actors/pocket/persistence/io/database.ts';
-import { isLostConnection } from '../../../actors/pocket/persistence/io/server/database-errors.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import type { Database, Transaction } from '#actors/pocket/persistence/io/database.ts';
+import { isLostConnection } from '#actors/pocket/persistence/io/server/database-errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 interface Limits {
   readonly maxRows: number;

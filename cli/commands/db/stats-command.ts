@@ -1,5 +1,5 @@
-import { formatBytes } from '../../../actors/pocket/api/text/sizes.ts';
-import type { DatabaseStats } from '../../../actors/pocket/persistence/io/pruning/stats.ts';
+import type { DatabaseStats } from '#actors/pocket/persistence/io/pruning/stats.ts';
+import { formatBytes } from '#api/text/sizes.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
@@ -16,7 +16,7 @@ Sizes are those of the files, with indexes and unused space. The averages divide
     .action(async ({ json, ...target }: CommonFlags) => {
       const [{ withChain }, { readStats }] = await Promise.all([
         import('../../chain/home-chain.ts'),
-        import('../../../actors/pocket/persistence/io/pruning/stats.ts'),
+        import('#actors/pocket/persistence/io/pruning/stats.ts'),
       ]);
       const stats = await withChain({ ...target, mayRun: true }, ({ database, settings, layout, dataDirectory }) =>
         readStats(database, { retention: settings.retention, snapshots: layout.snapshots, dataDirectory }),

@@ -1,11 +1,6 @@
-import {
-  isRepair,
-  listTreeBroadcasts,
-  type TreeBroadcast,
-  type TreeBroadcasts,
-} from '../../../actors/pocket/api/routes/diagnostics.ts';
-import { CodedError, orNull } from '../../../runtime/errors.ts';
-import { withClient } from '../../../sdk/node/node-client.ts';
+import { isRepair, listTreeBroadcasts, type TreeBroadcast, type TreeBroadcasts } from '#api/routes/diagnostics.ts';
+import { CodedError, orNull } from '#runtime/errors.ts';
+import { withClient } from '#sdk/node/node-client.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 
 const HEADER = [

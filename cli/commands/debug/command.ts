@@ -1,9 +1,9 @@
 import { InvalidArgumentError, Option } from 'commander';
-import { MAX_VALIDATORS } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { localnetLayout, readStatus } from '../../../local-network/files.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { shellWord } from '../../../runtime/formats/shell.ts';
+import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
+import { localnetLayout, readStatus } from '#local-network/files.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { shellWord } from '#runtime/formats/shell.ts';
 import { type CommonFlags, resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { TreeBroadcast } from '../../../actors/pocket/api/routes/diagnostics.ts';
+import type { TreeBroadcast } from '#api/routes/diagnostics.ts';
 import { formatBroadcasts } from './broadcasts.ts';
 import { chooseMessage, formatJoined, joinBroadcast, listMessages, type NodeReport } from './join.ts';
 import { formatPlan, planExample } from './plan.ts';

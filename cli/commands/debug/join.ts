@@ -1,4 +1,4 @@
-import { isRepair, type TreeBroadcast } from '../../../actors/pocket/api/routes/diagnostics.ts';
+import { isRepair, type TreeBroadcast } from '#api/routes/diagnostics.ts';
 import { short } from './broadcasts.ts';
 import { drawTree } from './draw-tree.ts';
 

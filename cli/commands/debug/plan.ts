@@ -1,5 +1,5 @@
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { planTree } from '../../../actors/pocket/p2p/core/tree/plan.ts';
+import { planTree } from '#actors/pocket/p2p/core/tree/plan.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
 import { drawTree } from './draw-tree.ts';
 
 /** A plan for validators that are numbered from 1. Validator 1 is the author. */

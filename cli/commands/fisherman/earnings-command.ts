@@ -1,6 +1,6 @@
-import { tokenName, withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import type { ReportEntry } from '../../../actors/pocket/fisherman/core/history.ts';
-import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
+import type { ReportEntry } from '#actors/pocket/fisherman/core/history.ts';
+import { readHistory } from '#actors/pocket/fisherman/io/history-file.ts';
+import { tokenName, withTokenName } from '#api/text/amounts.ts';
 import { learnTokenOfHome } from '../../client/network/token.ts';
 import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

@@ -1,7 +1,7 @@
-import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
-import { listFishermanSessions } from '../../../actors/pocket/api/routes/relays/relays.ts';
-import { listReports } from '../../../actors/pocket/api/routes/relays/services.ts';
-import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
+import { readAllPages } from '#api/client/paging.ts';
+import { listFishermanSessions } from '#api/routes/relays/relays.ts';
+import { listReports } from '#api/routes/relays/services.ts';
+import type { ReportJson } from '#chain/state/record-json.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { addressFormatOf, type Display, displayOf } from '../../client/text/display.ts';

@@ -1,8 +1,8 @@
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { namePatternsSchema } from '../../../actors/pocket/relay/wire/name-patterns.ts';
-import { isRestrictedEntry } from '../../../actors/pocket/relay/wire/restricted-methods.ts';
-import { writeConfig } from '../../../config/home.ts';
-import { readWrittenConfig } from '../../../local-network/setup/written-config.ts';
+import { namePatternsSchema } from '#actors/pocket/relay/wire/name-patterns.ts';
+import { isRestrictedEntry } from '#actors/pocket/relay/wire/restricted-methods.ts';
+import { writeConfig } from '#config/home.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { readWrittenConfig } from '#local-network/setup/written-config.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 /** Every method and path that is not restricted. */

@@ -1,15 +1,15 @@
 import { existsSync } from 'node:fs';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { type Chain, formatChain, PROTOCOLS } from '../../../actors/pocket/gateway/own-urls/core/protocols.ts';
-import { nameUrls } from '../../../actors/pocket/gateway/own-urls/core/url-list.ts';
-import { ChainRecord } from '../../../actors/pocket/gateway/own-urls/io/chain-record.ts';
-import { checkUrl } from '../../../actors/pocket/gateway/own-urls/io/check-url.ts';
-import { BackendClient } from '../../../actors/pocket/relay/backend/backend-client.ts';
-import { type BackendConfig, backendSchema } from '../../../actors/pocket/relay/backend/config.ts';
-import { loadConfig } from '../../../config/load.ts';
-import type { BackendUrls } from '../../../local-network/setup/backend-urls.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { isSameUrl } from '../../../runtime/formats/url-text.ts';
+import { type Chain, formatChain, PROTOCOLS } from '#actors/pocket/gateway/own-urls/core/protocols.ts';
+import { nameUrls } from '#actors/pocket/gateway/own-urls/core/url-list.ts';
+import { ChainRecord } from '#actors/pocket/gateway/own-urls/io/chain-record.ts';
+import { checkUrl } from '#actors/pocket/gateway/own-urls/io/check-url.ts';
+import { BackendClient } from '#actors/pocket/relay/backend/backend-client.ts';
+import { type BackendConfig, backendSchema } from '#actors/pocket/relay/backend/config.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { loadConfig } from '#config/load.ts';
+import type { BackendUrls } from '#local-network/setup/backend-urls.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { isSameUrl } from '#runtime/formats/url-text.ts';
 
 /**
  * Asks each URL for its chain, before the list replaces that of the last start. Returns true if all backends have

@@ -1,4 +1,4 @@
-import { MAX_BACKENDS } from '../../../local-network/setup/backend-urls.ts';
+import { MAX_BACKENDS } from '#local-network/setup/backend-urls.ts';
 import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import type { LocalFlags } from './run-local.ts';

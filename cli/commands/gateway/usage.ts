@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
-import { dayOf, periodOf, sumUsage, usageDaySchema } from '../../../actors/pocket/gateway/accounts/core/usage.ts';
-import { UsageFiles } from '../../../actors/pocket/gateway/accounts/io/usage-files.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { dayOf, periodOf, sumUsage, usageDaySchema } from '#actors/pocket/gateway/accounts/core/usage.ts';
+import { UsageFiles } from '#actors/pocket/gateway/accounts/io/usage-files.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';

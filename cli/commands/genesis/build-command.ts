@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { genesisStatePath } from '../../../actors/home-layout.ts';
-import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
-import { encodeNetwork, type GenesisFiles, supplyOf } from '../../../config/new-network.ts';
-import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+import { ACL_OWNER, DEFAULT_OWNER } from '#chain/state/params.ts';
+import { genesisStatePath } from '#config/home-layout.ts';
+import { encodeNetwork, type GenesisFiles, supplyOf } from '#config/new-network.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { withKeysDirectory } from '../../client/find-key.ts';
 import { type ReviewFlags, withReview } from '../../client/review/options.ts';
 import { refuseHazards } from '../../client/review/refuse-hazards.ts';

@@ -1,21 +1,17 @@
 import { existsSync } from 'node:fs';
 import { Option } from 'commander';
-import { formatTokens, parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { SAFE_EPOCH_BLOCKS } from '../../../actors/pocket/chain/consensus/epochs.ts';
-import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { VALIDATOR_ALLOW_LIST } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
-import {
-  convertIfBech32,
-  DEFAULT_ADDRESS_PREFIX,
-  normalizeAddress,
-} from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { FullGenesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { FEATURES, hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
-import { genesisActor } from '../../../config/devnet.ts';
-import { parseGenesisFile } from '../../../config/genesis-file.ts';
-import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
-import { addressOfKey } from '../../../sdk/client/signer.ts';
+import { formatTokens, parseTokens } from '#api/text/amounts.ts';
+import { SAFE_EPOCH_BLOCKS } from '#chain/consensus/epochs.ts';
+import type { VoteWeight } from '#chain/consensus/validators.ts';
+import { VALIDATOR_ALLOW_LIST } from '#chain/consensus/voting-rules.ts';
+import { convertIfBech32, DEFAULT_ADDRESS_PREFIX, normalizeAddress } from '#chain/encoding/address-text.ts';
+import { normalizeHex, toHex } from '#chain/encoding/hex.ts';
+import type { FullGenesis } from '#chain/genesis/genesis.ts';
+import { FEATURES, hasRule, LATEST_VERSION } from '#chain/governance/versions.ts';
+import { genesisActor } from '#config/devnet.ts';
+import { parseGenesisFile } from '#config/genesis-file.ts';
+import { networkParams, RECOMMENDED_STAKE } from '#config/network-params.ts';
+import { addressOfKey } from '#sdk/client/signer.ts';
 import { addressPrefixOption, defaultHome } from '../../client/resolve-node.ts';
 import { type ReviewFlags, withReview } from '../../client/review/options.ts';
 import { refuseHazards } from '../../client/review/refuse-hazards.ts';

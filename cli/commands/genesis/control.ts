@@ -1,7 +1,7 @@
-import { allowListInForce } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { isActive } from '../../../actors/pocket/chain/state/actor.ts';
+import { allowListInForce } from '#chain/consensus/voting-rules.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { isActive } from '#chain/state/actor.ts';
 import { describeTakeover, isAnyOwnedByReferenda, sumStakes, takeoverCost } from '../../client/takeover.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import type { Risk } from './review/hazard.ts';

@@ -1,8 +1,8 @@
-import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { isGroupAddress } from '../../../actors/pocket/chain/state/groups/group.ts';
-import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '../../../actors/pocket/chain/state/params.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { isGroupAddress } from '#chain/state/groups/group.ts';
+import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '#chain/state/params.ts';
 import { listPlaces } from '../../terminal/warnings.ts';
 
 /** Which keys control a new network, and whether they are able to act. */

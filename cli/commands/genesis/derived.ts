@@ -1,10 +1,10 @@
-import { formatParam, formatPeriod } from '../../../actors/pocket/api/text/params.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { EVIDENCE_AGE } from '../../../actors/pocket/chain/governance/param-rules.ts';
-import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
-import { protocolVersion } from '../../../actors/pocket/chain/governance/protocol-state.ts';
-import { ACL_OWNER } from '../../../actors/pocket/chain/state/params.ts';
-import { networkParams } from '../../../config/network-params.ts';
+import { formatParam, formatPeriod } from '#api/text/params.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { EVIDENCE_AGE } from '#chain/governance/param-rules.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import { protocolVersion } from '#chain/governance/protocol-state.ts';
+import { ACL_OWNER } from '#chain/state/params.ts';
+import { networkParams } from '#config/network-params.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import type { NetworkFile } from './network-file/read-network.ts';
 

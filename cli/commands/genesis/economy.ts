@@ -1,12 +1,12 @@
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { MAX_COMMISSION } from '../../../actors/pocket/chain/state/delegation/profile.ts';
-import { integerParam } from '../../../actors/pocket/chain/state/param-value.ts';
-import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
-import { treasuryRewardPpm } from '../../../actors/pocket/chain/state/treasury.ts';
-import { MAX_BLOCK_TRANSACTIONS } from '../../../actors/pocket/utility/core/rules.ts';
-import { type NewNetwork, supplyOf } from '../../../config/new-network.ts';
+import { MAX_BLOCK_TRANSACTIONS } from '#actors/pocket/utility/core/ledger/rules.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { genesisValidators } from '#chain/genesis/genesis.ts';
+import { MAX_COMMISSION } from '#chain/state/delegation/profile.ts';
+import { integerParam } from '#chain/state/param-value.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { treasuryRewardPpm } from '#chain/state/treasury.ts';
+import { type NewNetwork, supplyOf } from '#config/new-network.ts';
 
 /** What staking earns on a new network, and what filling its blocks costs. */
 

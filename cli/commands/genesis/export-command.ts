@@ -1,12 +1,12 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
-import { genesisStatePath } from '../../../actors/home-layout.ts';
-import { setTokenName, withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import { allowListInForce } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
-import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
-import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import type { ExportedChain } from '../../../actors/pocket/persistence/io/genesis/export-chain.ts';
+import type { ExportedChain } from '#actors/pocket/persistence/io/genesis/export-chain.ts';
+import { setTokenName, withTokenName } from '#api/text/amounts.ts';
+import { allowListInForce } from '#chain/consensus/voting-rules.ts';
+import { normalizeAddress } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasHadIbc } from '#chain/genesis/export-genesis.ts';
+import { genesisValidators } from '#chain/genesis/genesis.ts';
+import { genesisStatePath } from '#config/home-layout.ts';
 import { type CommonFlags, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { type ReviewFlags, withReview } from '../../client/review/options.ts';
 import { refuseHazards } from '../../client/review/refuse-hazards.ts';
@@ -88,7 +88,7 @@ async function exportFile(file: string, flags: Flags): Promise<void> {
   for (const path of [file, statePath]) if (existsSync(path)) throw fileExistsError(path);
   const [{ withChain }, { exportChain }] = await Promise.all([
     import('../../chain/home-chain.ts'),
-    import('../../../actors/pocket/persistence/io/genesis/export-chain.ts'),
+    import('#actors/pocket/persistence/io/genesis/export-chain.ts'),
   ]);
   await withChain({ ...flags, mayRun: true }, async ({ database, genesis }) => {
     setTokenName(genesis.token);

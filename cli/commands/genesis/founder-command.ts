@@ -1,9 +1,9 @@
 import { existsSync, writeFileSync } from 'node:fs';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { formatTokens, parseTokens, parseUnit, splitUnit, tokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import { looksLikeBech32, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { RECOMMENDED_STAKE } from '../../../config/network-params.ts';
-import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import { formatTokens, parseTokens, parseUnit, splitUnit, tokenName } from '#api/text/amounts.ts';
+import { looksLikeBech32, toBech32 } from '#chain/encoding/address-text.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { RECOMMENDED_STAKE } from '#config/network-params.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
 import { addressText } from '../../client/address.ts';
 import { tokenOption } from '../../client/amount.ts';
 import { learnTokenOffline } from '../../client/network/token.ts';

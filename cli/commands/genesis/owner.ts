@@ -1,13 +1,8 @@
-import { compareBytes, fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
-import {
-  DEFAULT_VOTING_BLOCKS,
-  findPolicyProblem,
-  type GroupPolicy,
-  groupAddress,
-} from '../../../actors/pocket/chain/state/groups/group.ts';
-import { policyJson } from '../../../actors/pocket/chain/state/groups/group-json.ts';
-import { REFERENDUM_ADDRESS } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
+import { compareBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { DEFAULT_VOTING_BLOCKS, findPolicyProblem, type GroupPolicy, groupAddress } from '#chain/state/groups/group.ts';
+import { policyJson } from '#chain/state/groups/group-json.ts';
+import { REFERENDUM_ADDRESS } from '#chain/state/referenda/referendum.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { parseWhole } from '../group/arguments.ts';
 import { parseOwner } from '../init/network-params.ts';

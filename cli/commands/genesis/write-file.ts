@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { type FullGenesis, genesisJson } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { hasCode } from '../../../runtime/errors.ts';
+import { type FullGenesis, genesisJson } from '#chain/genesis/genesis.ts';
+import { hasCode } from '#runtime/errors.ts';
 import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { hashGenesisText } from '../init/genesis.ts';

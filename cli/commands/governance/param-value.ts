@@ -1,11 +1,11 @@
-import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import { parseParam, parsePeriodMs } from '../../../actors/pocket/api/text/params.ts';
-import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
-import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
-import { isOwnerParam } from '../../../actors/pocket/chain/state/params.ts';
-import { REFERENDUM_ADDRESS } from '../../../sdk/client/transactions/messages.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { getGovernance } from '#api/routes/governance/governance.ts';
+import { parseParam, parsePeriodMs } from '#api/text/params.ts';
+import { convertIfBech32 } from '#chain/encoding/address-text.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import { normalizeParamValue } from '#chain/state/param-value.ts';
+import { isOwnerParam } from '#chain/state/params.ts';
+import { REFERENDUM_ADDRESS } from '#sdk/client/transactions/messages.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { prefixFor, withoutName } from '../../client/address.ts';
 import type { TargetFlags } from '../../client/resolve-node.ts';
 

@@ -1,6 +1,6 @@
 import { Option } from 'commander';
-import { NATIVE_DENOM, voucherDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
-import * as messages from '../../../sdk/client/transactions/messages.ts';
+import { NATIVE_DENOM, voucherDenom } from '#chain/ibc/packet.ts';
+import * as messages from '#sdk/client/transactions/messages.ts';
 import { AMOUNT_FORMS, parseAmountOf } from '../../client/amount.ts';
 import { parseDenom } from '../../client/denom.ts';
 import { TokenDependentOption } from '../../client/network/token.ts';

@@ -1,5 +1,5 @@
-import { REFERENDUM_ADDRESS } from '../../../sdk/client/transactions/messages.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { REFERENDUM_ADDRESS } from '#sdk/client/transactions/messages.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { type Made, type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';

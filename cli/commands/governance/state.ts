@@ -1,10 +1,10 @@
-import { type Governance, getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import { withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import { formatParam, formatPeriod, formatRange, paramMeaning } from '../../../actors/pocket/api/text/params.ts';
-import { PARAM_RULES } from '../../../actors/pocket/chain/governance/param-rules.ts';
-import { UNIT_SUFFIXES } from '../../../actors/pocket/chain/governance/param-spec.ts';
-import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { type Governance, getGovernance } from '#api/routes/governance/governance.ts';
+import { withTokenName } from '#api/text/amounts.ts';
+import { formatParam, formatPeriod, formatRange, paramMeaning } from '#api/text/params.ts';
+import { PARAM_RULES } from '#chain/governance/param-rules.ts';
+import { UNIT_SUFFIXES } from '#chain/governance/param-spec.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { unlessUnavailable } from '../../client/text/optional.ts';
 
 /** The rows of `potoroo query params`. Owners appear beside their parameters, and only `acl_owner` has a row. */

@@ -1,18 +1,14 @@
 import { Option } from 'commander';
-import {
-  DEFAULT_ADDRESS_PREFIX,
-  looksLikeBech32,
-  normalizeAddress,
-} from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { signerOf as messageSigner } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import type { Proposal } from '../../../sdk/client/queries/types.ts';
-import * as messages from '../../../sdk/client/transactions/messages.ts';
-import { randomNonce } from '../../../sdk/client/transactions/prepare.ts';
-import { signTransaction } from '../../../sdk/client/transactions/sign.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { DEFAULT_ADDRESS_PREFIX, looksLikeBech32, normalizeAddress } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { signerOf as messageSigner } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { Proposal } from '#sdk/client/queries/types.ts';
+import * as messages from '#sdk/client/transactions/messages.ts';
+import { randomNonce } from '#sdk/client/transactions/prepare.ts';
+import { signTransaction } from '#sdk/client/transactions/sign.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { addressText, resolveAddress } from '../../client/address.ts';
 import { tokenOption } from '../../client/amount.ts';
 import { openKey } from '../../client/find-key.ts';

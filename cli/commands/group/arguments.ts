@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 export const MEMBER_KEY = "a member's key: name, address, or path of a key file";

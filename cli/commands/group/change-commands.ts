@@ -1,9 +1,9 @@
-import { DEFAULT_VOTING_BLOCKS, MAX_GROUP_MEMBERS } from '../../../actors/pocket/chain/state/groups/group.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import type { Group } from '../../../sdk/client/queries/types.ts';
-import * as messages from '../../../sdk/client/transactions/messages.ts';
-import { signerAddress } from '../../../sdk/client/transactions/sign.ts';
+import { DEFAULT_VOTING_BLOCKS, MAX_GROUP_MEMBERS } from '#chain/state/groups/group.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { Group } from '#sdk/client/queries/types.ts';
+import * as messages from '#sdk/client/transactions/messages.ts';
+import { signerAddress } from '#sdk/client/transactions/sign.ts';
 import { resolveAddress, resolveAddresses } from '../../client/address.ts';
 import { groupMemoError, readGroup } from '../../client/propose.ts';
 import { resolveRecipients } from '../../client/recipient.ts';

@@ -1,14 +1,14 @@
 import * as z from 'zod';
-import { MAX_TX_WINDOW_BLOCKS, offlineLifetime } from '../../../actors/pocket/api/client/lifetime.ts';
-import { getProposal } from '../../../actors/pocket/api/routes/governance/groups.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { encodeMessage, messageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { parseJson } from '../../../runtime/formats/text.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
-import { toProposal } from '../../../sdk/client/queries/results.ts';
-import type { Proposal } from '../../../sdk/client/queries/types.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { MAX_TX_WINDOW_BLOCKS, offlineLifetime } from '#api/client/lifetime.ts';
+import { getProposal } from '#api/routes/governance/groups.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { encodeMessage, messageJson } from '#chain/transactions/message-codecs.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { toProposal } from '#sdk/client/queries/results.ts';
+import type { Proposal } from '#sdk/client/queries/types.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 
 /** Far above the largest proposal. */
 const MAX_FILE_BYTES = 2 ** 20;

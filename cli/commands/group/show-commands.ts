@@ -1,8 +1,8 @@
-import { offlineLifetime } from '../../../actors/pocket/api/client/lifetime.ts';
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import type { Group, Proposal } from '../../../sdk/client/queries/types.ts';
-import { approve } from '../../../sdk/client/transactions/messages.ts';
-import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
+import { offlineLifetime } from '#api/client/lifetime.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import type { Group, Proposal } from '#sdk/client/queries/types.ts';
+import { approve } from '#sdk/client/transactions/messages.ts';
+import { prepareTransaction } from '#sdk/client/transactions/prepare.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { connect } from '../../client/network/connect.ts';
 import { forecastParams } from '../../client/params/read-changes.ts';

@@ -1,9 +1,9 @@
 import { dirname, isAbsolute, relative } from 'node:path';
-import { CHAIN_NAME, GAS_PRICE } from '../../../actors/pocket/ibc-relayer/config.ts';
-import { readCredentials } from '../../../actors/pocket/ibc-relayer/io/credentials.ts';
-import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
-import { updateIbcConfig } from '../../../config/ibc.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { CHAIN_NAME, GAS_PRICE } from '#actors/pocket/ibc-relayer/config.ts';
+import { readCredentials } from '#actors/pocket/ibc-relayer/io/credentials.ts';
+import { updateIbcConfig } from '#config/ibc.ts';
+import { readKeyInfo } from '#keys/keystore.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';

@@ -1,7 +1,7 @@
-import { checkSetup } from '../../../actors/pocket/ibc-relayer/check/check.ts';
-import { isProblem } from '../../../actors/pocket/ibc-relayer/check/finding.ts';
-import { hasAllIds } from '../../../actors/pocket/ibc-relayer/config.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { checkSetup } from '#actors/pocket/ibc-relayer/check/check.ts';
+import { isProblem } from '#actors/pocket/ibc-relayer/check/finding.ts';
+import { hasAllIds } from '#actors/pocket/ibc-relayer/config.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';

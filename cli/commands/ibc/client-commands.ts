@@ -1,9 +1,9 @@
 import { Option } from 'commander';
-import type { Chains } from '../../../actors/pocket/ibc-relayer/io/chains.ts';
-import { LightClient } from '../../../actors/pocket/ibc-relayer/light-client.ts';
-import { createClient, createSubstitute, periodsFor } from '../../../actors/pocket/ibc-relayer/linker.ts';
-import { type IbcConfig, updateIbcConfig } from '../../../config/ibc.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import type { Chains } from '#actors/pocket/ibc-relayer/io/chains.ts';
+import { LightClient } from '#actors/pocket/ibc-relayer/light-client.ts';
+import { createClient, createSubstitute, periodsFor } from '#actors/pocket/ibc-relayer/linker.ts';
+import { type IbcConfig, updateIbcConfig } from '#config/ibc.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { withChains } from './link.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { submitEvidence } from '../../../actors/pocket/api/routes/checkpoints.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { parseJson } from '../../../runtime/formats/text.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
+import { submitEvidence } from '#api/routes/checkpoints.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

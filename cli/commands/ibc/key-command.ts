@@ -1,14 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { InvalidArgumentError } from 'commander';
-import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { cosmosAddress } from '../../../actors/pocket/ibc-relayer/core/cosmos/address.ts';
-import {
-  cosmosKeyOfMnemonic,
-  DEFAULT_HD_PATH,
-  parseHdPath,
-} from '../../../actors/pocket/ibc-relayer/core/cosmos/mnemonic.ts';
-import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
-import { type LoadedKey, loadKey, readKeyInfo, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
+import { cosmosAddress } from '#actors/pocket/ibc-relayer/core/cosmos/address.ts';
+import { cosmosKeyOfMnemonic, DEFAULT_HD_PATH, parseHdPath } from '#actors/pocket/ibc-relayer/core/cosmos/mnemonic.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { encodeKeyFile } from '#keys/key-format.ts';
+import { type LoadedKey, loadKey, readKeyInfo, writeSecretFile } from '#keys/keystore.ts';
 import { addressPrefixOption, localAddressPrefix } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { checkNewKeyFlags, chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';

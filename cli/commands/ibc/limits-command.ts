@@ -1,8 +1,8 @@
-import { listRateLimits } from '../../../actors/pocket/api/routes/ibc.ts';
-import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { formatDuration } from '../../../runtime/logging/duration.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { listRateLimits } from '#api/routes/ibc.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { formatDuration } from '#runtime/logging/duration.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { formatDenom } from '../../client/denom.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withNode } from '../../client/resolve-node.ts';

@@ -1,11 +1,11 @@
-import { checkSetup, refuseProblems } from '../../../actors/pocket/ibc-relayer/check/check.ts';
-import { describeFinding, isProblem } from '../../../actors/pocket/ibc-relayer/check/finding.ts';
-import { hasAllIds, type Link } from '../../../actors/pocket/ibc-relayer/config.ts';
-import { findExistingLink } from '../../../actors/pocket/ibc-relayer/existing-link.ts';
-import { Chains } from '../../../actors/pocket/ibc-relayer/io/chains.ts';
-import { completeLink, type LinkOptions } from '../../../actors/pocket/ibc-relayer/linker.ts';
-import { type IbcConfig, loadIbcConfig, updateIbcConfig } from '../../../config/ibc.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { checkSetup, refuseProblems } from '#actors/pocket/ibc-relayer/check/check.ts';
+import { describeFinding, isProblem } from '#actors/pocket/ibc-relayer/check/finding.ts';
+import { hasAllIds, type Link } from '#actors/pocket/ibc-relayer/config.ts';
+import { findExistingLink } from '#actors/pocket/ibc-relayer/existing-link.ts';
+import { Chains } from '#actors/pocket/ibc-relayer/io/chains.ts';
+import { completeLink, type LinkOptions } from '#actors/pocket/ibc-relayer/linker.ts';
+import { type IbcConfig, loadIbcConfig, updateIbcConfig } from '#config/ibc.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 
 /** Loads ibc.json, and closes the connections to its chains afterwards. */

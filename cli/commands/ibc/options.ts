@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
-import { ADDRESS_PREFIX, ID_FORMATS } from '../../../actors/pocket/ibc-relayer/config.ts';
+import { ADDRESS_PREFIX, ID_FORMATS } from '#actors/pocket/ibc-relayer/config.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
 import type { Command } from '../../command.ts';
 import { useHome } from '../../terminal/home-owner.ts';
 import { parseDuration } from '../peer/duration.ts';

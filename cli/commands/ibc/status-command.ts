@@ -1,10 +1,10 @@
 import { Option } from 'commander';
-import { getIbcSummary } from '../../../actors/pocket/api/routes/ibc.ts';
-import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
-import { clientStatus, expiryNs } from '../../../actors/pocket/ibc-relayer/core/client.ts';
-import type { ChannelSide } from '../../../actors/pocket/ibc-relayer/packet-job.ts';
-import { completeLinks, sidesOf } from '../../../actors/pocket/ibc-relayer/relayer.ts';
-import { formatDuration } from '../../../runtime/logging/duration.ts';
+import { clientStatus, expiryNs } from '#actors/pocket/ibc-relayer/core/client.ts';
+import type { ChannelSide } from '#actors/pocket/ibc-relayer/packet-job.ts';
+import { completeLinks, sidesOf } from '#actors/pocket/ibc-relayer/relayer.ts';
+import { getIbcSummary } from '#api/routes/ibc.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { formatDuration } from '#runtime/logging/duration.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

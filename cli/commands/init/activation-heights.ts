@@ -1,11 +1,11 @@
-import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
-import { getParam } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import { getHeight } from '../../../actors/pocket/api/routes/height.ts';
-import { storedSkips, storedUpgradeV2 } from '../../../actors/pocket/chain/activation/activation.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { RELAYS_FROM, SKIP_UPGRADES, UPGRADE_V2 } from '../../../actors/pocket/chain/governance/protocol-state.ts';
-import type { NodeConfigInput } from '../../../config/schema.ts';
-import { orNull } from '../../../runtime/errors.ts';
+import type { Connection } from '#api/client/connection.ts';
+import { getParam } from '#api/routes/governance/governance.ts';
+import { getHeight } from '#api/routes/height.ts';
+import { storedSkips, storedUpgradeV2 } from '#chain/activation/activation.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { RELAYS_FROM, SKIP_UPGRADES, UPGRADE_V2 } from '#chain/governance/protocol-state.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
+import { orNull } from '#runtime/errors.ts';
 
 /** In protocol version 1, only the block that activates relays writes this parameter. */
 const FIRST_RELAY_PARAM = 'session_grace';

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { type Actor, isActive } from '../../../actors/pocket/chain/state/actor.ts';
-import { serviceHost } from '../../../actors/pocket/chain/transactions/service-url.ts';
-import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { type Actor, isActive } from '#chain/state/actor.ts';
+import { serviceHost } from '#chain/transactions/service-url.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { readKeyInfo } from '#keys/keystore.ts';
 import { isLocalAddress, MAX_PEERS, tcpMultiaddr } from './peers.ts';
 
 /** What a genesis file says about the validator of a home, if it has it. */

@@ -1,11 +1,11 @@
 import { createReadStream, createWriteStream, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import { genesisStatePath, type HomeLayout } from '../../../actors/home-layout.ts';
-import { getGenesisState } from '../../../actors/pocket/api/routes/node.ts';
-import type { FullGenesis, Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { checkGenesisState } from '../../../actors/pocket/persistence/io/genesis/check-genesis.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { checkStream } from '../../../runtime/io/files/checked-stream.ts';
+import { checkGenesisState } from '#actors/pocket/persistence/io/genesis/check-genesis.ts';
+import { getGenesisState } from '#api/routes/node.ts';
+import type { FullGenesis, Genesis } from '#chain/genesis/genesis.ts';
+import { genesisStatePath, type HomeLayout } from '#config/home-layout.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { checkStream } from '#runtime/io/files/checked-stream.ts';
 import { warnOfGenesisParams } from '../config/genesis-warnings.ts';
 import { withGenesisClient } from './genesis.ts';
 

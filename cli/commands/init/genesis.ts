@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { getGenesis } from '../../../actors/pocket/api/routes/node.ts';
-import type { FullGenesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { readGenesis } from '../../../config/genesis-file.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
+import { getGenesis } from '#api/routes/node.ts';
+import type { FullGenesis } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { readGenesis } from '#config/genesis-file.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { type NodeClient, withClient } from '#sdk/node/node-client.ts';
 import { parseHex32 } from '../../terminal/arguments.ts';
 
 /** A genesis file with a million accounts is about 100 MB. */

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { testGenesis, testValidators } from '../../../actors/pocket/chain/testing/fixtures.ts';
-import { createHome } from '../../../config/home.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import { testGenesis, testValidators } from '#chain/testing/fixtures.ts';
+import { createHome } from '#config/home.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { preferredPorts, STANDARD_PORTS } from './home.ts';
 
 const directory = temporaryDirectory();

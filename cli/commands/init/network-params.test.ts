@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { ledgerRules } from '../../../actors/pocket/utility/core/rules.ts';
-import { genesisActor } from '../../../config/devnet.ts';
-import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
+import { ledgerRules } from '#actors/pocket/utility/core/ledger/rules.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { genesisActor } from '#config/devnet.ts';
+import { networkParams, RECOMMENDED_STAKE } from '#config/network-params.ts';
 import { slashWarning } from '../../client/slash-warning.ts';
 
 const KEY = '3b6a27bcceb6a42d62a3a8d02a6f0d73653215771de243a63ac048a18b59da29';

@@ -1,9 +1,9 @@
 import { Option } from 'commander';
-import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
-import { checkOwner } from '../../../actors/pocket/chain/state/param-value.ts';
-import { isOwnerParam, RELAY_PARAMS } from '../../../actors/pocket/chain/state/params.ts';
+import { convertIfBech32 } from '#chain/encoding/address-text.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { checkOwner } from '#chain/state/param-value.ts';
+import { isOwnerParam, RELAY_PARAMS } from '#chain/state/params.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 /** Makes an address the owner of every parameter. Those of later versions default to `acl_owner`. */

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
-import { listPeers } from '../../../actors/pocket/api/routes/node.ts';
-import { hostOf } from '../../../runtime/formats/ip-address.ts';
-import { type NodeClient, splitUrls } from '../../../sdk/node/node-client.ts';
+import { listPeers } from '#api/routes/node.ts';
+import { hostOf } from '#runtime/formats/ip-address.ts';
+import { type NodeClient, splitUrls } from '#sdk/node/node-client.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 /** The limit of `p2p.peers`. */

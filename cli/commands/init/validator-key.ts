@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { createKey, type KeyInfo, loadKey, readKeyInfo, readPasswords } from '../../../actors/pocket/keys/keystore.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { createKey, type KeyInfo, loadKey, readKeyInfo, readPasswords } from '#keys/keystore.ts';
 import { newPasswordFromFile } from '../../terminal/password.ts';
 import { usageError } from '../../terminal/terminal.ts';
 

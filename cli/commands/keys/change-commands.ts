@@ -1,5 +1,5 @@
-import { deleteKey, protectKey, renameKey } from '../../../actors/pocket/keys/keystore.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { deleteKey, protectKey, renameKey } from '#keys/keystore.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { findKey, unlockKey, withKeys } from '../../client/find-key.ts';
 import type { CommonFlags } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, it } from 'node:test';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { createKey, loadKey } from '../../../actors/pocket/keys/keystore.ts';
-import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { potoroo } from '../../../test/support/command.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { createKey, loadKey } from '#keys/keystore.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { potoroo } from '#test/support/command.ts';
 import { runCommand } from '../../testing/in-process.ts';
 
 const seed = Uint8Array.from({ length: 32 }, (_, i) => i);

@@ -1,4 +1,4 @@
-import { createKey } from '../../../actors/pocket/keys/keystore.ts';
+import { createKey } from '#keys/keystore.ts';
 import { findKey, keysDirectory, listSelectedKeys, withKeys } from '../../client/find-key.ts';
 import type { CommonFlags } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

@@ -1,14 +1,9 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { MAX_CHILD_INDEX } from '../../../actors/pocket/keys/derive-key.ts';
-import {
-  type CreateKeyOptions,
-  createKey,
-  type KeyInfo,
-  writeSecretFile,
-} from '../../../actors/pocket/keys/keystore.ts';
-import { createMnemonic, seedOfMnemonic } from '../../../actors/pocket/keys/mnemonic.ts';
-import { readSecretText } from '../../../actors/pocket/keys/secret-file.ts';
+import { MAX_CHILD_INDEX } from '#keys/derive-key.ts';
+import { type CreateKeyOptions, createKey, type KeyInfo, writeSecretFile } from '#keys/keystore.ts';
+import { createMnemonic, seedOfMnemonic } from '#keys/mnemonic.ts';
+import { readSecretText } from '#keys/secret-file.ts';
 import { withKeys } from '../../client/find-key.ts';
 import type { CommonFlags } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
-import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import type { KeyInfo } from '#keys/keystore.ts';
 import { type CommonFlags, localAddressPrefix } from '../../client/resolve-node.ts';
 import { formatFields } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';

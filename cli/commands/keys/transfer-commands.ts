@@ -1,13 +1,8 @@
 import { Option } from 'commander';
-import { deriveChildSeed, MAX_CHILD_INDEX } from '../../../actors/pocket/keys/derive-key.ts';
-import { createKey, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
-import {
-  PORTABLE_FORMATS,
-  type PortableFormat,
-  portableKey,
-  readPortableKey,
-} from '../../../actors/pocket/keys/portable-key.ts';
-import { readSecretText } from '../../../actors/pocket/keys/secret-file.ts';
+import { deriveChildSeed, MAX_CHILD_INDEX } from '#keys/derive-key.ts';
+import { createKey, writeSecretFile } from '#keys/keystore.ts';
+import { PORTABLE_FORMATS, type PortableFormat, portableKey, readPortableKey } from '#keys/portable-key.ts';
+import { readSecretText } from '#keys/secret-file.ts';
 import { keysDirectory, unlockKey, withKeys } from '../../client/find-key.ts';
 import type { CommonFlags } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

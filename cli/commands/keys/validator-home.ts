@@ -1,12 +1,12 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
-import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
-import { loadConfig } from '../../../config/load.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import type { ProcessIdentity } from '../../../runtime/io/files/process-identity.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { loadConfig } from '#config/load.ts';
+import type { KeyInfo } from '#keys/keystore.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import type { ProcessIdentity } from '#runtime/io/files/process-identity.ts';
 import { findRecordHolder, formatProcess, remoteHostName } from '../../process/lock.ts';
 import { note } from '../../terminal/terminal.ts';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
-import { HttpClient } from '../../../runtime/io/http/client.ts';
-import { attempt } from '../../../runtime/util/attempt.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { HttpClient } from '#runtime/io/http/client.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 
 /** Where Kubernetes mounts the token, the certificate authority and the namespace of a pod. */
 export const SERVICE_ACCOUNT_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';

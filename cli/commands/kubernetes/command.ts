@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { Option } from 'commander';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { findEntriesProblem } from '../../../config/devnet.ts';
-import { OWN_SERVICE } from '../../../local-network/setup/relays.ts';
-import { parseJson } from '../../../runtime/formats/text.ts';
+import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '#chain/encoding/address-text.ts';
+import { findEntriesProblem } from '#config/devnet.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { OWN_SERVICE } from '#local-network/setup/relays.ts';
+import { parseJson } from '#runtime/formats/text.ts';
 import { defaultHome, withHome } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatFields } from '../../terminal/columns.ts';

@@ -1,8 +1,8 @@
-import { newKeyFile, parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
-import { devnetGenesis } from '../../../config/devnet.ts';
-import { parseGenesisFile } from '../../../config/genesis-file.ts';
-import { RECOMMENDED_STAKE } from '../../../config/network-params.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { devnetGenesis } from '#config/devnet.ts';
+import { parseGenesisFile } from '#config/genesis-file.ts';
+import { RECOMMENDED_STAKE } from '#config/network-params.ts';
+import { newKeyFile, parseKeyFile } from '#keys/key-format.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { hashGenesisText } from '../init/genesis.ts';
 import type { KubernetesApi } from './api.ts';
 

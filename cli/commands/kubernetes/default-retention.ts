@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { writeConfig } from '../../../config/home.ts';
-import { parseConfigText, readConfigText, valueAt } from '../../../config/load.ts';
-import type { NodeConfigInput } from '../../../config/schema.ts';
-import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+import { writeConfig } from '#config/home.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { parseConfigText, readConfigText, valueAt } from '#config/load.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 
 /**
  * A pod's volume is small, so a new node prunes unless it is told otherwise. Only the volume knows whether it is new:

@@ -1,11 +1,11 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import * as z from 'zod';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { type FoundRecord, RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
-import type { NodeConfig } from '../../../config/schema.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { attempt } from '../../../runtime/util/attempt.ts';
+import { type FoundRecord, RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 import { writeIfChanged } from './volume-writes.ts';
 
 /** A node's volume names its pod. Nothing else shows that it is a clone, because a clone keeps even inode numbers. */

@@ -1,9 +1,9 @@
 import { chmodSync, readFileSync, statSync } from 'node:fs';
 import { sep } from 'node:path';
-import { releaseReserve } from '../../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
-import { hasCode } from '../../../runtime/errors.ts';
-import { findDataDirectory } from '../../../runtime/io/postgres/embedded/location.ts';
-import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+import { releaseReserve } from '#actors/pocket/persistence/io/pruning/disk-reserve.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { findDataDirectory } from '#runtime/io/postgres/embedded/location.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 
 /** Writes to a volume that may be full. Nobody can enter a pod to free space until its init container has succeeded. */
 

@@ -1,11 +1,11 @@
 import { randomInt } from 'node:crypto';
 import { InvalidArgumentError, Option } from 'commander';
-import { DEFAULT_TOKEN } from '../../../actors/pocket/chain/encoding/token-name.ts';
-import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
-import { CHAOS_MODES, type ChaosMode } from '../../../local-network/chaos/plan.ts';
-import { type NodeCommand, sendNodeCommand } from '../../../local-network/control.ts';
-import { isIbcLocalnet, localnetLayout } from '../../../local-network/files.ts';
-import { parseDatabaseUrl } from '../../../runtime/io/postgres/url.ts';
+import type { TreeMode } from '#actors/pocket/p2p/protocol.ts';
+import { DEFAULT_TOKEN } from '#chain/encoding/token-name.ts';
+import { CHAOS_MODES, type ChaosMode } from '#local-network/chaos/plan.ts';
+import { type NodeCommand, sendNodeCommand } from '#local-network/control.ts';
+import { isIbcLocalnet, localnetLayout } from '#local-network/files.ts';
+import { parseDatabaseUrl } from '#runtime/io/postgres/url.ts';
 import { tokenOption } from '../../client/amount.ts';
 import { DEFAULT_REHEARSAL } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

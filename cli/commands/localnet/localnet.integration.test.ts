@@ -3,13 +3,13 @@ import { spawnSync } from 'node:child_process';
 import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { createChaosPlan } from '../../../local-network/chaos/plan.ts';
-import { sendNodeCommand } from '../../../local-network/control.ts';
-import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from '../../../local-network/files.ts';
-import { type NetworkOptions, prepareNetwork } from '../../../local-network/setup/network.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { BIN, bundledProgram, until } from '../../../test/support/command.ts';
-import { RunningProcess } from '../../../test/support/running-command.ts';
+import { createChaosPlan } from '#local-network/chaos/plan.ts';
+import { sendNodeCommand } from '#local-network/control.ts';
+import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from '#local-network/files.ts';
+import { type NetworkOptions, prepareNetwork } from '#local-network/setup/network.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { BIN, bundledProgram, until } from '#test/support/command.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 
 const RUNNER = bundledProgram('run-localnet');
 

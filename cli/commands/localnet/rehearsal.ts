@@ -1,5 +1,5 @@
-import { encodeNetwork } from '../../../config/new-network.ts';
-import type { NetworkOptions } from '../../../local-network/setup/network.ts';
+import { encodeNetwork } from '#config/new-network.ts';
+import type { NetworkOptions } from '#local-network/setup/network.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { Warnings } from '../../terminal/warnings.ts';
 import { readNetwork } from '../genesis/network-file/read-network.ts';

@@ -1,9 +1,9 @@
 import { existsSync, rmSync } from 'node:fs';
-import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
-import { Connection } from '../../../actors/pocket/api/client/connection.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { fetchNetworkId } from '../../../sdk/client/transactions/prepare.ts';
-import { type NodeClient, splitUrls, withClient } from '../../../sdk/node/node-client.ts';
+import { Connection } from '#api/client/connection.ts';
+import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { fetchNetworkId } from '#sdk/client/transactions/prepare.ts';
+import { type NodeClient, splitUrls, withClient } from '#sdk/node/node-client.ts';
 import {
   isRememberedNetwork,
   type RememberedNetwork,

@@ -1,11 +1,7 @@
-import { AdminClient } from '../../../actors/nodes/admin.ts';
-import { looksLikeBech32, normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import {
-  DEFAULT_BAN_MS,
-  type PeerChange,
-  type PeerChangeResult,
-} from '../../../actors/pocket/p2p/core/peer-control.ts';
+import { DEFAULT_BAN_MS, type PeerChange, type PeerChangeResult } from '#actors/pocket/p2p/core/peer-control.ts';
+import { looksLikeBech32, normalizeAddress } from '#chain/encoding/address-text.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
+import { AdminClient } from '#nodes/admin.ts';
 import { withoutName } from '../../client/address.ts';
 import { type CommonFlags, localAddressPrefix, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

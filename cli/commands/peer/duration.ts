@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import { LONGEST_BAN_MS } from '../../../actors/pocket/p2p/core/peer-control.ts';
+import { LONGEST_BAN_MS } from '#actors/pocket/p2p/core/peer-control.ts';
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { peerListSchema } from '../../../actors/pocket/p2p/core/peer-control.ts';
+import { peerListSchema } from '#actors/pocket/p2p/core/peer-control.ts';
 import { formatPeerList } from './format-peers.ts';
 
 test('the list names a peer that is on another network', () => {

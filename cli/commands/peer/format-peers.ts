@@ -1,4 +1,4 @@
-import type { PeerList, PeerStatus } from '../../../actors/pocket/p2p/core/peer-control.ts';
+import type { PeerList, PeerStatus } from '#actors/pocket/p2p/core/peer-control.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 
 const HEADER = ['PEER ID', 'ADDRESS', 'STATE', 'VERSION', 'QUEUE', 'SCORE', 'ORIGIN', 'MULTIADDR'];

@@ -1,10 +1,10 @@
 import { Option } from 'commander';
-import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
-import { CSV_HEADER, toCsvLine } from '../../../actors/pocket/api/client/balance-changes-csv.ts';
-import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { type BalanceEntry, CHANGE_REASONS } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { readChangePages } from '#api/client/balance-changes.ts';
+import { CSV_HEADER, toCsvLine } from '#api/client/balance-changes-csv.ts';
+import { MAX_PER_PAGE } from '#api/routes/fields.ts';
+import { type BalanceEntry, CHANGE_REASONS } from '#api/routes/holders/balance-changes.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { withQueryClient } from '../../client/query-node.ts';
 import { type CommonFlags, parseHeightArgument, withNode } from '../../client/resolve-node.ts';

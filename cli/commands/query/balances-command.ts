@@ -1,6 +1,6 @@
-import { followCursor } from '../../../actors/pocket/api/client/paging.ts';
-import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { listTokenBalances, type TokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
+import { followCursor } from '#api/client/paging.ts';
+import { MAX_PER_PAGE } from '#api/routes/fields.ts';
+import { listTokenBalances, type TokenBalances } from '#api/routes/ibc.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { formatDenom } from '../../client/denom.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';

@@ -1,5 +1,5 @@
-import { getEpoch } from '../../../actors/pocket/api/routes/actors.ts';
-import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+import { getEpoch } from '#api/routes/actors.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { type Display, displayOf } from '../../client/text/display.ts';
 import { Command } from '../../command.ts';

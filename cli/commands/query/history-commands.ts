@@ -1,10 +1,10 @@
-import { readCursorPage } from '../../../actors/pocket/api/client/paging.ts';
-import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { listBalances } from '../../../actors/pocket/api/routes/holders/accounts.ts';
-import { type CommittedTx, listAccountTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { readCursorPage } from '#api/client/paging.ts';
+import { MAX_PER_PAGE } from '#api/routes/fields.ts';
+import { listBalances } from '#api/routes/holders/accounts.ts';
+import { type CommittedTx, listAccountTxs } from '#api/routes/transactions/transactions.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { withQueryClient } from '../../client/query-node.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';

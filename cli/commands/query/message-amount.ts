@@ -1,5 +1,5 @@
-import type { CommittedTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
-import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/paths.ts';
+import type { CommittedTx } from '#api/routes/transactions/transactions.ts';
+import { NATIVE_DENOM } from '#chain/ibc/paths.ts';
 
 interface Tokens {
   readonly amount?: string;

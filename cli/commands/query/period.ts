@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import * as z from 'zod';
-import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { getHealth } from '#api/routes/node.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,10 +1,10 @@
-import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import type { Referendum } from '../../../sdk/client/queries/types.ts';
-import { readReferenda } from '../../../sdk/client/review/read-state.ts';
-import { findRivals } from '../../../sdk/client/review/referenda.ts';
-import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import type { DryRunResult } from '#api/routes/transactions/dry-run.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { Referendum } from '#sdk/client/queries/types.ts';
+import { readReferenda } from '#sdk/client/review/read-state.ts';
+import { findRivals } from '#sdk/client/review/referenda.ts';
+import { prepareTransaction } from '#sdk/client/transactions/prepare.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { tryDryRun } from '../../client/forecast.ts';
 import { noteWithDates } from '../../client/text/dates.ts';
 

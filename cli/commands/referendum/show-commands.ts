@@ -1,19 +1,15 @@
 import { Argument } from 'commander';
-import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
-import {
-  getReferendum,
-  listReferenda,
-  MAX_REFERENDA_PER_PAGE,
-} from '../../../actors/pocket/api/routes/governance/referenda.ts';
-import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
-import type { DryRunResult } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { executeReferendum } from '../../../sdk/client/transactions/holder-messages.ts';
-import { RecentChain } from '../../../sdk/client/transactions/recent-chain.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { readAllPages } from '#api/client/paging.ts';
+import { getReferendum, listReferenda, MAX_REFERENDA_PER_PAGE } from '#api/routes/governance/referenda.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
+import type { DryRunResult } from '#api/routes/transactions/dry-run.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { decodeMessage } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { executeReferendum } from '#sdk/client/transactions/holder-messages.ts';
+import { RecentChain } from '#sdk/client/transactions/recent-chain.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { describeNewValues, paramChangesIn } from '../../client/params/describe-changes.ts';
 import { forecastParams } from '../../client/params/read-changes.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';

@@ -1,9 +1,9 @@
 import { Option } from 'commander';
-import { formatTokens, parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { requiredDeposit } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { submitReferendum } from '../../../sdk/client/transactions/messages.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { formatTokens, parseTokens } from '#api/text/amounts.ts';
+import { requiredDeposit } from '#chain/state/referenda/referendum.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { submitReferendum } from '#sdk/client/transactions/messages.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { TokenDependentOption } from '../../client/network/token.ts';
 import { activationHeightOf } from '../../client/propose.ts';
 import { requireRule } from '../../client/require-rule.ts';

@@ -1,6 +1,6 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import type { Sender } from '../../client/sender.ts';
 import { runsAtOnce, type SubmitFlags } from '../../client/submit.ts';
 import { readAddressFormat } from '../../client/text/display.ts';

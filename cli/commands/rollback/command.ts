@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { InvalidArgumentError } from 'commander';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
-import { loadConfig } from '../../../config/load.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { loadConfig } from '#config/load.ts';
+import { readKeyInfo } from '#keys/keystore.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { confirmDeletion } from '../../chain/confirm-deletion.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
@@ -33,8 +33,8 @@ therefore still have the blocks.
     .action(async ({ blocks, yes, json, ...target }: Flags) => {
       const [{ withChain }, { hasQuorumAlone, rollBack }, { readExtent }] = await Promise.all([
         import('../../chain/home-chain.ts'),
-        import('../../../actors/pocket/persistence/io/repair/rollback.ts'),
-        import('../../../actors/pocket/persistence/io/read-chain.ts'),
+        import('#actors/pocket/persistence/io/repair/rollback.ts'),
+        import('#actors/pocket/persistence/io/read-chain.ts'),
       ]);
       await withChain(target, async ({ layout, database, genesis }) => {
         if (!yes && (await hasQuorumAlone(database, genesis, await signingKey(layout)))) throw soleValidator(layout);

@@ -1,10 +1,10 @@
-import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
-import { listSupportedChains } from '../../../actors/pocket/api/routes/actors.ts';
-import { getService, listServices } from '../../../actors/pocket/api/routes/relays/services.ts';
-import { type ServiceJson, serviceJson } from '../../../actors/pocket/chain/state/record-json.ts';
-import { defaultService } from '../../../actors/pocket/chain/state/relays/service.ts';
-import { orNull } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { readAllPages } from '#api/client/paging.ts';
+import { listSupportedChains } from '#api/routes/actors.ts';
+import { getService, listServices } from '#api/routes/relays/services.ts';
+import { type ServiceJson, serviceJson } from '#chain/state/record-json.ts';
+import { defaultService } from '#chain/state/relays/service.ts';
+import { orNull } from '#runtime/errors.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 
 export const ID_HELP = 'service ID: four letters or digits';
 

@@ -1,6 +1,6 @@
-import { tokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import type { ServiceJson } from '../../../actors/pocket/chain/state/record-json.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { tokenName } from '#api/text/amounts.ts';
+import type { ServiceJson } from '#chain/state/record-json.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
 import { parseServiceId } from '../../client/service-id.ts';
 import { addressFormatOf, withBech32 } from '../../client/text/display.ts';

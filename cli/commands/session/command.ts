@@ -1,5 +1,5 @@
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
-import { getSession, type Session } from '../../../actors/pocket/api/routes/relays/relays.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
+import { getSession, type Session } from '#api/routes/relays/relays.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withHeight, withNode } from '../../client/resolve-node.ts';

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { InvalidArgumentError, Option } from 'commander';
-import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
-import { findLaunchProblem } from '../../../config/launch-check.ts';
+import type { RecordOwner } from '#actors/pocket/signer/core/record.ts';
+import { findLaunchProblem } from '#config/launch-check.ts';
 import { type CommonFlags, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { findRecordHolder, lockHome } from '../../process/lock.ts';

@@ -1,12 +1,12 @@
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
-import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
-import { readGenesis } from '../../../config/genesis-file.ts';
-import { loadConfig } from '../../../config/load.ts';
-import type { NodeConfig } from '../../../config/schema.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import type { RecordOwner } from '#actors/pocket/signer/core/record.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { readGenesis } from '#config/genesis-file.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { loadConfig } from '#config/load.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import { readKeyInfo } from '#keys/keystore.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
 
 /** The home of a node or of a standalone signer. */

@@ -1,5 +1,5 @@
-import { loadNodeKey } from '../../../runtime/io/libp2p/node-key.ts';
-import { systemRandom } from '../../../runtime/random.ts';
+import { loadNodeKey } from '#runtime/io/libp2p/node-key.ts';
+import { systemRandom } from '#runtime/random.ts';
 
 /** The peer ID that identifies this home on a remote signer connection. Its key is created on first use. */
 export async function linkPeerId(file: string): Promise<string> {

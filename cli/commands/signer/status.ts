@@ -1,8 +1,8 @@
-import { decodeQc } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
-import { type FoundRecord, RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
-import type { ProcessIdentity } from '../../../runtime/io/files/process-identity.ts';
+import type { RecordOwner } from '#actors/pocket/signer/core/record.ts';
+import { type FoundRecord, RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { decodeQc } from '#chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import type { ProcessIdentity } from '#runtime/io/files/process-identity.ts';
 import { formatProcess, remoteHostName } from '../../process/lock.ts';
 import { formatFields } from '../../terminal/columns.ts';
 

@@ -1,12 +1,12 @@
 import { closeSync, existsSync, fsyncSync, openSync, writeFileSync } from 'node:fs';
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { acceptAtHeight, acceptUnsignedFrom, releaseOnImport } from '../../../actors/pocket/signer/core/guard.ts';
-import { type ExportedRecord, formatExport, parseExport } from '../../../actors/pocket/signer/core/interchange.ts';
-import { mergeRecords } from '../../../actors/pocket/signer/core/merge.ts';
-import type { RecordContent, RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
-import { type FoundRecord, RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
+import { acceptAtHeight, acceptUnsignedFrom, releaseOnImport } from '#actors/pocket/signer/core/guard.ts';
+import { type ExportedRecord, formatExport, parseExport } from '#actors/pocket/signer/core/interchange.ts';
+import { mergeRecords } from '#actors/pocket/signer/core/merge.ts';
+import type { RecordContent, RecordOwner } from '#actors/pocket/signer/core/record.ts';
+import { type FoundRecord, RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { readText } from '#runtime/io/files/file.ts';
 
 /** Room for two hex-encoded certificates of the largest validator set, plus a margin. Larger files are not read. */
 const MAX_EXPORT_BYTES = 1_048_576;

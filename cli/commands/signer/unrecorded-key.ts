@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
-import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
-import { systemClock } from '../../../runtime/clock.ts';
+import type { RecordOwner } from '#actors/pocket/signer/core/record.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { systemClock } from '#runtime/clock.ts';
 import { note } from '../../terminal/terminal.ts';
 import { recordOwner, type SignerHome } from './home.ts';
 import { recordStatus } from './status.ts';

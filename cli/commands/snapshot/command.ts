@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { blockHash, encodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { type Trust, trustGenesis, verifyCertifiedHeader } from '../../../actors/pocket/chain/proofs/state-proof.ts';
-import type { SnapshotManifest } from '../../../actors/pocket/chain/sync/snapshot.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { blockHash, encodeHeader } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { type Trust, trustGenesis, verifyCertifiedHeader } from '#chain/proofs/state-proof.ts';
+import type { SnapshotManifest } from '#chain/sync/snapshot.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { confirmDeletion } from '../../chain/confirm-deletion.ts';
 import { type CommonFlags, parseHeightArgument, withNode } from '../../client/resolve-node.ts';
 import { resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
@@ -54,7 +54,7 @@ function createCommand(): Command {
       const wanted = BigInt(parseHeightArgument(height));
       const [{ withChain }, { createSnapshot }] = await Promise.all([
         import('../../chain/home-chain.ts'),
-        import('../../../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),
+        import('#actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),
       ]);
       await withChain({ ...target, mayRun: true }, async ({ database, genesis }) => {
         const { manifest } = await createSnapshot(database, out, { height: wanted, genesis });
@@ -88,7 +88,7 @@ With --json, an invalid snapshot prints {"verified":false,"code":...,"message":.
       try {
         const trust = await resolveTrust(flags);
         const { SnapshotDirectory, verifyState } = await import(
-          '../../../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'
+          '#actors/pocket/persistence/io/snapshots/snapshot-directory.ts'
         );
         const snapshot = await SnapshotDirectory.open(directory);
         requireTrusted(snapshot.manifest, trust, flags);
@@ -122,8 +122,8 @@ have the blocks before the snapshot, so the command asks if it has any. The rest
       const [{ withChain }, { restoreFrom, SnapshotDirectory }, { readExtent }, { signerHome }, { holdUnrecordedKey }] =
         await Promise.all([
           import('../../chain/home-chain.ts'),
-          import('../../../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),
-          import('../../../actors/pocket/persistence/io/read-chain.ts'),
+          import('#actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),
+          import('#actors/pocket/persistence/io/read-chain.ts'),
           import('../signer/home.ts'),
           import('../signer/unrecorded-key.ts'),
         ]);

@@ -1,9 +1,9 @@
 import { Option } from 'commander';
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import * as messages from '../../../sdk/client/transactions/messages.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { CodedError } from '#runtime/errors.ts';
+import * as messages from '#sdk/client/transactions/messages.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveOptionalAddress } from '../../client/address.ts';
 import { AMOUNT_FORMS, parseAmountOrAll } from '../../client/amount.ts';
 import { readPosition } from '../../client/position.ts';

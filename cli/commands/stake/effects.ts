@@ -1,6 +1,6 @@
-import { getEpoch } from '../../../actors/pocket/api/routes/actors.ts';
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { getEpoch } from '#api/routes/actors.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { readPosition } from '../../client/position.ts';
 
 /** The results in the receipts of `stake`. A height is that of the transaction's block, or null if it has none yet. */

@@ -1,7 +1,7 @@
-import { followCursor } from '../../../actors/pocket/api/client/paging.ts';
-import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { followCursor } from '#api/client/paging.ts';
+import { MAX_PER_PAGE } from '#api/routes/fields.ts';
+import { type Delegation, listDelegations } from '#api/routes/holders/delegations.ts';
+import { formatTokens } from '#api/text/amounts.ts';
 import { nodeAddressPrefix, resolveOptionalAddress } from '../../client/address.ts';
 import { keyWithoutBech32, withKeysDirectory } from '../../client/find-key.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';

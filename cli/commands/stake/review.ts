@@ -1,9 +1,9 @@
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
-import { MAX_ENTRIES } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
-import { isNearlyAll, minimumDelegationOf } from '../../../sdk/client/transactions/leaving.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { MAX_ENTRIES } from '#chain/state/delegation/delegator.ts';
+import { isNearlyAll, minimumDelegationOf } from '#sdk/client/transactions/leaving.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { readPosition } from '../../client/position.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import { waitForPending } from '../../client/sending/pending.ts';

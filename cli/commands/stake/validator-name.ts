@@ -1,7 +1,7 @@
-import { refuseShortened } from '../../../actors/pocket/api/text/recipient.ts';
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import type { Actor } from '../../../sdk/client/queries/types.ts';
-import { withClient } from '../../../sdk/node/node-client.ts';
+import { refuseShortened } from '#api/text/recipient.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import type { Actor } from '#sdk/client/queries/types.ts';
+import { withClient } from '#sdk/node/node-client.ts';
 import { resolveAddress } from '../../client/address.ts';
 import { resolveNode, type TargetFlags } from '../../client/resolve-node.ts';
 import { readAddressFormat } from '../../client/text/display.ts';

@@ -1,11 +1,5 @@
-import type { ActorTypeName } from '../../../actors/pocket/api/routes/actors.ts';
-import {
-  ACTOR_APP,
-  ACTOR_FISHERMAN,
-  ACTOR_GATEWAY,
-  ACTOR_SERVICER,
-  ACTOR_VALIDATOR,
-} from '../../../actors/pocket/chain/state/actor.ts';
+import type { ActorTypeName } from '#api/routes/actors.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER, ACTOR_VALIDATOR } from '#chain/state/actor.ts';
 
 /** A type of staked actor, as the CLI presents it. */
 export interface ActorType {

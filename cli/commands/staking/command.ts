@@ -1,11 +1,11 @@
-import { parseTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
-import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
-import { GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
-import type { KeyProof } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { addressOfKey } from '../../../sdk/client/signer.ts';
+import { parseTokens } from '#api/text/amounts.ts';
+import { SERVICE_ID } from '#chain/encoding/text.ts';
+import { stakesItself } from '#chain/state/actor.ts';
+import { GEO_ZONE_FIX, isGeoZone } from '#chain/state/actor-options.ts';
+import type { KeyProof } from '#chain/transactions/messages.ts';
+import { isServiceUrl, SERVICE_URL_FIX } from '#chain/transactions/service-url.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { addressOfKey } from '#sdk/client/signer.ts';
 import {
   stake as buildStake,
   delegate,
@@ -14,7 +14,7 @@ import {
   undelegate,
   unpause,
   unstake,
-} from '../../../sdk/client/transactions/messages.ts';
+} from '#sdk/client/transactions/messages.ts';
 import { resolveAddress } from '../../client/address.ts';
 import { AMOUNT_FORMS } from '../../client/amount.ts';
 import { findNamedKey } from '../../client/find-key.ts';

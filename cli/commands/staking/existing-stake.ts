@@ -1,4 +1,4 @@
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import type { ActorType } from './actor-types.ts';
 
 /**

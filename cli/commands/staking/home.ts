@@ -1,6 +1,6 @@
-import { type KeyInfo, type LoadedKey, readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
-import { loadConfig } from '../../../config/load.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { loadConfig } from '#config/load.ts';
+import { type KeyInfo, type LoadedKey, readKeyInfo } from '#keys/keystore.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { openKey } from '../../client/find-key.ts';
 import { resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
 import { hostAndPort, isLocalAddress } from '../init/peers.ts';

@@ -1,7 +1,7 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { MAX_COMMISSION_RISE } from '../../../actors/pocket/chain/state/delegation/profile.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { validatorProfile } from '../../../sdk/client/transactions/messages.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { MAX_COMMISSION_RISE } from '#chain/state/delegation/profile.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { validatorProfile } from '#sdk/client/transactions/messages.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import { runsAtOnce } from '../../client/submit.ts';
 import { Command } from '../../command.ts';

@@ -1,6 +1,6 @@
-import { readRecipient } from '../../../actors/pocket/api/text/recipient.ts';
-import { fetchNetworkId } from '../../../sdk/client/transactions/prepare.ts';
-import { proveKey } from '../../../sdk/client/transactions/prove-key.ts';
+import { readRecipient } from '#api/text/recipient.ts';
+import { fetchNetworkId } from '#sdk/client/transactions/prepare.ts';
+import { proveKey } from '#sdk/client/transactions/prove-key.ts';
 import { ADDRESS_FORMS, addressText } from '../../client/address.ts';
 import { openKey, withKeysDirectory } from '../../client/find-key.ts';
 import { connect } from '../../client/network/connect.ts';

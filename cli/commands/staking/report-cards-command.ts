@@ -1,5 +1,5 @@
-import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
-import { listReportCards, type ReportCard } from '../../../actors/pocket/api/routes/relays/services.ts';
+import { readAllPages } from '#api/client/paging.ts';
+import { listReportCards, type ReportCard } from '#api/routes/relays/services.ts';
 import { resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { addressFormatOf } from '../../client/text/display.ts';

@@ -1,6 +1,6 @@
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { findSharesProblem, type RevenueShare, sharesJson } from '../../../actors/pocket/chain/state/actor-options.ts';
-import * as messages from '../../../sdk/client/transactions/messages.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { findSharesProblem, type RevenueShare, sharesJson } from '#chain/state/actor-options.ts';
+import * as messages from '#sdk/client/transactions/messages.ts';
 import { resolveOptionalAddress } from '../../client/address.ts';
 import { resolveRecipient } from '../../client/recipient.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';

@@ -1,9 +1,9 @@
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import type { Actor } from '../../../sdk/client/queries/types.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { Actor } from '#sdk/client/queries/types.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { resolveOptionalAddress } from '../../client/address.ts';
 import { usesRememberedNetwork } from '../../client/network/remembered.ts';
 import { hasDefaultHome } from '../../client/resolve-node.ts';

@@ -1,6 +1,6 @@
-import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
-import { ACTOR_ROUTES, actorsOn, type StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
-import { formatTokens } from '../../../actors/pocket/api/text/amounts.ts';
+import { readAllPages } from '#api/client/paging.ts';
+import { ACTOR_ROUTES, actorsOn, type StakedActor } from '#api/routes/actors.ts';
+import { formatTokens } from '#api/text/amounts.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import type { FormatHeight } from '../../client/text/dates.ts';

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { version } from '../../../runtime/io/process/version.ts';
+import { version } from '#runtime/io/process/version.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { runNodeProcess } from '../../process/node-process.ts';
@@ -31,7 +31,7 @@ It exits with 0 when that changes. See docs/operate/kubernetes.md#maintenance.
       if (maintenanceFile && (await isInMaintenance(maintenanceFile))) return waitInMaintenance(maintenanceFile, home);
       if (maintenanceFile) void stopForMaintenance(maintenanceFile);
       // Imported here so that other commands do not pay for loading the node.
-      const { startNode } = await import('../../../actors/nodes/pocket.ts');
+      const { startNode } = await import('#nodes/pocket.ts');
       await runNodeProcess({ home, version: version(), logFormat }, pocketNode(startNode, overrides));
     });
 }

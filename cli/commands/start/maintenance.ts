@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { loadConfig } from '../../../config/load.ts';
-import { closeHttp, listenHttp } from '../../../runtime/io/http/listen.ts';
-import { createLog } from '../../../runtime/logging/logging.ts';
+import { loadConfig } from '#config/load.ts';
+import { closeHttp, listenHttp } from '#runtime/io/http/listen.ts';
+import { createLog } from '#runtime/logging/logging.ts';
 import { watchInterrupt } from '../../process/signals.ts';
 import { note } from '../../terminal/terminal.ts';
 
@@ -29,7 +29,7 @@ export async function stopForMaintenance(file: string): Promise<void> {
 
 /** Passes liveness probes and fails readiness probes until maintenance ends or a signal arrives. It takes no lock. */
 export async function waitInMaintenance(file: string, home: string): Promise<void> {
-  const { createMetricsServer } = await import('../../../actors/telemetry/io/server.ts');
+  const { createMetricsServer } = await import('#actors/telemetry/io/server.ts');
   const server = createMetricsServer({
     // Scrapes fail, so the node counts as down: its validator misses blocks unless it is paused.
     collect: () => Promise.reject(new Error('in maintenance')),

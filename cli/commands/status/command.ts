@@ -1,5 +1,5 @@
-import { setTokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import { probeRelayRoles, refreshUrlChecks } from '../../../actors/pocket/relay/status/probe.ts';
+import { probeRelayRoles, refreshUrlChecks } from '#actors/pocket/relay/status/probe.ts';
+import { setTokenName } from '#api/text/amounts.ts';
 import { learnTokenOfHome } from '../../client/network/token.ts';
 import { type CommonFlags, resolveHomeToRead, withNode } from '../../client/resolve-node.ts';
 import { addDates } from '../../client/text/dates.ts';

@@ -1,14 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { AdminClient } from '../../../actors/nodes/admin.ts';
-import { getConsensusState, getHealth, getRetention, type Health } from '../../../actors/pocket/api/routes/node.ts';
-import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
-import { POLL_OPTIONS, sumMetric } from '../../../local-network/node-observer.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { leaseHolder } from '../../../runtime/io/files/lease.ts';
-import type { ActorStatus, LastDeath } from '../../../runtime/supervision/child-spec.ts';
-import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
+import { getConsensusState, getHealth, getRetention, type Health } from '#api/routes/node.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { POLL_OPTIONS, sumMetric } from '#local-network/node-observer.ts';
+import { AdminClient } from '#nodes/admin.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { leaseHolder } from '#runtime/io/files/lease.ts';
+import type { ActorStatus, LastDeath } from '#runtime/supervision/child-spec.ts';
+import { type NodeClient, withClient } from '#sdk/node/node-client.ts';
 import { readTakeoverCost, type TakeoverCost } from '../../client/takeover.ts';
 import { remoteHostName } from '../../process/lock.ts';
 
@@ -57,9 +57,7 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
     const unknown = { startedMs: null, health: null, sync: null, retention: null, rssBytes: null };
     const hasNode = pid !== null || [layout.genesis, layout.validatorKey, layout.signer].some(existsSync);
     const launchProblem =
-      hasNode && pid === null
-        ? await (await import('../../../config/launch-check.ts')).findLaunchProblem(layout)
-        : null;
+      hasNode && pid === null ? await (await import('#config/launch-check.ts')).findLaunchProblem(layout) : null;
     return { ...unknown, launchProblem, hasNode, pid, host, silence: '', actors: [] };
   }
   const [health, sync, retention, actors, metrics, takeover] = await Promise.all([

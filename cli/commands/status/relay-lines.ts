@@ -4,8 +4,8 @@ import type {
   RelayStatus,
   RoleState,
   ServicerStatus,
-} from '../../../actors/pocket/api/routes/relays/relay-status.ts';
-import { tokenName } from '../../../actors/pocket/api/text/amounts.ts';
+} from '#api/routes/relays/relay-status.ts';
+import { tokenName } from '#api/text/amounts.ts';
 import { formatUrls } from './url-lines.ts';
 
 const STATE_TEXTS: Readonly<Record<RoleState, string>> = {

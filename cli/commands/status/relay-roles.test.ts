@@ -3,12 +3,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import type { Role } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
-import { probeRelayRoles } from '../../../actors/pocket/relay/status/probe.ts';
-import { acquireLock } from '../../../runtime/io/files/file-lock.ts';
-import { closeHttp, listenHttp, writeAddressFile } from '../../../runtime/io/http/listen.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import { probeRelayRoles } from '#actors/pocket/relay/status/probe.ts';
+import type { Role } from '#api/routes/relays/relay-status.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { acquireLock } from '#runtime/io/files/file-lock.ts';
+import { closeHttp, listenHttp, writeAddressFile } from '#runtime/io/http/listen.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { probeNode } from './probe.ts';
 import { buildStatusReport, formatStatusReport } from './report.ts';
 

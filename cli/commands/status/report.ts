@@ -1,17 +1,17 @@
-import { parseReason } from '../../../actors/pocket/api/health-reason.ts';
-import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
-import type { StandbyStatus } from '../../../actors/pocket/api/routes/node.ts';
-import type { RelayStatus } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
-import { tokenName } from '../../../actors/pocket/api/text/amounts.ts';
 import {
   GENESIS_CHANGED,
   getAdvice,
   listProblems,
   NOT_RUNNING,
   type Problem,
-} from '../../../actors/pocket/rpc/core/health/advice.ts';
-import { known } from '../../../local-network/node-observer.ts';
-import { formatDuration } from '../../../runtime/logging/duration.ts';
+} from '#actors/pocket/rpc/core/health/advice.ts';
+import { parseReason } from '#api/health-reason.ts';
+import type { StateSize } from '#api/routes/fields.ts';
+import type { StandbyStatus } from '#api/routes/node.ts';
+import type { RelayStatus } from '#api/routes/relays/relay-status.ts';
+import { tokenName } from '#api/text/amounts.ts';
+import { known } from '#local-network/node-observer.ts';
+import { formatDuration } from '#runtime/logging/duration.ts';
 import { describeTakeover, type TakeoverCost } from '../../client/takeover.ts';
 import { formatMegabytes } from '../actor/format-status.ts';
 import type { ActorSummary, NodeProbe } from './probe.ts';

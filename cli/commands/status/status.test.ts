@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Health } from '../../../actors/pocket/api/routes/node.ts';
-import { getAdvice } from '../../../actors/pocket/rpc/core/health/advice.ts';
-import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
+import { getAdvice } from '#actors/pocket/rpc/core/health/advice.ts';
+import type { Health } from '#api/routes/node.ts';
+import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
 import type { NodeProbe } from './probe.ts';
 import { buildStatusReport, formatStatusReport } from './report.ts';
 

@@ -1,7 +1,7 @@
-import { type HealthReason, parseReason } from '../../../actors/pocket/api/health-reason.ts';
-import type { RelayProblem, RelayStatus, UrlStatus } from '../../../actors/pocket/api/routes/relays/relay-status.ts';
-import { findBackendProblems, needsAttention } from '../../../actors/pocket/relay/status/core/problems.ts';
-import { formatDuration } from '../../../runtime/logging/duration.ts';
+import { findBackendProblems, needsAttention } from '#actors/pocket/relay/status/core/problems.ts';
+import { type HealthReason, parseReason } from '#api/health-reason.ts';
+import type { RelayProblem, RelayStatus, UrlStatus } from '#api/routes/relays/relay-status.ts';
+import { formatDuration } from '#runtime/logging/duration.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 
 const HEADINGS = ['url', 'state', 'height', 'latency', 'calls', 'last error'];

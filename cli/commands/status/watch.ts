@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { readEventStream } from '../../../actors/pocket/api/client/event-stream.ts';
-import { liveEvent, type NodeEvent } from '../../../actors/pocket/api/routes/events.ts';
-import { NodeClient } from '../../../sdk/node/node-client.ts';
+import { readEventStream } from '#api/client/event-stream.ts';
+import { liveEvent, type NodeEvent } from '#api/routes/events.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import { type NodeProbe, probeNode, readNodeFile } from './probe.ts';
 
 /** Polling interval when no subscription is available. */

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import type { HomeLayout } from '../../../actors/home-layout.ts';
-import { transactionTrace } from '../../../actors/pocket/chain/transactions/trace.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { type Span, traceOf } from '../../../runtime/tracing/span.ts';
-import { withClient } from '../../../sdk/node/node-client.ts';
+import { transactionTrace } from '#chain/transactions/trace.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { type Span, traceOf } from '#runtime/tracing/span.ts';
+import { withClient } from '#sdk/node/node-client.ts';
 import {
   type CommonFlags,
   notRunningError,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Span } from '../../../runtime/tracing/span.ts';
+import type { Span } from '#runtime/tracing/span.ts';
 import { formatTrace } from './format-trace.ts';
 
 const span = (id: string, parent: string, name: string, fromMs: number, toMs: number, more = {}): Span => ({

@@ -1,4 +1,4 @@
-import type { Span } from '../../../runtime/tracing/span.ts';
+import type { Span } from '#runtime/tracing/span.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 
 const COLUMNS = ['at ms', 'took ms', 'waited ms', 'work', 'about'];

@@ -1,10 +1,10 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { groupOf } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
-import { MAX_BATCH_MESSAGES } from '../../../actors/pocket/chain/transactions/rows/batch.ts';
-import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { batch } from '../../../sdk/client/transactions/messages.ts';
-import { signerAddress } from '../../../sdk/client/transactions/sign.ts';
-import { invalidFile } from '../../../sdk/client/transactions/transaction-file.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { groupOf } from '#chain/transactions/message-kinds.ts';
+import { MAX_BATCH_MESSAGES } from '#chain/transactions/rows/batch.ts';
+import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import { batch } from '#sdk/client/transactions/messages.ts';
+import { signerAddress } from '#sdk/client/transactions/sign.ts';
+import { invalidFile } from '#sdk/client/transactions/transaction-file.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { confirmSigning, note, usageError } from '../../terminal/terminal.ts';

@@ -1,6 +1,6 @@
-import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client/transactions/sign.ts';
-import { invalidFile, isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { checkSigner, signerAddress, signTransaction } from '#sdk/client/transactions/sign.ts';
+import { invalidFile, isSigned } from '#sdk/client/transactions/transaction-file.ts';
 import { tokenOption } from '../../client/amount.ts';
 import { openKey, withKeys } from '../../client/find-key.ts';
 import { learnTokenOffline } from '../../client/network/token.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ibcTransfer } from '../../../sdk/client/transactions/messages.ts';
+import { ibcTransfer } from '#sdk/client/transactions/messages.ts';
 import { describeTransaction } from './describe.ts';
 
 test('a memo can neither imitate the rows of a transaction nor push them off the screen', () => {

@@ -1,8 +1,8 @@
-import { withTokenName } from '../../../actors/pocket/api/text/amounts.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { escapeCodeUnit } from '../../../runtime/logging/printable.ts';
-import { type Json, messageFields, toTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
+import { withTokenName } from '#api/text/amounts.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import { escapeCodeUnit } from '#runtime/logging/printable.ts';
+import { type Json, messageFields, toTransactionFile } from '#sdk/client/transactions/transaction-file.ts';
 import { formatDenom } from '../../client/denom.ts';
 import { mayAddService } from '../../client/forecast.ts';
 import { describeNewValues, paramChangesIn } from '../../client/params/describe-changes.ts';

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { send } from '../../../sdk/client/transactions/messages.ts';
-import { toTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { send } from '#sdk/client/transactions/messages.ts';
+import { toTransactionFile } from '#sdk/client/transactions/transaction-file.ts';
 import { memoOption } from '../../client/memo-and-fee.ts';
 import { readParts, readTransaction } from './read-file.ts';
 

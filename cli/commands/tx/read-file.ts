@@ -1,9 +1,9 @@
-import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { parseJson } from '../../../runtime/formats/text.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
-import { checkMemos } from '../../../sdk/client/transactions/check-memos.ts';
-import type { SignedTransaction } from '../../../sdk/client/transactions/sign.ts';
-import { invalidFile, isSigned, parseTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
+import type { UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { checkMemos } from '#sdk/client/transactions/check-memos.ts';
+import type { SignedTransaction } from '#sdk/client/transactions/sign.ts';
+import { invalidFile, isSigned, parseTransactionFile } from '#sdk/client/transactions/transaction-file.ts';
 
 /** The largest transaction twice in hex, as UTF-16, with room to spare. */
 const MAX_FILE_BYTES = 16 * 2 ** 20;

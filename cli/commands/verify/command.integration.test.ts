@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { blockHash, encodeHeader, type Header } from '../../../actors/pocket/chain/blocks/block.ts';
-import { encodeQc, STEP_COMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { validatorSet, validatorSetHash } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { encodeTrieProof } from '../../../actors/pocket/chain/proofs/state-proof.ts';
-import { type StateProofJson, stateProofJson } from '../../../actors/pocket/chain/proofs/state-proof-json.ts';
-import { encodeAccount } from '../../../actors/pocket/chain/state/account.ts';
-import { encodeParam } from '../../../actors/pocket/chain/state/params.ts';
-import { stateHashOf } from '../../../actors/pocket/chain/state/state-root.ts';
+import { blockHash, encodeHeader, type Header } from '#chain/blocks/block.ts';
+import { encodeQc, STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { validatorSet, validatorSetHash } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { encodeTrieProof } from '#chain/proofs/state-proof.ts';
+import { type StateProofJson, stateProofJson } from '#chain/proofs/state-proof-json.ts';
+import { encodeAccount } from '#chain/state/account.ts';
+import { encodeParam } from '#chain/state/params.ts';
+import { stateHashOf } from '#chain/state/state-root.ts';
 import {
   TEST_NETWORK,
   type TestValidator,
@@ -18,11 +18,11 @@ import {
   testHeader,
   testQc,
   testValidators,
-} from '../../../actors/pocket/chain/testing/fixtures.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { BIN, type Outcome, runProgram } from '../../../test/support/command.ts';
-import { sha3_256 } from '../../../wasm/hash/hash.ts';
-import { SparseMerkleTrie } from '../../../wasm/trie/trie.ts';
+} from '#chain/testing/fixtures.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { BIN, type Outcome, runProgram } from '#test/support/command.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
+import { SparseMerkleTrie } from '#wasm/trie/trie.ts';
 import { runCommandWith } from '../../testing/in-process.ts';
 
 const address = new Uint8Array(20).fill(5);

@@ -1,10 +1,10 @@
-import { decodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { type Proven, verifyStateProof } from '../../../actors/pocket/chain/proofs/state-proof.ts';
-import { keyText, stateValueJson } from '../../../actors/pocket/chain/proofs/state-proof-json.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
-import { followAndVerify } from '../../../sdk/client/follow-validators.ts';
-import { withClient } from '../../../sdk/node/node-client.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { type Proven, verifyStateProof } from '#chain/proofs/state-proof.ts';
+import { keyText, stateValueJson } from '#chain/proofs/state-proof-json.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { followAndVerify } from '#sdk/client/follow-validators.ts';
+import { withClient } from '#sdk/node/node-client.ts';
 import { readProof, resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';

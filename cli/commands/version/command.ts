@@ -1,4 +1,4 @@
-import { versionWithCommit } from '../../../runtime/io/process/version.ts';
+import { versionWithCommit } from '#runtime/io/process/version.ts';
 import { Command } from '../../command.ts';
 import { print } from '../../terminal/terminal.ts';
 

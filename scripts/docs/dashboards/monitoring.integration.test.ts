@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { listDirectory } from '../../../runtime/util/list-directory.ts';
-import { ROOT } from '../../../test/support/pages.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
+import { ROOT } from '#test/support/pages.ts';
 
 const GRAFANA = join(ROOT, 'deploy', 'grafana');
 const PROMETHEUS = join(ROOT, 'deploy', 'prometheus');

@@ -1,4 +1,4 @@
-import type { Document, JsonSchema } from '../../../actors/pocket/rpc/io/openapi/types.ts';
+import type { Document, JsonSchema } from '#actors/pocket/rpc/io/openapi/types.ts';
 import { markdownTable } from '../modules.ts';
 
 const nameOf = ({ $ref = '' }: JsonSchema): string => $ref.slice($ref.lastIndexOf('/') + 1);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Document, JsonSchema, Operation } from '../../../actors/pocket/rpc/io/openapi/types.ts';
+import type { Document, JsonSchema, Operation } from '#actors/pocket/rpc/io/openapi/types.ts';
 import { GENERATED, markdownTable } from '../modules.ts';
 import { openapiReference } from '../openapi.ts';
 import { FieldTables, withoutV1 } from './field-tables.ts';

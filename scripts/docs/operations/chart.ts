@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Node, parse, parseDocument, stringify } from 'yaml';
-import type { JsonSchema } from '../../../config/schema.ts';
+import type { JsonSchema } from '#config/schema.ts';
 import { typeText } from '../config.ts';
 import { chartValuesSchema } from '../helm-chart.ts';
 import { GENERATED, markdownTable } from '../modules.ts';

@@ -1,4 +1,4 @@
-import { HALT_CAUSES } from '../../../actors/pocket/rpc/core/health/halt-causes.ts';
+import { HALT_CAUSES } from '#actors/pocket/rpc/core/health/halt-causes.ts';
 
 /** The start of each health reason of a node and its meaning, by section. The fixes come from the node's own table. */
 export const HEALTH_REASONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {

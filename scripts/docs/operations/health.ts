@@ -1,7 +1,7 @@
-import { parseReason } from '../../../actors/pocket/api/health-reason.ts';
-import { BACKEND_ADVICE } from '../../../actors/pocket/relay/status/core/backend-advice.ts';
-import { listRelayProblems } from '../../../actors/pocket/relay/status/core/problems.ts';
-import { getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/health/advice.ts';
+import { BACKEND_ADVICE } from '#actors/pocket/relay/status/core/backend-advice.ts';
+import { listRelayProblems } from '#actors/pocket/relay/status/core/problems.ts';
+import { getAdvice, NOT_RUNNING } from '#actors/pocket/rpc/core/health/advice.ts';
+import { parseReason } from '#api/health-reason.ts';
 import { GENERATED, markdownTable } from '../modules.ts';
 import { HEALTH_REASONS } from './health-reasons.ts';
 import { linkToPage } from './page-link.ts';

@@ -1,6 +1,6 @@
-import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
-import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
-import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
+import { readChangePages } from '#api/client/balance-changes.ts';
+import type { Connection } from '#api/client/connection.ts';
+import { MAX_PER_PAGE } from '#api/routes/fields.ts';
 import { type BalanceChangesOptions, toJsonHeight } from './options.ts';
 import { toBalanceEntry } from './results.ts';
 import type { BalanceEntry } from './types.ts';

@@ -1,4 +1,4 @@
-import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
+import { checkArgument } from '#api/client/errors.ts';
 
 /** A transaction, its event, or a balance. */
 export interface HistoryItem {

@@ -1,6 +1,6 @@
-import type { Abortable } from '../../../actors/pocket/api/client/abort.ts';
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
+import type { Abortable } from '#api/client/abort.ts';
+import type { RequestOptions } from '#api/client/connection.ts';
+import { checkArgument } from '#api/client/errors.ts';
 import type { Hex } from '../arguments.ts';
 import type { ChainEvent, ReferendumStatus } from './types.ts';
 

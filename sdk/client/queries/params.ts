@@ -1,6 +1,6 @@
-import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
-import { getGovernance, getParam, listParams } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import { orNull } from '../../../runtime/errors.ts';
+import type { Connection } from '#api/client/connection.ts';
+import { getGovernance, getParam, listParams } from '#api/routes/governance/governance.ts';
+import { orNull } from '#runtime/errors.ts';
 import { atHeight, type QueryOptions } from './options.ts';
 
 /**

@@ -1,7 +1,7 @@
-import { Connection, type RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import type { Notation } from '../../../actors/pocket/chain/transactions/signed-text.ts';
-import { hasCode, orNull } from '../../../runtime/errors.ts';
+import { Connection, type RequestOptions } from '#api/client/connection.ts';
+import { checkArgument } from '#api/client/errors.ts';
+import type { Notation } from '#chain/transactions/signed-text.ts';
+import { hasCode, orNull } from '#runtime/errors.ts';
 import type { Hex } from '../arguments.ts';
 import { newerThan, parseCursor } from './history-cursor.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 
 /**
  * The results of queries. They have the fields of the HTTP API in camel case. Amounts and heights are bigint, and

@@ -1,12 +1,12 @@
 /** The hazards of addresses that get tokens or authority. */
 
 import { bech32, bech32m } from '@scure/base';
-import { hasGroupPrefix, readRecipient, withNetworkProblem } from '../../../actors/pocket/api/text/recipient.ts';
-import { fromBech32, HEX_ADDRESS, looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { isOwnerParam } from '../../../actors/pocket/chain/state/params.ts';
-import { paidRecipientOf, payeesOf, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { hasGroupPrefix, readRecipient, withNetworkProblem } from '#api/text/recipient.ts';
+import { fromBech32, HEX_ADDRESS, looksLikeBech32 } from '#chain/encoding/address-text.ts';
+import { normalizeHex, toHex } from '#chain/encoding/hex.ts';
+import { isOwnerParam } from '#chain/state/params.ts';
+import { paidRecipientOf, payeesOf, signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { Hazard, ReviewedChain, ReviewState, SignerKnowledge } from './types.ts';
 
 /** An address in hex, and what it gets. */

@@ -1,5 +1,5 @@
-import { carriedBy } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { carriedBy } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 
 /**
  * A message, and those inside it that its signer decides on, in their order. A revocation prevents its message, and the

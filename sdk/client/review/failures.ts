@@ -1,6 +1,6 @@
 /** The hazards that a dry run shows. */
 
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { Hazard, ReviewState } from './types.ts';
 
 /** A transaction that a node rejects costs nothing, and so is no hazard. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { DEFAULT_PARAMS, laterParams } from '../../../actors/pocket/chain/state/params.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { testKeys } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { DEFAULT_PARAMS, laterParams } from '#chain/state/params.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { Actor, Delegation, Referendum } from '../queries/types.ts';
 import * as messages from '../transactions/messages.ts';
 import { findHazards } from './find-hazards.ts';

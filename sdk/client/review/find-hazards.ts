@@ -1,4 +1,4 @@
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { findRecipientHazards } from './addresses.ts';
 import { messagesDecidedBy } from './decided-messages.ts';
 import { findFailures } from './failures.ts';

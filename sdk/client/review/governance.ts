@@ -1,12 +1,12 @@
 /** The hazards of governance messages, whether an owner, a group or a referendum sends them. */
 
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
-import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
-import { checkParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
-import { ACL_OWNER } from '../../../actors/pocket/chain/state/params.ts';
-import { REFERENDUM_ADDRESS } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import { FEATURES } from '#chain/governance/versions.ts';
+import { checkParamValue } from '#chain/state/param-value.ts';
+import { ACL_OWNER } from '#chain/state/params.ts';
+import { REFERENDUM_ADDRESS } from '#chain/state/referenda/referendum.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { DAY_MS, findParamRisks } from './param-risks.ts';
 import type { Hazard, ReviewedChain, ReviewedGovernance, ReviewState } from './types.ts';
 

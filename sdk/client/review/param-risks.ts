@@ -1,8 +1,8 @@
 /** The values of parameters that weaken a guarantee of SECURITY.md, for a new network and for governance. */
 
-import { VALIDATOR_ALLOW_LIST, VOTE_WEIGHT } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
-import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
-import { IBC_PARAMS } from '../../../actors/pocket/chain/state/params.ts';
+import { VALIDATOR_ALLOW_LIST, VOTE_WEIGHT } from '#chain/consensus/voting-rules.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import { IBC_PARAMS } from '#chain/state/params.ts';
 import type { Hazard } from './types.ts';
 
 const MINUTE_MS = 60_000;

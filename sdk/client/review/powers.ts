@@ -3,11 +3,11 @@
  * quorum, but it must count a newcomer as signing. Only the signer can know better.
  */
 
-import { EPOCH_ABSENT_AFTER_BLOCKS } from '../../../actors/pocket/chain/consensus/epoch-schedule.ts';
-import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { powerChangesOf, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message, PowerChange } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { EPOCH_ABSENT_AFTER_BLOCKS } from '#chain/consensus/epoch-schedule.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { powerChangesOf, signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message, PowerChange } from '#chain/transactions/messages.ts';
 import type { Actor } from '../queries/types.ts';
 import { messagesDecidedBy } from './decided-messages.ts';
 import { findActor } from './stakes.ts';

@@ -1,16 +1,16 @@
 /** Reads what `findHazards` needs, and no more: a payment to a Bech32 address takes one request. */
 
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { DEFAULT_TIMING } from '../../../actors/pocket/api/client/lifetime.ts';
-import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import { getIbcSummary } from '../../../actors/pocket/api/routes/ibc.ts';
-import { hasGroupPrefix } from '../../../actors/pocket/api/text/recipient.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
-import { MAX_POSITIONS } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
-import { powerChangesOf, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { RequestOptions } from '#api/client/connection.ts';
+import { DEFAULT_TIMING } from '#api/client/lifetime.ts';
+import { getGovernance } from '#api/routes/governance/governance.ts';
+import { getIbcSummary } from '#api/routes/ibc.ts';
+import { hasGroupPrefix } from '#api/text/recipient.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_TYPE_NAMES } from '#chain/state/actor.ts';
+import { MAX_POSITIONS } from '#chain/state/delegation/delegator.ts';
+import { powerChangesOf, signerOf } from '#chain/transactions/message-codecs.ts';
+import { isGovernanceMessage } from '#chain/transactions/message-kinds.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Actor, ActorType, Delegation, Referendum } from '../queries/types.ts';
 import { readPositions } from '../transactions/leaving.ts';

@@ -1,7 +1,7 @@
 /** Anyone chooses the order in which referenda are executed, so a later one does not override an earlier one. */
 
-import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { isGovernanceMessage } from '#chain/transactions/message-kinds.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { Referendum } from '../queries/types.ts';
 import type { Hazard, ReviewState } from './types.ts';
 

@@ -1,4 +1,4 @@
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { Client } from '../client.ts';
 import type { PrepareOptions } from '../transactions/prepare.ts';
 import { findHazards } from './find-hazards.ts';

@@ -1,15 +1,10 @@
 /** The hazards of stakes and delegations for their owner. */
 
-import { EPOCH_ABSENT_AFTER_BLOCKS } from '../../../actors/pocket/chain/consensus/epoch-schedule.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
-import {
-  isVoteOrExit,
-  kindOf,
-  powerChangesOf,
-  signerOf,
-} from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { EPOCH_ABSENT_AFTER_BLOCKS } from '#chain/consensus/epoch-schedule.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_TYPE_NAMES } from '#chain/state/actor.ts';
+import { isVoteOrExit, kindOf, powerChangesOf, signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { Actor } from '../queries/types.ts';
 import { feesToLeave } from '../transactions/leaving.ts';
 import type { Hazard, ReviewState } from './types.ts';

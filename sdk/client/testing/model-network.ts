@@ -1,12 +1,8 @@
-import {
-  atHeight,
-  type Scripted,
-  scriptedTransport,
-} from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
-import type { Transport } from '../../../actors/pocket/api/client/transport.ts';
-import { PARAMS_HEADER } from '../../../actors/pocket/api/routes/route.ts';
-import * as codes from '../../../actors/pocket/chain/transactions/submission-codes.ts';
-import type { Random } from '../../../runtime/random.ts';
+import { atHeight, type Scripted, scriptedTransport } from '#api/client/testing/scripted-transport.ts';
+import type { Transport } from '#api/client/transport.ts';
+import { PARAMS_HEADER } from '#api/routes/route.ts';
+import * as codes from '#chain/transactions/submission-codes.ts';
+import type { Random } from '#runtime/random.ts';
 import { decodeTransaction, type SignedTransaction } from '../transactions/sign.ts';
 import { healthJson, notFoundJson, transactionJson } from './scripted-node.ts';
 

@@ -1,9 +1,5 @@
-import {
-  atHeight,
-  type Scripted,
-  scriptedTransport,
-} from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
-import { broadcastTxCommit } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
+import { atHeight, type Scripted, scriptedTransport } from '#api/client/testing/scripted-transport.ts';
+import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
 import { Client } from '../client.ts';
 import { signerFromKey } from '../signer.ts';
 import { send } from '../transactions/messages.ts';

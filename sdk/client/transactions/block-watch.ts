@@ -1,9 +1,9 @@
-import { onAbort, type Signal, sleep } from '../../../actors/pocket/api/client/abort.ts';
-import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
-import { MAX_PAUSE_MS } from '../../../actors/pocket/api/client/core/failover.ts';
-import { isBusy, isOutage, MAX_TIMER_MS, retryAfterMs } from '../../../actors/pocket/api/client/errors.ts';
-import { type BlockHashes, listTxHashes, MAX_HASH_BLOCKS } from '../../../actors/pocket/api/routes/blocks.ts';
-import { type CommittedTx, listBlockTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
+import { onAbort, type Signal, sleep } from '#api/client/abort.ts';
+import type { Connection } from '#api/client/connection.ts';
+import { MAX_PAUSE_MS } from '#api/client/core/failover.ts';
+import { isBusy, isOutage, MAX_TIMER_MS, retryAfterMs } from '#api/client/errors.ts';
+import { type BlockHashes, listTxHashes, MAX_HASH_BLOCKS } from '#api/routes/blocks.ts';
+import { type CommittedTx, listBlockTxs } from '#api/routes/transactions/transactions.ts';
 import type { Pause } from './core/following.ts';
 
 const POLL_MS = 200;

@@ -1,18 +1,18 @@
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { MAX_TX_WINDOW_BLOCKS } from '../../../actors/pocket/api/client/lifetime.ts';
-import type { Release } from '../../../actors/pocket/api/client/slots.ts';
-import type { NodePosition } from '../../../actors/pocket/api/client/transport.ts';
-import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { RequestOptions } from '#api/client/connection.ts';
+import { MAX_TX_WINDOW_BLOCKS } from '#api/client/lifetime.ts';
+import type { Release } from '#api/client/slots.ts';
+import type { NodePosition } from '#api/client/transport.ts';
+import { broadcastTxSync, type SubmitResult } from '#api/routes/transactions/broadcast.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import {
   isAccepted,
   RESULT_COMMITTED,
   RESULT_DUPLICATE,
   RESULT_EXPIRED,
   RESULT_OK,
-} from '../../../actors/pocket/chain/transactions/submission-codes.ts';
-import { CodedError, hasCode, orNull } from '../../../runtime/errors.ts';
-import { BoundedMap } from '../../../runtime/util/bounded-map.ts';
+} from '#chain/transactions/submission-codes.ts';
+import { CodedError, hasCode, orNull } from '#runtime/errors.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import { toTransaction } from '../queries/results.ts';
 import type { CommittedTransaction } from '../queries/types.ts';

@@ -1,15 +1,9 @@
-import { looksLikeBech32, normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import {
-  carriedBy,
-  checkMessage,
-  decodeMessage,
-  encodeMessage,
-  payeesOf,
-} from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { checkPayee } from '../../../actors/pocket/chain/transactions/payees.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { looksLikeBech32, normalizeAddress } from '#chain/encoding/address-text.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { carriedBy, checkMessage, decodeMessage, encodeMessage, payeesOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { checkPayee } from '#chain/transactions/payees.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { addressToHex } from '../address.ts';
 import type { Hex } from '../arguments.ts';
 

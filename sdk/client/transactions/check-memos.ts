@@ -1,7 +1,7 @@
-import { messagesRunBy } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { containsMnemonic } from '../../../actors/pocket/keys/mnemonic.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { messagesRunBy } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { containsMnemonic } from '#keys/mnemonic.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** People mistake "memo" for "mnemonic". An IBC transfer has a memo of its own. @throws TX_MEMO_INVALID */
 export function checkMemos(message: Message, memo = ''): void {

@@ -1,9 +1,9 @@
-import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
-import { checkTimeout } from '../../../actors/pocket/api/client/errors.ts';
-import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
-import { broadcastTxCommit } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import type { CallOptions, Connection } from '#api/client/connection.ts';
+import { checkTimeout } from '#api/client/errors.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
+import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { CommitOptions } from './pending.ts';
 
 /** Below the timeouts of usual proxies. A node that has lost its peers holds a client up for twice this long. */

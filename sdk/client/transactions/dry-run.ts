@@ -1,8 +1,8 @@
-import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { type DryRunResult, dryRunTx } from '../../../actors/pocket/api/routes/transactions/dry-run.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { checkAllPayees } from '../../../actors/pocket/chain/transactions/payees.ts';
-import { signedBytes, type UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
+import type { Connection, RequestOptions } from '#api/client/connection.ts';
+import { type DryRunResult, dryRunTx } from '#api/routes/transactions/dry-run.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { checkAllPayees } from '#chain/transactions/payees.ts';
+import { signedBytes, type UnsignedTransaction } from '#chain/transactions/transaction.ts';
 import { toDryRun } from '../queries/results.ts';
 import type { DryRun } from '../queries/types.ts';
 

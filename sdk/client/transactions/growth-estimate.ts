@@ -1,12 +1,6 @@
-import {
-  BOND_BYTES,
-  DELEGATOR_BYTES,
-  ENTRY_BYTES,
-  POSITION_BYTES,
-  PROFILE_BYTES,
-} from '../../../actors/pocket/chain/state/state-size.ts';
-import { carriedBy, encodeMessage, growthOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { BOND_BYTES, DELEGATOR_BYTES, ENTRY_BYTES, POSITION_BYTES, PROFILE_BYTES } from '#chain/state/state-size.ts';
+import { carriedBy, encodeMessage, growthOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 
 /** The fixed sizes of the entries that one message adds, such as an actor with its terms. */
 const FIXED_BYTES = 4_096;

@@ -1,7 +1,7 @@
-import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { REFERENDUM_ADDRESS as ADDRESS_BYTES } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
-import type { BatchedMessage, GovernanceMessage, Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { checkArgument } from '#api/client/errors.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { REFERENDUM_ADDRESS as ADDRESS_BYTES } from '#chain/state/referenda/referendum.ts';
+import type { BatchedMessage, GovernanceMessage, Message } from '#chain/transactions/messages.ts';
 import { big, type Hex } from '../arguments.ts';
 import type { VoteOption } from '../queries/types.ts';
 import { buildSigned, type ReadAddress, type Signed } from './build.ts';

@@ -12,7 +12,7 @@ import {
   redelegateOf,
   undelegateOf,
   withdrawOf,
-} from '../../../actors/pocket/utility/testing/holders.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
 import { countStepsToLeave, isNearlyAll } from './leaving.ts';
 
 test('leaving takes two steps for each delegation, and one for unbonding tokens', () => {

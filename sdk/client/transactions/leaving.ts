@@ -1,7 +1,7 @@
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { powerChangesOf, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { RequestOptions } from '#api/client/connection.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { powerChangesOf, signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Delegation } from '../queries/types.ts';
 

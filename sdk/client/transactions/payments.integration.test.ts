@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { sleep } from '../../../actors/pocket/api/client/abort.ts';
-import { scriptedTransport } from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
-import type { Transport } from '../../../actors/pocket/api/client/transport.ts';
-import { type CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
-import { seededRandom } from '../../../runtime/random.ts';
+import { sleep } from '#api/client/abort.ts';
+import { scriptedTransport } from '#api/client/testing/scripted-transport.ts';
+import type { Transport } from '#api/client/transport.ts';
+import { type CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { Client, type ClientOptions, type SendOptions } from '../client.ts';
 import { BACKENDS, FAULTS, ModelNetwork } from '../testing/model-network.ts';
 import { message, signer } from '../testing/scripted-node.ts';

@@ -1,4 +1,4 @@
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import type { RequestOptions } from '#api/client/connection.ts';
 
 /** A submitted transaction, and the heights at which it can be committed. */
 export interface PendingTransaction {

@@ -1,18 +1,15 @@
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import { durationMs, offlineLifetime, VALID_BLOCKS, withinWindow } from '../../../actors/pocket/api/client/lifetime.ts';
-import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
-import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
-import { transactionFee } from '../../../actors/pocket/chain/transactions/fees.ts';
-import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import {
-  encodeWithBlankSignature,
-  type UnsignedTransaction,
-} from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import type { RequestOptions } from '#api/client/connection.ts';
+import { checkArgument } from '#api/client/errors.ts';
+import { durationMs, offlineLifetime, VALID_BLOCKS, withinWindow } from '#api/client/lifetime.ts';
+import { getHealth } from '#api/routes/node.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { transactionFee } from '#chain/transactions/fees.ts';
+import { signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { encodeWithBlankSignature, type UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { refuseHeight } from '../queries/options.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import { checkMemos } from './check-memos.ts';

@@ -1,9 +1,9 @@
-import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import { NETWORK_ID } from '../../../actors/pocket/chain/encoding/canonical.ts';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { keyProofBytes } from '../../../actors/pocket/chain/transactions/key-proof.ts';
-import type { KeyProof } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { MAX_HEIGHT } from '../../../actors/pocket/chain/transactions/rows/row.ts';
+import { checkArgument } from '#api/client/errors.ts';
+import { NETWORK_ID } from '#chain/encoding/canonical.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { keyProofBytes } from '#chain/transactions/key-proof.ts';
+import type { KeyProof } from '#chain/transactions/messages.ts';
+import { MAX_HEIGHT } from '#chain/transactions/rows/row.ts';
 import { addressToHex } from '../address.ts';
 import { type Hex, toBytes } from '../arguments.ts';
 import type { Signer } from '../signer.ts';

@@ -1,8 +1,8 @@
-import { sleep } from '../../../actors/pocket/api/client/abort.ts';
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { hasReason } from '../../../actors/pocket/api/health-reason.ts';
-import { getConsensusState } from '../../../actors/pocket/api/routes/node.ts';
-import { hasCode } from '../../../runtime/errors.ts';
+import { sleep } from '#api/client/abort.ts';
+import type { RequestOptions } from '#api/client/connection.ts';
+import { hasReason } from '#api/health-reason.ts';
+import { getConsensusState } from '#api/routes/node.ts';
+import { hasCode } from '#runtime/errors.ts';
 import { errorWithFix } from '../errors.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Health } from '../queries/types.ts';

@@ -1,5 +1,5 @@
-import type { CallOptions, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
+import type { CallOptions, RequestOptions } from '#api/client/connection.ts';
+import { getHealth } from '#api/routes/node.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Health } from '../queries/types.ts';
 import { type ReadinessOptions, waitUntilReady } from './readiness.ts';

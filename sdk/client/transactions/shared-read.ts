@@ -1,6 +1,6 @@
-import { untilAborted } from '../../../actors/pocket/api/client/abort.ts';
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { hasCode } from '../../../runtime/errors.ts';
+import { untilAborted } from '#api/client/abort.ts';
+import type { RequestOptions } from '#api/client/connection.ts';
+import { hasCode } from '#runtime/errors.ts';
 
 interface Reading<T> {
   readonly value: Promise<T>;

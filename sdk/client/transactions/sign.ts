@@ -1,10 +1,10 @@
-import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import { checkAllPayees } from '../../../actors/pocket/chain/transactions/payees.ts';
-import { type Notation, transactionText } from '../../../actors/pocket/chain/transactions/signed-text.ts';
-import * as chain from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { checkArgument } from '#api/client/errors.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { signerOf } from '#chain/transactions/message-codecs.ts';
+import { checkAllPayees } from '#chain/transactions/payees.ts';
+import { type Notation, transactionText } from '#chain/transactions/signed-text.ts';
+import * as chain from '#chain/transactions/transaction.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type Hex, toBytes } from '../arguments.ts';
 import { addressOfKey, type Signer } from '../signer.ts';
 import { checkMemos } from './check-memos.ts';

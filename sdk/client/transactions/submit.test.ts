@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { healthyPeers, startNode } from '../../../actors/pocket/rpc/testing/node.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { healthyPeers, startNode } from '#actors/pocket/rpc/testing/node.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { Client } from '../client.ts';
 import {
   healthJson,

@@ -1,13 +1,9 @@
 import * as z from 'zod';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import {
-  decodeSignBytes,
-  signedBytes,
-  type UnsignedTransaction,
-} from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_TYPE_NAMES } from '#chain/state/actor.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { decodeSignBytes, signedBytes, type UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { toBytes } from '../arguments.ts';
 import { decodeTransaction, type SignedTransaction, signerAddress } from './sign.ts';
 

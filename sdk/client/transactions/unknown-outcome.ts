@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { errorWithFix } from '../errors.ts';
 import type { PendingTransaction } from './pending.ts';
 

@@ -1,7 +1,7 @@
-import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { proveAccount } from '../../../actors/pocket/api/routes/proofs.ts';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Proven, StateProof, Trust } from '../../../actors/pocket/chain/proofs/state-proof.ts';
+import type { Connection, RequestOptions } from '#api/client/connection.ts';
+import { proveAccount } from '#api/routes/proofs.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import type { Proven, StateProof, Trust } from '#chain/proofs/state-proof.ts';
 import { fetchProven, type Subject, toVerified, verifyProofOf } from './proof.ts';
 import type { VerifiedBalance, VerifyOptions } from './types.ts';
 

@@ -1,10 +1,10 @@
-import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { getGenesis } from '../../../actors/pocket/api/routes/node.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { type Trust, trustGenesis } from '../../../actors/pocket/chain/proofs/state-proof.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
+import type { Connection, RequestOptions } from '#api/client/connection.ts';
+import { getGenesis } from '#api/routes/node.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { type Trust, trustGenesis } from '#chain/proofs/state-proof.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { type Hex, toBytes } from '../arguments.ts';
 
 /** @throws GENESIS_HASH, GENESIS_* */

@@ -1,9 +1,9 @@
-import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { parseProofResponse } from '../../../actors/pocket/chain/proofs/parse-state-proof.ts';
-import type { Proven, StateProof, Trust } from '../../../actors/pocket/chain/proofs/state-proof.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import type { Connection, RequestOptions } from '#api/client/connection.ts';
+import { checkArgument } from '#api/client/errors.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { parseProofResponse } from '#chain/proofs/parse-state-proof.ts';
+import type { Proven, StateProof, Trust } from '#chain/proofs/state-proof.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { followAndVerify } from '../follow-validators.ts';
 import { atHeight, toJsonHeight } from '../queries/options.ts';
 import type { Verified, VerifyOptions } from './types.ts';

@@ -1,4 +1,4 @@
-import type { Trust } from '../../../actors/pocket/chain/proofs/state-proof.ts';
+import type { Trust } from '#chain/proofs/state-proof.ts';
 import type { QueryOptions } from '../queries/options.ts';
 import type { Position, ReferendumTerms } from '../queries/types.ts';
 

@@ -1,7 +1,7 @@
 /** Whatever the last release's users would trip over has a step in the changelog. See README.md. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readPage } from '../support/pages.ts';
+import { readPage } from '#test/support/pages.ts';
 import { CHANGED_DEFAULTS } from './defaults/changes.ts';
 import { EDITS, EXCEPTIONS, REMOVED_NAMES } from './exceptions.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { applyEdits } from './edits.ts';
 
 function edited(text: string, ...pairs: [from: string, to: string][]): string {

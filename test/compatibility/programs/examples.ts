@@ -3,14 +3,14 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
-import { addressToBech32 } from '../../sdk/client.ts';
-import type * as HttpGuide from '../api-contract/http-guide.ts';
-import { openSql } from '../support/checks/chain-audit.ts';
-import { LocalNetwork } from '../support/networks/local-network.ts';
-import type * as Pages from '../support/pages.ts';
-import { pasteIntoShell } from '../support/pages.ts';
-import { RunningProcess } from '../support/running-command.ts';
-import type * as SqlPage from '../support/sql-page.ts';
+import { addressToBech32 } from '#sdk/client.ts';
+import type * as HttpGuide from '#test/contracts/api/http-guide.ts';
+import { openSql } from '#test/support/checks/chain-audit.ts';
+import { LocalNetwork } from '#test/support/networks/local-network.ts';
+import type * as Pages from '#test/support/pages.ts';
+import { pasteIntoShell } from '#test/support/pages.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
+import type * as SqlPage from '#test/support/sql-page.ts';
 import { importFrom } from './import-from.ts';
 import type { FailedTest } from './verdict.ts';
 

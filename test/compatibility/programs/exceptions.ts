@@ -1,5 +1,5 @@
 /** Where this build breaks the last release's programs on purpose. See README.md. */
-import { addressToBech32 } from '../../sdk/client.ts';
+import { addressToBech32 } from '#sdk/client.ts';
 import type { Edit } from './edits.ts';
 import type { Exception } from './verdict.ts';
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { runScenario } from '../support/scenario.ts';
-import { step } from '../support/step.ts';
+import { runScenario } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { CHANGED_DEFAULTS } from './defaults/changes.ts';
 import { EXCEPTIONS } from './exceptions.ts';
 import { listSuites } from './suites.ts';
@@ -34,6 +34,6 @@ await runScenario('compatibility', async ({ directory }) => {
   const changes = CHANGED_DEFAULTS.map(({ name, change }) => ({ suite: 'defaults', test: name, error: change }));
   const problems = findProblems(failures, [...EXCEPTIONS, ...changes], leftOut);
   for (const problem of problems) console.error(`\n${problem}`);
-  assert.ok(problems.length === 0, 'The build differs from the release. See test/compatibility/README.md.');
+  assert.ok(problems.length === 0, 'The build differs from the release. See test/compatibility/programs/README.md.');
   console.log(`Differences that are listed with a reason: ${failures.length}`);
 });

@@ -1,6 +1,6 @@
 import { run } from 'node:test';
 import { inspect } from 'node:util';
-import { runProgram } from '../support/command.ts';
+import { runProgram } from '#test/support/command.ts';
 import type { FailedTest } from './verdict.ts';
 
 /** Runs a compiled test file in a process of its own. */

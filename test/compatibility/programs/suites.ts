@@ -34,7 +34,7 @@ const SHORT_RECIPES = ['readme', 'keys', 'offline', 'pay', 'governance', 'start'
 export function listSuites(release: string, workspace: string, files: readonly string[]): Suite[] {
   const testsAt = (start: string): string[] => {
     const found = files.filter((file) => file.startsWith(start) && file.endsWith('.test.ts'));
-    assert.ok(found.length > 0, `The release has no test at ${start}. Update test/compatibility/suites.ts.`);
+    assert.ok(found.length > 0, `The release has no test at ${start}. Update test/compatibility/programs/suites.ts.`);
     return found;
   };
   const fullOnly = FULL_ONLY_TESTS.flatMap(testsAt);

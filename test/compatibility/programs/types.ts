@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { listDirectory } from '../../runtime/util/list-directory.ts';
-import { runProgram } from '../support/command.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
+import { runProgram } from '#test/support/command.ts';
 import { LIBRARIES } from './redirect.ts';
 import type { FailedTest } from './verdict.ts';
 import { TSC } from './workspace.ts';

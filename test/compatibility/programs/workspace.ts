@@ -1,11 +1,11 @@
 /** A workspace has the sources, tests and manual of a release, around the product of this checkout. */
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { listDirectory } from '../../runtime/util/list-directory.ts';
-import { RELEASED_VERSION } from '../e2e/releases.ts';
-import { outputOf } from '../support/command.ts';
-import { ROOT } from '../support/pages.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
+import { RELEASED_VERSION } from '#test/e2e/releases.ts';
+import { outputOf } from '#test/support/command.ts';
+import { ROOT } from '#test/support/pages.ts';
 import { applyEdits } from './edits.ts';
 import { EDITS } from './exceptions.ts';
 import { redirectExports } from './redirect.ts';

@@ -1,5 +1,5 @@
-import { outputOf } from '../support/command.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { outputOf } from '#test/support/command.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
 const COMMAND_LIMIT_MS = 180_000;
 /** The tests fund new keys and validators' keys, in hex. */

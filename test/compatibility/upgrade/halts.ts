@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { ONE_THREAD_BIN, potoroo, potorooJson, until } from '../support/command.ts';
-import { editConfig, setConfig } from '../support/edit-config.ts';
-import { STALL_MS } from '../support/networks/heights.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { ONE_THREAD_BIN, potoroo, potorooJson, until } from '#test/support/command.ts';
+import { editConfig, setConfig } from '#test/support/edit-config.ts';
+import { STALL_MS } from '#test/support/networks/heights.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
 import { govern, run } from './commands.ts';
 
 const UNKNOWN_VERSION = 99;

@@ -1,9 +1,9 @@
 /** Upgrades a network that the latest release has created, with no change of its protocol version. See README.md. */
 import assert from 'node:assert/strict';
 import { join, resolve } from 'node:path';
-import { MovedSigner } from '../support/faults/moved-signer.ts';
-import { runScenario } from '../support/scenario.ts';
-import { step } from '../support/step.ts';
+import { MovedSigner } from '#test/support/faults/moved-signer.ts';
+import { runScenario } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { syncFromGenesis } from './halts.ts';
 import {
   goBackAndReturn,

@@ -4,16 +4,16 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { protocolVersion } from '../../actors/pocket/chain/governance/protocol-state.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { readGenesis } from '../../config/genesis-file.ts';
-import { PREVIOUS_VERSION } from '../e2e/releases.ts';
-import { setConfig } from '../support/edit-config.ts';
-import { MovedSigner } from '../support/faults/moved-signer.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
-import type { RunningProcess } from '../support/running-command.ts';
-import { runScenario } from '../support/scenario.ts';
-import { step } from '../support/step.ts';
+import { protocolVersion } from '#chain/governance/protocol-state.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { readGenesis } from '#config/genesis-file.ts';
+import { PREVIOUS_VERSION } from '#test/e2e/releases.ts';
+import { setConfig } from '#test/support/edit-config.ts';
+import { MovedSigner } from '#test/support/faults/moved-signer.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
+import type { RunningProcess } from '#test/support/running-command.ts';
+import { runScenario } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { haltBeforeUnknownVersion, restartFromExport, skipMistypedFeature, syncFromGenesis } from './halts.ts';
 import {
   assertBroadcasts,

@@ -4,33 +4,33 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { scheduleOf } from '../../actors/pocket/chain/activation/activation.ts';
-import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { sumAmounts } from '../../actors/pocket/chain/state/account.ts';
-import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
-import { DEFAULT_OWNER } from '../../actors/pocket/chain/state/params.ts';
-import { decodeSnapshotManifest } from '../../actors/pocket/chain/sync/snapshot.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { exportChain } from '../../actors/pocket/persistence/io/genesis/export-chain.ts';
-import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.ts';
-import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
-import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
-import { DEFINITIONS_SQL } from '../../actors/pocket/persistence/io/schema/index.ts';
-import { type TestDatabases, testDatabases } from '../../actors/pocket/persistence/testing/databases.ts';
-import { migrateSchema, openDatabase, withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
-import { healthyPeers, startNode } from '../../actors/pocket/rpc/testing/node.ts';
-import { ledgerRules } from '../../actors/pocket/utility/core/rules.ts';
-import { NETWORK, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { type ActivationHeights, fetchActivationHeights } from '../../cli/commands/init/activation-heights.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
-import { assertHistoriesAddUp, readViews, untilRowsFilled } from '../sql/views.ts';
-import { until } from '../support/command.ts';
-import { RealLedger } from '../support/real-ledger.ts';
-import { RunningProcess } from '../support/running-command.ts';
+import { exportChain } from '#actors/pocket/persistence/io/genesis/export-chain.ts';
+import { MIGRATIONS } from '#actors/pocket/persistence/io/migrations/index.ts';
+import { checkChain } from '#actors/pocket/persistence/io/repair/check-chain.ts';
+import { rollBack } from '#actors/pocket/persistence/io/repair/rollback.ts';
+import { DEFINITIONS_SQL } from '#actors/pocket/persistence/io/schema/index.ts';
+import { type TestDatabases, testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
+import { migrateSchema, openDatabase, withDatabase } from '#actors/pocket/persistence/testing/earlier-rows.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { healthyPeers, startNode } from '#actors/pocket/rpc/testing/node.ts';
+import { ledgerRules } from '#actors/pocket/utility/core/ledger/rules.ts';
+import { NETWORK, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { scheduleOf } from '#chain/activation/activation.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { sumAmounts } from '#chain/state/account.ts';
+import { ACTOR_APP } from '#chain/state/actor.ts';
+import { DEFAULT_OWNER } from '#chain/state/params.ts';
+import { decodeSnapshotManifest } from '#chain/sync/snapshot.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import { type ActivationHeights, fetchActivationHeights } from '#cli/commands/init/activation-heights.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
+import { assertHistoriesAddUp, readViews, untilRowsFilled } from '#test/contracts/sql/views.ts';
+import { until } from '#test/support/command.ts';
+import { RealLedger } from '#test/support/real-ledger.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 
 interface OlderChain {
   readonly genesis: string;
@@ -38,7 +38,7 @@ interface OlderChain {
   readonly tables: Readonly<Record<string, readonly string[]>>;
 }
 
-const FILE = new URL('../../../test/upgrade/chain-407996e.json.gz', import.meta.url);
+const FILE = new URL('../../../../test/compatibility/upgrade/chain-407996e.json.gz', import.meta.url);
 const older = JSON.parse(gunzipSync(readFileSync(FILE)).toString()) as OlderChain;
 const HEIGHT = 57n;
 const BEGIN = 60n;
@@ -151,7 +151,7 @@ async function killMigration(schema: string, version: number): Promise<void> {
     create function hold() returns trigger language plpgsql as 'begin perform pg_advisory_xact_lock(1); return new; end';
     create trigger hold before insert on migration for each row when (new.version = ${version}) execute function hold();
     select pg_advisory_lock(1)`);
-  const script = fileURLToPath(new URL('../../actors/pocket/persistence/testing/migrator.js', import.meta.url));
+  const script = fileURLToPath(new URL('../../../actors/pocket/persistence/testing/migrator.js', import.meta.url));
   const child = new RunningProcess([process.execPath, script, databases.urlOf(schema), schema], { stdio: 'inherit' });
   await until(
     `migration ${version}`,

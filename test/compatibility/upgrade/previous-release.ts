@@ -1,10 +1,10 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PREVIOUS_VERSION } from '../e2e/releases.ts';
-import { setConfig, wipeHome } from '../support/edit-config.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
-import type { Mode } from '../support/networks/test-node.ts';
-import { RunningProcess } from '../support/running-command.ts';
+import { PREVIOUS_VERSION } from '#test/e2e/releases.ts';
+import { setConfig, wipeHome } from '#test/support/edit-config.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
+import type { Mode } from '#test/support/networks/test-node.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 import { countRelays, readSessions, relayBodies, SERVICE } from './relays.ts';
 import { transferThroughEach } from './released-clients.ts';
 import { awaitProposal, hasProposedAbove, RELEASED_NODE } from './released-validator.ts';

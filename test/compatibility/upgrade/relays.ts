@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { RequestListener } from 'node:http';
-import { readEarnings } from '../../cli/relays/earnings-command.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { readEarnings } from '#cli/relays/earnings-command.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
 /** The service whose backend is `serveBodies`. */
 export const SERVICE = '0021';

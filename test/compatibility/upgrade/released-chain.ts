@@ -1,14 +1,14 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
-import { localnetLayout } from '../../local-network/files.ts';
-import { prepareNetwork } from '../../local-network/setup/network.ts';
-import { WITH_OUTAGES } from '../support/networks/chain-driver.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
-import type { Mode } from '../support/networks/test-node.ts';
-import { startBackend } from '../support/relays/fixture.ts';
-import type { ScenarioContext } from '../support/scenario.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { prepareNetwork } from '#local-network/setup/network.ts';
+import { WITH_OUTAGES } from '#test/support/networks/chain-driver.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
+import type { Mode } from '#test/support/networks/test-node.ts';
+import { startBackend } from '#test/support/relays/fixture.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
 import { run } from './commands.ts';
 import { SERVICE, serveBodies } from './relays.ts';
 

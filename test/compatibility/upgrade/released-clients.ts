@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { pinGenesis } from '../../config/genesis-file.ts';
-import * as Sdk from '../../sdk/client.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { pinGenesis } from '#config/genesis-file.ts';
+import * as Sdk from '#sdk/client.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { pay } from './commands.ts';
 
 /** As much as each of the four validators has. */

@@ -1,5 +1,5 @@
-import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { listBlocks } from '#api/routes/blocks.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
 /** The node without a relay role. */
 export const RELEASED_NODE = 4;

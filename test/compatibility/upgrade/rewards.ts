@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { govern } from './commands.ts';
 import { importClient } from './released-clients.ts';
 

@@ -1,8 +1,8 @@
 /** Continues the homes that each of several releases has written. See README.md. */
 import assert from 'node:assert/strict';
 import { join, resolve } from 'node:path';
-import { runScenario } from '../support/scenario.ts';
-import { step } from '../support/step.ts';
+import { runScenario } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { syncFromGenesis } from './halts.ts';
 import { writeReleasedChain } from './released-chain.ts';
 import { awaitProposal } from './released-validator.ts';

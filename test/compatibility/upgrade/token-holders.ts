@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { testKeys } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { Client, type Message, messages, signerFromKey } from '../../sdk/client.ts';
-import { postJson } from '../support/http.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { Client, type Message, messages, signerFromKey } from '#sdk/client.ts';
+import { postJson } from '#test/support/http.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
 /** Enough for a delegation that changes the validator set, and for the deposit of a referendum. */
 const AMOUNT = 1_000_000_000n;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { parseExposition } from '../../bench/support/exposition.ts';
-import { fetchText } from '../support/http.ts';
+import { parseExposition } from '#bench/support/exposition.ts';
+import { fetchText } from '#test/support/http.ts';
 
 /** True if a node has both led and received a broadcast down the tree. @throws if it has counted a peer's violation */
 export async function usesTree(metricsUrl: string): Promise<boolean> {

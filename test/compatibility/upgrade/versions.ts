@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { hasRule } from '../../actors/pocket/chain/governance/versions.ts';
-import { transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { send, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { readGenesis } from '../../config/genesis-file.ts';
-import { PREVIOUS_VERSION } from '../e2e/releases.ts';
-import { postJson } from '../support/http.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { send, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { transactionHash } from '#chain/transactions/transaction.ts';
+import { readGenesis } from '#config/genesis-file.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { PREVIOUS_VERSION } from '#test/e2e/releases.ts';
+import { postJson } from '#test/support/http.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { govern, pay } from './commands.ts';
 import { assertHolderMessagesRefused, HOLDER_FUNDS, sendHolderMessages } from './token-holders.ts';
 

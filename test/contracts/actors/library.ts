@@ -1,7 +1,7 @@
 /** The built library, as a program imports it. ACTORS_BUNDLE names the URL of another build. */
-import type * as Library from '../../runtime/index.ts';
+import type * as Library from '#runtime/index.ts';
 
-export type { ActorContext, ActorHandle, ActorSystem } from '../../runtime/index.ts';
+export type { ActorContext, ActorHandle, ActorSystem } from '#runtime/index.ts';
 
 export const { CodedError, defineActor, defineProtocol, listen, message, request, supervise }: typeof Library =
   await import(process.env.ACTORS_BUNDLE ?? 'potoroo/actors');

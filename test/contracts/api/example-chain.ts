@@ -2,17 +2,17 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listCrashes } from '../../actors/pocket/api/routes/diagnostics.ts';
-import { listClaims } from '../../actors/pocket/api/routes/relays/relays.ts';
-import { listReportCards, listReports } from '../../actors/pocket/api/routes/relays/services.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { signedBytes } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { Client, type LocalSigner, messages, signerFromKey, signTransaction } from '../../sdk/client.ts';
-import { potorooOrThrow } from '../support/command.ts';
-import { seedsIn } from '../support/networks/account-seeds.ts';
-import { enlargeGenesis } from '../support/networks/large-genesis.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
+import { listCrashes } from '#api/routes/diagnostics.ts';
+import { listClaims } from '#api/routes/relays/relays.ts';
+import { listReportCards, listReports } from '#api/routes/relays/services.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { signedBytes } from '#chain/transactions/transaction.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { Client, type LocalSigner, messages, signerFromKey, signTransaction } from '#sdk/client.ts';
+import { potorooOrThrow } from '#test/support/command.ts';
+import { seedsIn } from '#test/support/networks/account-seeds.ts';
+import { enlargeGenesis } from '#test/support/networks/large-genesis.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
 
 /** Requests by operation ID. */
 export type Requests = Record<string, object>;

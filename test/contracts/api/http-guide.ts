@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
-import { python } from '../e2e/requirements.ts';
-import { codeBlocks, pasteIntoShell, ROOT } from '../support/pages.ts';
-import { installPython } from '../support/python.ts';
+import { python } from '#test/e2e/requirements.ts';
+import { codeBlocks, pasteIntoShell, ROOT } from '#test/support/pages.ts';
+import { installPython } from '#test/support/python.ts';
 
 const PAGE = 'docs/develop/http.md';
 
@@ -15,7 +15,7 @@ export async function followHttpGuide(directory: string, PACKAGE: string): Promi
   const missing = python();
   assert.ok(missing === null || process.env.CI !== 'true', `${PAGE} needs ${missing}`);
   if (missing !== null) return console.log(`skipped: ${PAGE} needs ${missing}`);
-  const interpreter = installPython('pay-py', join(ROOT, 'test/api-contract/requirements.txt'));
+  const interpreter = installPython('pay-py', join(ROOT, 'test/contracts/api/requirements.txt'));
   const blocks = codeBlocks(PAGE, 'sh');
   const paste = (commands: string) => pasteIntoShell(directory, commands, { PACKAGE });
 

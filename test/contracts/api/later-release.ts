@@ -1,4 +1,4 @@
-import type { JsonSchema } from '../../actors/pocket/rpc/io/openapi/types.ts';
+import type { JsonSchema } from '#actors/pocket/rpc/io/openapi/types.ts';
 
 /**
  * A response as a later release might send it: each object has a new field, and each growing list a new value.

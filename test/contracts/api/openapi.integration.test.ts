@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import { OTHER_FORM } from '../../actors/pocket/rpc/io/openapi/open-responses.ts';
-import type { Document, JsonSchema, Media } from '../../actors/pocket/rpc/io/openapi/types.ts';
-import { ALL_ROUTES } from '../../actors/pocket/rpc/testing/check-response.ts';
-import { dereference } from '../../actors/pocket/rpc/testing/dereference.ts';
-import { openapiReference } from '../../scripts/docs/openapi.ts';
-import { ROOT } from '../support/pages.ts';
+import { OTHER_FORM } from '#actors/pocket/rpc/io/openapi/open-responses.ts';
+import type { Document, JsonSchema, Media } from '#actors/pocket/rpc/io/openapi/types.ts';
+import { ALL_ROUTES } from '#actors/pocket/rpc/testing/check-response.ts';
+import { dereference } from '#actors/pocket/rpc/testing/dereference.ts';
+import { openapiReference } from '#scripts/docs/openapi.ts';
+import { ROOT } from '#test/support/pages.ts';
 import { fromLaterRelease } from './later-release.ts';
 
 const document = JSON.parse(await openapiReference(join(ROOT, 'dist'))) as Document;

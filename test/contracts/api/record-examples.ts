@@ -5,13 +5,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { getCheckpoint } from '../../actors/pocket/api/routes/checkpoints.ts';
-import type { Route } from '../../actors/pocket/api/routes/route.ts';
-import type { Example } from '../../actors/pocket/rpc/io/openapi/types.ts';
-import { ALL_ROUTES } from '../../actors/pocket/rpc/testing/check-response.ts';
-import { fetchRoute, readStart, routeSamples } from '../support/checks/route-samples.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
-import { ROOT } from '../support/pages.ts';
+import type { Example } from '#actors/pocket/rpc/io/openapi/types.ts';
+import { ALL_ROUTES } from '#actors/pocket/rpc/testing/check-response.ts';
+import { getCheckpoint } from '#api/routes/checkpoints.ts';
+import type { Route } from '#api/routes/route.ts';
+import { fetchRoute, readStart, routeSamples } from '#test/support/checks/route-samples.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
+import { ROOT } from '#test/support/pages.ts';
 import { createNetwork, fillChain } from './example-chain.ts';
 
 const FILE = join(ROOT, 'actors/pocket/rpc/io/openapi/recorded-examples.ts');

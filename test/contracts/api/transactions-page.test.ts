@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { createHash, createPublicKey, verify } from 'node:crypto';
 import { test } from 'node:test';
-import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { encodeMessage } from '../../actors/pocket/chain/transactions/message-codecs.ts';
-import { signedBytes } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { seedOfMnemonic } from '../../actors/pocket/keys/mnemonic.ts';
-import { RESULT_CODES } from '../../actors/pocket/utility/core/result-codes.ts';
-import { addressToBech32, messages, signerFromKey, signTransaction } from '../../sdk/client.ts';
-import { codeBlocks, readPage } from '../support/pages.ts';
+import { RESULT_CODES } from '#actors/pocket/utility/core/ledger/result-codes.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { encodeMessage } from '#chain/transactions/message-codecs.ts';
+import { signedBytes } from '#chain/transactions/transaction.ts';
+import { seedOfMnemonic } from '#keys/mnemonic.ts';
+import { addressToBech32, messages, signerFromKey, signTransaction } from '#sdk/client.ts';
+import { codeBlocks, readPage } from '#test/support/pages.ts';
 
 const PAGE = 'docs/reference/transactions.md';
 const MNEMONIC = `${'abandon '.repeat(11)}about`;

@@ -4,9 +4,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { WebSocket, WebSocketServer } from 'ws';
-import { LIMIT_MS, until } from '../support/command.ts';
-import { countLoggedRelays, startSocketServer } from '../support/relays/relay-transport.ts';
-import { type GatewayInput, RelayWorld } from '../support/relays/relay-world.ts';
+import { LIMIT_MS, until } from '#test/support/command.ts';
+import { countLoggedRelays, startSocketServer } from '#test/support/relays/relay-transport.ts';
+import { type GatewayInput, RelayWorld } from '#test/support/relays/relay-world.ts';
 import { ScriptedBackend } from './scripted-backend.ts';
 
 /** What a comparison with a direct client cannot show: costs, limits, and sockets at the root. */

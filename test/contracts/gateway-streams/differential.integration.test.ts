@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import fc from 'fast-check';
-import { LIMIT_MS } from '../support/command.ts';
-import { RelayWorld } from '../support/relays/relay-world.ts';
+import { LIMIT_MS } from '#test/support/command.ts';
+import { RelayWorld } from '#test/support/relays/relay-world.ts';
 import { httpScripts, playHttp } from './http-script.ts';
 import { ScriptedBackend } from './scripted-backend.ts';
 import { playRefusal, playSocket, refusalScripts, socketScripts } from './socket-script.ts';

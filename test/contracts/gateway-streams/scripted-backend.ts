@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { closeHttp } from '../../runtime/io/http/listen.ts';
-import { listenLocally } from '../support/http.ts';
-import type { Fixture } from '../support/relays/fixture.ts';
+import { closeHttp } from '#runtime/io/http/listen.ts';
+import { listenLocally } from '#test/support/http.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 
 interface Handlers {
   readonly onRequest?: RequestListener;

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { localnetLayout } from '../../local-network/files.ts';
-import type { Machine } from '../../runtime/io/process/machine.ts';
-import { environmentOf, LARGE_MACHINE, SMALL_MACHINE } from '../../runtime/testing/machines.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { BATCH_TRANSFERS, commitBatch } from '../support/checks/signature-pool.ts';
-import { seedsIn } from '../support/networks/account-seeds.ts';
-import { LocalNetwork } from '../support/networks/local-network.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import type { Machine } from '#runtime/io/process/machine.ts';
+import { environmentOf, LARGE_MACHINE, SMALL_MACHINE } from '#runtime/testing/machines.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { BATCH_TRANSFERS, commitBatch } from '#test/support/checks/signature-pool.ts';
+import { seedsIn } from '#test/support/networks/account-seeds.ts';
+import { LocalNetwork } from '#test/support/networks/local-network.ts';
 
 /** The built product on the smallest and the largest machine, which take other paths than the one that runs the test. */
 

@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { ROOT } from '../support/pages.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { ROOT } from '#test/support/pages.ts';
 
 const { checkNamedFiles } = await import(pathToFileURL(join(ROOT, 'scripts/build/named-files.mjs')).href);
 

@@ -1,5 +1,5 @@
 /** An actor beside the subject, which must never be restarted. */
-import { defineActor, defineProtocol, request } from '../actor-contract/library.ts';
+import { defineActor, defineProtocol, request } from '../actors/library.ts';
 
 export const bystander = defineProtocol('bystander', {
   ask: { describe: request<Record<string, never>, { incarnation: number }>() },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
-import { type ActorHandle, type ActorSystem, LONG_TIMEOUTS, QUIET, supervise } from '../actor-contract/library.ts';
+import { type ActorHandle, type ActorSystem, LONG_TIMEOUTS, QUIET, supervise } from '../actors/library.ts';
 import { bystander } from './bystander.ts';
 import { LIMITS } from './failures.ts';
 import { type SubjectConfig, subject } from './subject.ts';

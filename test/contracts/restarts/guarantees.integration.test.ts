@@ -4,11 +4,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { testServer } from '../../actors/pocket/persistence/testing/harness.ts';
-import { TIMEOUT_MS } from '../actor-contract/library.ts';
-import { createCertificate } from '../support/certificate.ts';
-import { readPage } from '../support/pages.ts';
-import { findProgram } from '../support/programs.ts';
+import { testServer } from '#actors/pocket/persistence/testing/harness.ts';
+import { createCertificate } from '#test/support/certificate.ts';
+import { readPage } from '#test/support/pages.ts';
+import { findProgram } from '#test/support/programs.ts';
+import { TIMEOUT_MS } from '../actors/library.ts';
 import { FAILURES, type Failure, REQUEST_TIMEOUT_MS, TIMES_MS } from './failures.ts';
 import { type Fixture, withSubject } from './fixture.ts';
 import { HOLDINGS, type Holding, type Surroundings } from './holdings.ts';

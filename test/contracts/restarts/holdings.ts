@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import postgres from 'postgres';
-import { listenOnFreePort } from '../../runtime/testing/free-port.ts';
+import { listenOnFreePort } from '#runtime/testing/free-port.ts';
 import { loop } from './failures.ts';
 
 export interface Surroundings {

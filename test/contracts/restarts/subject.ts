@@ -1,6 +1,6 @@
 /** The actor that fails. */
 import { EventEmitter, once } from 'node:events';
-import { type ActorContext, defineActor, defineProtocol, message, request } from '../actor-contract/library.ts';
+import { type ActorContext, defineActor, defineProtocol, message, request } from '../actors/library.ts';
 import { FAILURES } from './failures.ts';
 import { breakServer, type Held, HOLDINGS, type Holding, type Surroundings } from './holdings.ts';
 import { JOBS } from './jobs.ts';

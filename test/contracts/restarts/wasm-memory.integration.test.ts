@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineProtocol, LONG_TIMEOUTS, QUIET, request, supervise, TIMEOUT_MS } from '../actor-contract/library.ts';
+import { defineProtocol, LONG_TIMEOUTS, QUIET, request, supervise, TIMEOUT_MS } from '../actors/library.ts';
 import { KERNEL } from './kernel.ts';
 
 const protocol = defineProtocol('holder', { ask: { run: request<object, object>('normal', TIMEOUT_MS) } });

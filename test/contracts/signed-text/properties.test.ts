@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { MAX_AMOUNT } from '../../actors/pocket/chain/encoding/amounts.ts';
-import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
-import { isValidMemo } from '../../actors/pocket/chain/encoding/memo.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { type Notation, transactionText } from '../../actors/pocket/chain/transactions/signed-text.ts';
-import { signedBytes, type UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { hasCode } from '../../runtime/errors.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { isValidMemo } from '#chain/encoding/memo.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { type Notation, transactionText } from '#chain/transactions/signed-text.ts';
+import { signedBytes, type UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import { hasCode } from '#runtime/errors.ts';
 import { referenceText } from './reference.ts';
 
 const RUNS = { seed: Number(process.env.SEED ?? 1), numRuns: 100 * Number(process.env.RUNS ?? 1) };

@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { joinByteList, splitByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
-import { renderText } from '../../actors/pocket/chain/transactions/signed-text.ts';
-import { utilityMetrics } from '../../actors/pocket/utility/metrics.ts';
-import { Verifier } from '../../actors/pocket/utility/verifier.ts';
-import { systemClock } from '../../runtime/clock.ts';
-import { decodeTransaction, fromHex, type Notation, transactionText } from '../../sdk/client.ts';
-import { ROOT, readPage } from '../support/pages.ts';
+import { utilityMetrics } from '#actors/pocket/utility/metrics.ts';
+import { Verifier } from '#actors/pocket/utility/verifier.ts';
+import { joinByteList, splitByteList } from '#chain/encoding/byte-list.ts';
+import { renderText } from '#chain/transactions/signed-text.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { decodeTransaction, fromHex, type Notation, transactionText } from '#sdk/client.ts';
+import { ROOT, readPage } from '#test/support/pages.ts';
 import { readVectors } from '../vectors/read.ts';
 import { hasSignatureOver, referenceText } from './reference.ts';
 
-const { address_prefix, token, vectors } = readVectors(join(ROOT, 'test/signed-text/vectors.json')) as {
+const { address_prefix, token, vectors } = readVectors(join(ROOT, 'test/contracts/signed-text/vectors.json')) as {
   address_prefix: string;
   token: string;
   vectors: { bytes: string; lines: string[] }[];

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { indexAllAddresses, queueAllAddresses } from '../../actors/pocket/persistence/io/history/account-history.ts';
-import { fillEarlierTotals, findTotalFault } from '../../actors/pocket/persistence/io/history/account-totals.ts';
-import { writeBalanceCheckpoint } from '../../actors/pocket/persistence/io/history/balance-checkpoints.ts';
-import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
-import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
-import { healthyPeers, nodesOfEachTest } from '../../actors/pocket/rpc/testing/node.ts';
-import { until } from '../support/command.ts';
-import { pruneAll } from '../support/real-ledger.ts';
+import { indexAllAddresses, queueAllAddresses } from '#actors/pocket/persistence/io/history/account-history.ts';
+import { fillEarlierTotals, findTotalFault } from '#actors/pocket/persistence/io/history/account-totals.ts';
+import { writeBalanceCheckpoint } from '#actors/pocket/persistence/io/history/balance-checkpoints.ts';
+import { rollBack } from '#actors/pocket/persistence/io/repair/rollback.ts';
+import { suiteDatabases } from '#actors/pocket/persistence/testing/suite.ts';
+import { healthyPeers, nodesOfEachTest } from '#actors/pocket/rpc/testing/node.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { until } from '#test/support/command.ts';
+import { pruneAll } from '#test/support/real-ledger.ts';
 import { SyntheticChain } from './synthetic-chain.ts';
 
 const databases = await suiteDatabases();

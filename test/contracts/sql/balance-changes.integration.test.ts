@@ -1,28 +1,28 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { parse } from 'csv-parse/sync';
-import { readEventStream } from '../../actors/pocket/api/client/event-stream.ts';
-import type { BalanceEntry } from '../../actors/pocket/api/routes/holders/balance-changes.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
-import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
-import type { Message, MessageSend } from '../../actors/pocket/chain/transactions/messages.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
-import { startLedgerApi } from '../../actors/pocket/rpc/testing/ledger-api.ts';
-import { healthyPeers, refused, startNode, type TestNode } from '../../actors/pocket/rpc/testing/node.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { startLedgerApi } from '#actors/pocket/rpc/testing/ledger-api.ts';
+import { healthyPeers, refused, startNode, type TestNode } from '#actors/pocket/rpc/testing/node.ts';
 import {
   genesisText,
   NETWORK,
   SHORT_SESSIONS,
   stakedEntry,
   testKeys,
-} from '../../actors/pocket/utility/testing/fixtures.ts';
-import { policyOf, propose, TestGroup } from '../../actors/pocket/utility/testing/groups.ts';
-import { STAKE } from '../../actors/pocket/utility/testing/service-network.ts';
-import { collect } from '../../sdk/client/testing/collect.ts';
-import { type ChainEvent, Client, type SubscribeOptions } from '../../sdk/client.ts';
-import { potoroo } from '../support/command.ts';
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { policyOf, propose, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
+import { STAKE } from '#actors/pocket/utility/testing/service-network.ts';
+import { readEventStream } from '#api/client/event-stream.ts';
+import type { BalanceEntry } from '#api/routes/holders/balance-changes.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_APP } from '#chain/state/actor.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import type { Message, MessageSend } from '#chain/transactions/messages.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import { collect } from '#sdk/client/testing/collect.ts';
+import { type ChainEvent, Client, type SubscribeOptions } from '#sdk/client.ts';
+import { potoroo } from '#test/support/command.ts';
 import { assertApiEqualsView, readChanges } from './change-pages.ts';
 
 const PATH = '/v1/query/balance_changes';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import postgres from 'postgres';
-import { readChangePages } from '../../actors/pocket/api/client/balance-changes.ts';
-import { Connection } from '../../actors/pocket/api/client/connection.ts';
-import { type BalanceEntry, listBalanceChanges } from '../../actors/pocket/api/routes/holders/balance-changes.ts';
-import type { RequestOf } from '../../actors/pocket/api/routes/route.ts';
-import { TYPES } from '../../actors/pocket/rpc/io/pool.ts';
-import { balanceChangeQueries } from '../../actors/pocket/rpc/io/queries/balance-changes/pages.ts';
-import { collect } from '../../sdk/client/testing/collect.ts';
+import { TYPES } from '#actors/pocket/rpc/io/pool.ts';
+import { balanceChangeQueries } from '#actors/pocket/rpc/io/queries/balance-changes/pages.ts';
+import { readChangePages } from '#api/client/balance-changes.ts';
+import { Connection } from '#api/client/connection.ts';
+import { type BalanceEntry, listBalanceChanges } from '#api/routes/holders/balance-changes.ts';
+import type { RequestOf } from '#api/routes/route.ts';
+import { collect } from '#sdk/client/testing/collect.ts';
 import { measureQuery, type QueryCost } from './queries.ts';
 import { type SyntheticChain, timeOf } from './synthetic-chain.ts';
 

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { createReaderSchema } from '../../actors/pocket/persistence/io/reader/reader-schema.ts';
-import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
-import { ALL_ROUTES } from '../../actors/pocket/rpc/testing/check-response.ts';
-import { startLedgerApi } from '../../actors/pocket/rpc/testing/ledger-api.ts';
-import { healthyPeers, startNode, type TestNode } from '../../actors/pocket/rpc/testing/node.ts';
-import { NETWORK } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { refusingPort } from '../../runtime/testing/refusing-port.ts';
-import { QueryClient } from '../../sdk/client/queries/query-client.ts';
-import { collect } from '../../sdk/client/testing/collect.ts';
-import { Client, messages } from '../../sdk/client.ts';
-import { pruneAll } from '../support/real-ledger.ts';
+import { createReaderSchema } from '#actors/pocket/persistence/io/reader/reader-schema.ts';
+import { withDatabase } from '#actors/pocket/persistence/testing/earlier-rows.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { ALL_ROUTES } from '#actors/pocket/rpc/testing/check-response.ts';
+import { startLedgerApi } from '#actors/pocket/rpc/testing/ledger-api.ts';
+import { healthyPeers, startNode, type TestNode } from '#actors/pocket/rpc/testing/node.ts';
+import { NETWORK } from '#actors/pocket/utility/testing/fixtures.ts';
+import { refusingPort } from '#runtime/testing/refusing-port.ts';
+import { QueryClient } from '#sdk/client/queries/query-client.ts';
+import { collect } from '#sdk/client/testing/collect.ts';
+import { Client, messages } from '#sdk/client.ts';
+import { pruneAll } from '#test/support/real-ledger.ts';
 import { ALICE, GENESIS, STEADY, transactionsAt } from './holder-chain.ts';
 
 /** Every route, client method and SQL function is asked about a pruned, an old, the zero and a future height. */

@@ -1,22 +1,16 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, beforeEach, test } from 'node:test';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { encodeAck, pathPrefix, voucherDenom } from '../../actors/pocket/chain/ibc/packet.ts';
-import { ACTOR_APP, ACTOR_SERVICER } from '../../actors/pocket/chain/state/actor.ts';
-import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { createBackup } from '../../actors/pocket/persistence/io/backup/create-backup.ts';
-import { directorySource, directoryTarget } from '../../actors/pocket/persistence/io/backup/directory.ts';
-import { restoreBackup } from '../../actors/pocket/persistence/io/backup/restore-backup.ts';
-import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { silent } from '../../actors/pocket/persistence/testing/harness.ts';
-import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
-import { healthyPeers, nodesOfEachTest } from '../../actors/pocket/rpc/testing/node.ts';
-import { SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { policyOf, propose, TestGroup } from '../../actors/pocket/utility/testing/groups.ts';
-import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
+import { createBackup } from '#actors/pocket/persistence/io/backup/create-backup.ts';
+import { directorySource, directoryTarget } from '#actors/pocket/persistence/io/backup/directory.ts';
+import { restoreBackup } from '#actors/pocket/persistence/io/backup/restore-backup.ts';
+import { withDatabase } from '#actors/pocket/persistence/testing/earlier-rows.ts';
+import { silent } from '#actors/pocket/persistence/testing/harness.ts';
+import { suiteDatabases } from '#actors/pocket/persistence/testing/suite.ts';
+import { healthyPeers, nodesOfEachTest } from '#actors/pocket/rpc/testing/node.ts';
+import { SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { policyOf, propose, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
+import { withChannel, withClients, withConnection } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
 import {
   ALICE,
   BOB,
@@ -26,12 +20,18 @@ import {
   ibcOf,
   OWNER,
   RELAYER,
-} from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
-import { claimOf, serve } from '../../actors/pocket/utility/testing/relays.ts';
-import { STAKE, serviceOf } from '../../actors/pocket/utility/testing/service-network.ts';
-import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
-import { until } from '../support/command.ts';
-import { checkAndRollBack, pruneAll, RealLedger } from '../support/real-ledger.ts';
+} from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { claimOf, serve } from '#actors/pocket/utility/testing/relays.ts';
+import { STAKE, serviceOf } from '#actors/pocket/utility/testing/service-network.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { encodeAck, pathPrefix, voucherDenom } from '#chain/ibc/packet.ts';
+import { ACTOR_APP, ACTOR_SERVICER } from '#chain/state/actor.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import { keptText } from '#runtime/io/files/testing/kept-text.ts';
+import { until } from '#test/support/command.ts';
+import { checkAndRollBack, pruneAll, RealLedger } from '#test/support/real-ledger.ts';
 import { assertApiEqualsView, readChanges } from './change-pages.ts';
 import { assertHistoriesAddUp, readViews, untilRowsFilled } from './views.ts';
 

@@ -1,12 +1,4 @@
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { SHARES_PER_UPOKT } from '../../actors/pocket/chain/state/delegation/shares.ts';
-import type { VoteOption } from '../../actors/pocket/chain/state/delegation/vote-option.ts';
-import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
-import { REFERENDUM_ADDRESS } from '../../actors/pocket/chain/state/referenda/referendum.ts';
-import { signerOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { BatchedMessage, GovernanceMessage, Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { actorMessageOf, doubleSign } from '../../actors/pocket/utility/testing/chain.ts';
+import { actorMessageOf, doubleSign } from '#actors/pocket/utility/testing/chain.ts';
 import {
   genesisText,
   NETWORK,
@@ -15,7 +7,15 @@ import {
   type TestKey,
   testKey,
   testKeys,
-} from '../../actors/pocket/utility/testing/fixtures.ts';
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { SHARES_PER_UPOKT } from '#chain/state/delegation/shares.ts';
+import type { VoteOption } from '#chain/state/delegation/vote-option.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { REFERENDUM_ADDRESS } from '#chain/state/referenda/referendum.ts';
+import { signerOf } from '#chain/transactions/message-codecs.ts';
+import type { BatchedMessage, GovernanceMessage, Message } from '#chain/transactions/messages.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
 
 /** A chain with every kind of delegation, referendum result and batch. */
 

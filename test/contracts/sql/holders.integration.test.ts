@@ -3,22 +3,22 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
-import { genesisStatePath } from '../../actors/home-layout.ts';
-import { genesisJson } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { locateRecord } from '../../actors/pocket/chain/state/records.ts';
-import { referendumKey } from '../../actors/pocket/chain/state/referenda/referendum.ts';
-import { createBackup } from '../../actors/pocket/persistence/io/backup/create-backup.ts';
-import { directorySource, directoryTarget } from '../../actors/pocket/persistence/io/backup/directory.ts';
-import { restoreBackup } from '../../actors/pocket/persistence/io/backup/restore-backup.ts';
-import { exportChain } from '../../actors/pocket/persistence/io/genesis/export-chain.ts';
-import { createReaderSchema, grantTables } from '../../actors/pocket/persistence/io/reader/reader-schema.ts';
-import { silent } from '../../actors/pocket/persistence/testing/harness.ts';
-import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
-import { pinGenesis } from '../../config/genesis-file.ts';
-import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
-import { checkAndRollBack, pruneAll, RealLedger } from '../support/real-ledger.ts';
-import { documentedQueries } from '../support/sql-page.ts';
+import { createBackup } from '#actors/pocket/persistence/io/backup/create-backup.ts';
+import { directorySource, directoryTarget } from '#actors/pocket/persistence/io/backup/directory.ts';
+import { restoreBackup } from '#actors/pocket/persistence/io/backup/restore-backup.ts';
+import { exportChain } from '#actors/pocket/persistence/io/genesis/export-chain.ts';
+import { createReaderSchema, grantTables } from '#actors/pocket/persistence/io/reader/reader-schema.ts';
+import { silent } from '#actors/pocket/persistence/testing/harness.ts';
+import { suiteDatabases } from '#actors/pocket/persistence/testing/suite.ts';
+import { genesisJson } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { locateRecord } from '#chain/state/records.ts';
+import { referendumKey } from '#chain/state/referenda/referendum.ts';
+import { pinGenesis } from '#config/genesis-file.ts';
+import { genesisStatePath } from '#config/home-layout.ts';
+import { keptText } from '#runtime/io/files/testing/kept-text.ts';
+import { checkAndRollBack, pruneAll, RealLedger } from '#test/support/real-ledger.ts';
+import { documentedQueries } from '#test/support/sql-page.ts';
 import {
   ALICE,
   BOB,

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create, type DescField, type DescMessage, ScalarType, toBinary } from '@bufbuild/protobuf';
-import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
-import { listDirectory } from '../../runtime/util/list-directory.ts';
+import { suiteDatabases } from '#actors/pocket/persistence/testing/suite.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
 
-const GENERATED = new URL('../../actors/pocket/chain/gen/', import.meta.url);
-/** `test/sql/history.integration.test.ts` covers the fields that hold another message in encoded form. */
+const GENERATED = new URL('../../../chain/gen/', import.meta.url);
+/** `test/contracts/sql/history.integration.test.ts` covers the fields that hold another message in encoded form. */
 const PACKED = ['google.protobuf.Any', 'utility.ProposedMessage'];
 
 type Sample = readonly [value: unknown, json: unknown];

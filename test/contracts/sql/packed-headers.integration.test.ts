@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import fc from 'fast-check';
-import { HEADER_WORDS, packHeader } from '../../actors/pocket/persistence/core/packed-header.ts';
-import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
-import { startLedgerApi } from '../../actors/pocket/rpc/testing/ledger-api.ts';
-import { holderGenesis } from '../../actors/pocket/utility/testing/holders.ts';
+import { HEADER_WORDS, packHeader } from '#actors/pocket/persistence/core/packed-header.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { startLedgerApi } from '#actors/pocket/rpc/testing/ledger-api.ts';
+import { holderGenesis } from '#actors/pocket/utility/testing/holders.ts';
 
 const api = await startLedgerApi(holderGenesis({}, { protocol_version: 6 }));
 const sql = connect(api.databaseUrlOf('potoroo'), 'potoroo');

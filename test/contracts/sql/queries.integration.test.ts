@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compactIndex } from '../../actors/pocket/persistence/io/history/merge.ts';
-import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
-import { healthyPeers, nodesOfEachTest } from '../../actors/pocket/rpc/testing/node.ts';
-import { until } from '../support/command.ts';
+import { compactIndex } from '#actors/pocket/persistence/io/history/merge.ts';
+import { withDatabase } from '#actors/pocket/persistence/testing/earlier-rows.ts';
+import { suiteDatabases } from '#actors/pocket/persistence/testing/suite.ts';
+import { healthyPeers, nodesOfEachTest } from '#actors/pocket/rpc/testing/node.ts';
+import { until } from '#test/support/command.ts';
 import { measurePages, readChanges } from './change-pages.ts';
 import { measureQuery, obviousQueries, type QueryCost } from './queries.ts';
 import { SyntheticChain, timeOf } from './synthetic-chain.ts';

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
-import { broadcastTxSync } from '../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
-import { submitOf } from '../../actors/pocket/utility/testing/holders.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
-import { loadKeysOf } from '../support/checks/load.ts';
-import { routeSamples } from '../support/checks/route-samples.ts';
-import { seedsIn } from '../support/networks/account-seeds.ts';
-import { enlargeGenesis, type StateSize } from '../support/networks/large-genesis.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
+import { connect, type TestServer, testServer } from '#actors/pocket/persistence/testing/harness.ts';
+import { submitOf } from '#actors/pocket/utility/testing/holders.ts';
+import { broadcastTxSync } from '#api/routes/transactions/broadcast.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { loadKeysOf } from '#test/support/checks/load.ts';
+import { routeSamples } from '#test/support/checks/route-samples.ts';
+import { seedsIn } from '#test/support/networks/account-seeds.ts';
+import { enlargeGenesis, type StateSize } from '#test/support/networks/large-genesis.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 
 /** The larger state has over 200 pages of balances, and as many of positions. */
 const SIZES = { small: { accounts: 4_000, delegators: 1_500 }, large: { accounts: 40_000, delegators: 15_000 } };

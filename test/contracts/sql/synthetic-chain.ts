@@ -1,14 +1,14 @@
-import { bodyRoot, decodeHeader, encodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { type BalanceChange, NO_TRANSACTION } from '../../actors/pocket/chain/state/balance-changes.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { encodeTransaction, signedPart } from '../../actors/pocket/chain/transactions/transaction.ts';
-import type { ReceiptRow, Tip } from '../../actors/pocket/persistence/protocol.ts';
-import { draft, qcOf, type TestActor, testGenesis } from '../../actors/pocket/persistence/testing/harness.ts';
-import type { StageRows } from '../../actors/pocket/persistence/testing/rows.ts';
-import { seededRandom } from '../../runtime/random.ts';
-import { sha3_256 } from '../../wasm/hash/hash.ts';
+import type { ReceiptRow, Tip } from '#actors/pocket/persistence/protocol.ts';
+import { draft, qcOf, type TestActor, testGenesis } from '#actors/pocket/persistence/testing/harness.ts';
+import type { StageRows } from '#actors/pocket/persistence/testing/rows.ts';
+import { bodyRoot, decodeHeader, encodeHeader } from '#chain/blocks/block.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { type BalanceChange, NO_TRANSACTION } from '#chain/state/balance-changes.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { encodeTransaction, signedPart } from '#chain/transactions/transaction.ts';
+import { seededRandom } from '#runtime/random.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 
 const BALANCE = 10n ** 15n;
 const FEE = 10_000n;

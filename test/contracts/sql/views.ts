@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type postgres from 'postgres';
-import { until } from '../support/command.ts';
+import { until } from '#test/support/command.ts';
 
 /** Waits until the views use the rows of `database.sql_rows`, and these have reached the last block. */
 export async function untilRowsFilled(sql: postgres.Sql): Promise<void> {

@@ -7,8 +7,8 @@ import {
   undelegateOf,
   voteOf,
   withdrawOf,
-} from '../../actors/pocket/utility/testing/holders.ts';
-import { doubleSignOf } from '../ledger-simulation/world/transactions.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { doubleSignOf } from '#test/simulators/ledger/world/transactions.ts';
 import { CAST, ExampleChain } from './example-chain.ts';
 
 const { A, B, C, alice, bob, carol } = CAST;

@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findHaltReason } from '../../actors/pocket/chain/activation/halt.ts';
-import { pendingUpgrade } from '../../actors/pocket/chain/governance/protocol-state.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { POOL_DAO, POOL_VALIDATOR_STAKE } from '../../actors/pocket/chain/state/pools.ts';
-import type { GovernanceMessage } from '../../actors/pocket/chain/transactions/messages.ts';
-import { actorMessageOf, editOf } from '../../actors/pocket/utility/testing/chain.ts';
-import { changeOf, sendOf, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { approve, policyOf, propose, TestGroup } from '../../actors/pocket/utility/testing/groups.ts';
+import { actorMessageOf, editOf } from '#actors/pocket/utility/testing/chain.ts';
+import { changeOf, sendOf, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { approve, policyOf, propose, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
 import {
   A,
   ALICE,
@@ -25,7 +20,12 @@ import {
   undelegateOf,
   voteOf,
   withdrawOf,
-} from '../../actors/pocket/utility/testing/holders.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { findHaltReason } from '#chain/activation/halt.ts';
+import { pendingUpgrade } from '#chain/governance/protocol-state.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { POOL_DAO, POOL_VALIDATOR_STAKE } from '#chain/state/pools.ts';
+import type { GovernanceMessage } from '#chain/transactions/messages.ts';
 
 const COUNCIL = new TestGroup(OWNER, policyOf([ALICE, BOB], 2));
 const FEE_CHANGE = changeOf('message_send_fee', 7, REFERENDUM);

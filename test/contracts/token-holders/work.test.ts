@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { genesisText } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { delegateOf, POKT, profileOf, voteOf } from '../../actors/pocket/utility/testing/holders.ts';
-import { Chain, type Executed } from '../ledger-simulation/world/chain.ts';
-import { doubleSignOf, transactionOf } from '../ledger-simulation/world/transactions.ts';
+import { genesisText } from '#actors/pocket/utility/testing/fixtures.ts';
+import { delegateOf, POKT, profileOf, voteOf } from '#actors/pocket/utility/testing/holders.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { Chain, type Executed } from '#test/simulators/ledger/world/chain.ts';
+import { doubleSignOf, transactionOf } from '#test/simulators/ledger/world/transactions.ts';
 import { CAST, ExampleChain } from './example-chain.ts';
 
 const { A, B, alice } = CAST;

@@ -3,26 +3,26 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { headerHashInput, headerOf } from '../../actors/byron/chain/block.ts';
-import { splitBlocks } from '../../actors/byron/chain/block-stream.ts';
-import { readGenesis } from '../../actors/byron/chain/genesis.ts';
-import { digest } from '../../actors/byron/chain/hashes.ts';
-import { firstBlockHash } from '../../actors/byron/legacy/core/first-block.ts';
-import { CONNECT_REQUEST } from '../../actors/byron/legacy/core/handshake.ts';
+import { headerHashInput, headerOf } from '#actors/byron/chain/block.ts';
+import { splitBlocks } from '#actors/byron/chain/block-stream.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
+import { digest } from '#actors/byron/chain/hashes.ts';
+import { firstBlockHash } from '#actors/byron/legacy/core/first-block.ts';
+import { CONNECT_REQUEST } from '#actors/byron/legacy/core/handshake.ts';
 import {
   blockMessage,
   decode,
   getHeadersMessage,
   headersMessage,
   streamMessage,
-} from '../../actors/byron/legacy/core/messages.ts';
-import { Multiplexer } from '../../actors/byron/legacy/core/multiplexer.ts';
-import { encodePeerData } from '../../actors/byron/legacy/core/peer-data.ts';
-import { OldNode } from '../../actors/byron/legacy/testing/old-node.ts';
-import { startNode } from '../../actors/byron/testing/node.ts';
-import { toHex } from '../../wasm/bytes.ts';
-import { until } from '../support/command.ts';
-import { PUBLIC_DATA } from '../support/public-data.ts';
+} from '#actors/byron/legacy/core/messages.ts';
+import { Multiplexer } from '#actors/byron/legacy/core/multiplexer.ts';
+import { encodePeerData } from '#actors/byron/legacy/core/peer-data.ts';
+import { OldNode } from '#actors/byron/legacy/testing/old-node.ts';
+import { startNode } from '#actors/byron/testing/node.ts';
+import { until } from '#test/support/command.ts';
+import { PUBLIC_DATA } from '#test/support/public-data.ts';
+import { toHex } from '#wasm/bytes.ts';
 
 const { directory: fixtures, ...options } = PUBLIC_DATA.byron;
 

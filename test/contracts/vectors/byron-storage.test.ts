@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { splitBlocks } from '../../actors/byron/chain/block-stream.ts';
-import { readGenesis } from '../../actors/byron/chain/genesis.ts';
-import type { Point } from '../../actors/byron/storage/protocol.ts';
-import { ChainReader } from '../../actors/byron/storage/reader.ts';
-import { openChain } from '../../actors/byron/storage/testing/chains.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { toHex } from '../../wasm/bytes.ts';
-import { PUBLIC_DATA } from '../support/public-data.ts';
+import { splitBlocks } from '#actors/byron/chain/block-stream.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
+import type { Point } from '#actors/byron/storage/protocol.ts';
+import { ChainReader } from '#actors/byron/storage/reader.ts';
+import { openChain } from '#actors/byron/storage/testing/chains.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { PUBLIC_DATA } from '#test/support/public-data.ts';
+import { toHex } from '#wasm/bytes.ts';
 
 /** A directory with mainnet blocks and genesis files, which are not part of the project. */
 const { directory: fixtures, ...options } = PUBLIC_DATA.byron;

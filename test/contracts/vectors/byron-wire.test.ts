@@ -3,13 +3,13 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { splitBlocks } from '../../actors/byron/chain/block-stream.ts';
-import { join as joinBytes } from '../../actors/byron/chain/cbor-writer.ts';
-import { genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
-import { encodeFrame, FrameReader } from '../../actors/byron/network/core/frame.ts';
-import { startNode } from '../../actors/byron/testing/node.ts';
-import { toHex } from '../../wasm/bytes.ts';
-import { PUBLIC_DATA } from '../support/public-data.ts';
+import { splitBlocks } from '#actors/byron/chain/block-stream.ts';
+import { join as joinBytes } from '#actors/byron/chain/cbor-writer.ts';
+import { genesisText } from '#actors/byron/chain/testing/fixtures.ts';
+import { encodeFrame, FrameReader } from '#actors/byron/network/core/frame.ts';
+import { startNode } from '#actors/byron/testing/node.ts';
+import { PUBLIC_DATA } from '#test/support/public-data.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { readVectors } from './read.ts';
 
 /** A recorded exchange between two third-party programs. */
@@ -19,7 +19,7 @@ interface Recorded {
   readonly payload: string;
 }
 
-const VECTORS = new URL('../../../test/vectors/byron-wire.json.gz', import.meta.url);
+const VECTORS = new URL('../../../../test/contracts/vectors/byron-wire.json.gz', import.meta.url);
 const { sessions } = readVectors(VECTORS) as { sessions: [{ frames: Recorded[] }, { frames: Recorded[] }] };
 const MAIN_MAGIC = 764_824_073;
 

@@ -1,4 +1,4 @@
-import { vectorBuild } from '../../wasm/kernel.ts';
+import { vectorBuild } from '#wasm/kernel.ts';
 import { checkEpochVectors, isEpochVectors } from './epoch-vectors.ts';
 import { checkHolderVectors, isHolderVectors } from './holder-vectors.ts';
 import { readVectors } from './read.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { drawLeader, epochSchedule } from '../../actors/pocket/chain/consensus/epoch-schedule.ts';
-import { nextDelegated } from '../../actors/pocket/chain/consensus/epochs.ts';
-import { validatorSet } from '../../actors/pocket/chain/consensus/validators.ts';
-import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Weight } from '../../actors/pocket/chain/state/epoch.ts';
+import { drawLeader, epochSchedule } from '#chain/consensus/epoch-schedule.ts';
+import { nextDelegated } from '#chain/consensus/epochs.ts';
+import { validatorSet } from '#chain/consensus/validators.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { Weight } from '#chain/state/epoch.ts';
 import type { Tally } from './tally.ts';
 
 type Weights = { address: string; weight: string }[];

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { PUBLIC_DATA } from '../support/public-data.ts';
-import { RelayWorld } from '../support/relays/relay-world.ts';
+import { PUBLIC_DATA } from '#test/support/public-data.ts';
+import { RelayWorld } from '#test/support/relays/relay-world.ts';
 import { type RecordedExchange, RecordedNode, readExchanges } from './recorded-node.ts';
 
 const { directory, skip } = PUBLIC_DATA.executionApis;

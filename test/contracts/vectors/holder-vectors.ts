@@ -1,19 +1,13 @@
 import assert from 'node:assert/strict';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { NO_HEIGHT } from '../../actors/pocket/chain/state/actor.ts';
-import type { VoteOption } from '../../actors/pocket/chain/state/delegation/vote-option.ts';
-import { REFERENDUM_ADDRESS } from '../../actors/pocket/chain/state/referenda/referendum.ts';
-import { toResult } from '../../actors/pocket/utility/core/result-codes.ts';
-import type { TestKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import {
-  delegateOf,
-  redelegateOf,
-  undelegateOf,
-  voteOf,
-  withdrawOf,
-} from '../../actors/pocket/utility/testing/holders.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { doubleSignOf } from '../ledger-simulation/world/transactions.ts';
+import { toResult } from '#actors/pocket/utility/core/ledger/result-codes.ts';
+import type { TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { delegateOf, redelegateOf, undelegateOf, voteOf, withdrawOf } from '#actors/pocket/utility/testing/holders.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { NO_HEIGHT } from '#chain/state/actor.ts';
+import type { VoteOption } from '#chain/state/delegation/vote-option.ts';
+import { REFERENDUM_ADDRESS } from '#chain/state/referenda/referendum.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { doubleSignOf } from '#test/simulators/ledger/world/transactions.ts';
 import { CAST, ExampleChain, type Name } from '../token-holders/example-chain.ts';
 import type { Tally } from './tally.ts';
 

@@ -1,5 +1,5 @@
-import { BASE_TARGET } from '../../actors/pocket/chain/pricing/relay-mining.ts';
-import { sha256 } from '../../wasm/hash/hash.ts';
+import { BASE_TARGET } from '#chain/pricing/relay-mining.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 /** The rules of poktroll that the vectors cover, but that Potoroo's ledger does not use. */
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import {
   BASE_TARGET,
   claimedAmount,
@@ -8,9 +8,9 @@ import {
   estimatedComputeUnits,
   nextAverage,
   nextTarget,
-} from '../../actors/pocket/chain/pricing/relay-mining.ts';
-import { HashKernel } from '../../wasm/hash/kernel.ts';
-import { packRelays, relayDifficulty } from '../../wasm/relay/difficulty.ts';
+} from '#chain/pricing/relay-mining.ts';
+import { HashKernel } from '#wasm/hash/kernel.ts';
+import { packRelays, relayDifficulty } from '#wasm/relay/difficulty.ts';
 import { proofPath, relayMultiplier, seededFraction } from './poktroll.ts';
 import type { Tally } from './tally.ts';
 

@@ -1,17 +1,12 @@
 import assert from 'node:assert/strict';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { compareBytes, fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { leafSignature, signBatch } from '../../actors/pocket/chain/relays/batch-signature.ts';
-import { encodeCountedRelay, relayDigest, verifyRecord } from '../../actors/pocket/chain/relays/counted-relay.ts';
-import {
-  decodeHttpRequest,
-  decodeHttpResponse,
-  encodeRelayMeta,
-  encodeRelayResult,
-} from '../../actors/pocket/chain/relays/relay.ts';
-import { proveRelaySecret, verifyRelaySecret } from '../../actors/pocket/chain/relays/relay-secret.ts';
-import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../wasm/hash/hash.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { compareBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
+import { leafSignature, signBatch } from '#chain/relays/batch-signature.ts';
+import { encodeCountedRelay, relayDigest, verifyRecord } from '#chain/relays/counted-relay.ts';
+import { decodeHttpRequest, decodeHttpResponse, encodeRelayMeta, encodeRelayResult } from '#chain/relays/relay.ts';
+import { proveRelaySecret, verifyRelaySecret } from '#chain/relays/relay-secret.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { Tally } from './tally.ts';
 
 /** The file's own form; its `meta` explains the fields. Byte strings are hex. */

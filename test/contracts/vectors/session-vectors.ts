@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { min } from '../../actors/pocket/chain/encoding/bigint.ts';
-import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { decodeTarget } from '../../actors/pocket/chain/pricing/relay-mining.ts';
-import { computeDraw, drawnPosition, needsProof } from '../../actors/pocket/chain/relays/claim-draw.ts';
-import { claimCap, priceOfUnits, splitEarnings, splitPayment } from '../../actors/pocket/chain/relays/payment.ts';
-import { readUnitSum, relayAt, verifyRelayPath } from '../../actors/pocket/chain/relays/relay-path.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { decodeTarget } from '#chain/pricing/relay-mining.ts';
+import { computeDraw, drawnPosition, needsProof } from '#chain/relays/claim-draw.ts';
+import { claimCap, priceOfUnits, splitEarnings, splitPayment } from '#chain/relays/payment.ts';
+import { readUnitSum, relayAt, verifyRelayPath } from '#chain/relays/relay-path.ts';
 import {
   assignSeats,
   rankOf,
@@ -12,9 +12,9 @@ import {
   sessionId,
   sessionPreimage,
   sessionStartedAt,
-} from '../../actors/pocket/chain/relays/session.ts';
-import { sessionWindows } from '../../actors/pocket/chain/relays/windows.ts';
-import { claimedBytes } from '../../actors/pocket/chain/state/relays/claim.ts';
+} from '#chain/relays/session.ts';
+import { sessionWindows } from '#chain/relays/windows.ts';
+import { claimedBytes } from '#chain/state/relays/claim.ts';
 import type { Tally } from './tally.ts';
 
 /** The file's own form; its `meta` explains the fields. Byte strings are hex, amounts are decimal text. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { hasCode } from '../../runtime/errors.ts';
+import { hasCode } from '#runtime/errors.ts';
 import {
   type Claim,
   type ClosestProof,
@@ -8,7 +8,7 @@ import {
   SparseMerkleTrie,
   TrieKernel,
   type TrieOptions,
-} from '../../wasm/trie/trie.ts';
+} from '#wasm/trie/trie.ts';
 import type { Tally } from './tally.ts';
 
 /** The file's own form; its `meta` explains the fields. Byte strings are hex. */

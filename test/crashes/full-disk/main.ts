@@ -5,15 +5,15 @@ import { existsSync, mkdtempSync, readFileSync, rmdirSync, rmSync, statfsSync, s
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { advance, connect, silent, startActor, testGenesis } from '../../actors/pocket/persistence/testing/harness.ts';
-import { createHome } from '../../config/home.ts';
-import { localnetLayout } from '../../local-network/files.ts';
-import { prepareNetwork } from '../../local-network/setup/network.ts';
-import { startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
-import { potorooWithin, until } from '../support/command.ts';
-import { editConfig } from '../support/edit-config.ts';
-import { RunningCommand } from '../support/running-command.ts';
+import { advance, connect, silent, startActor, testGenesis } from '#actors/pocket/persistence/testing/harness.ts';
+import { createHome } from '#config/home.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { prepareNetwork } from '#local-network/setup/network.ts';
+import { startEmbedded } from '#runtime/io/postgres/embedded/embedded.ts';
+import { potorooWithin, until } from '#test/support/command.ts';
+import { editConfig } from '#test/support/edit-config.ts';
+import { RunningCommand } from '#test/support/running-command.ts';
 
 /** Fills the volume of a node with the embedded server. It is a tmpfs that only this process and its children see. */
 

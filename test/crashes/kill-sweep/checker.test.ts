@@ -15,13 +15,13 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import { encodeTimeoutCertificate } from '../../actors/pocket/chain/consensus/timeout-certificate.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { TEST_NETWORK, testGenesis, testQc, testValidators } from '../../actors/pocket/chain/testing/fixtures.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { sign } from '../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../wasm/hash/hash.ts';
+} from '#chain/consensus/consensus.ts';
+import { encodeTimeoutCertificate } from '#chain/consensus/timeout-certificate.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { TEST_NETWORK, testGenesis, testQc, testValidators } from '#chain/testing/fixtures.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { findContradictions, Ledger } from './checker.ts';
 import type { Line } from './record-line.ts';
 import { readMessage, signedBytes } from './statement.ts';

@@ -3,12 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { KILL_HOME, KILL_POINT, POINT_FILES, type Point } from './point.ts';
 import { losePower } from './power-loss.ts';
 
-const DIST = new URL('../../', import.meta.url).href;
+const DIST = new URL('../../../', import.meta.url).href;
 const owner = `{ address: new Uint8Array(20).fill(7), networkId: 'test' }`;
 
 /** Appends three records of ten bytes. */

@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import { planKillPoints } from './plan.ts';
 import type { Point } from './point.ts';
 import { SHORT_SIGNING_PLAN, SHORT_STORAGE_PLAN } from './short-plans.ts';

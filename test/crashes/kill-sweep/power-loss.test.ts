@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { SafetyState } from '../../actors/pocket/signer/core/rules.ts';
-import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import type { SafetyState } from '#actors/pocket/signer/core/rules.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { POINT_FILES, type Point } from './point.ts';
 import { forgetHeight, lastSigned, losePower, type VictimFiles } from './power-loss.ts';
 

@@ -1,7 +1,7 @@
 /** Simulates a power failure on the files of a dead victim. */
 import { closeSync, existsSync, ftruncateSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
 import { type Overwritten, POINT_FILES, type Point } from './point.ts';
 import { numbersFrom } from './random.ts';
 

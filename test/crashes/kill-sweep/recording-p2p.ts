@@ -2,10 +2,10 @@
 
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Registry } from 'prom-client';
-import type { P2pStart } from '../../actors/pocket/p2p/config.ts';
-import p2p from '../../actors/pocket/p2p/index.ts';
-import type { P2pProtocol } from '../../actors/pocket/p2p/protocol.ts';
-import { defineActor } from '../../runtime/actor/actor.ts';
+import type { P2pStart } from '#actors/pocket/p2p/config.ts';
+import p2p from '#actors/pocket/p2p/index.ts';
+import type { P2pProtocol } from '#actors/pocket/p2p/protocol.ts';
+import { defineActor } from '#runtime/actor/actor.ts';
 import { ProposalGate } from './proposal-gate.ts';
 import {
   AWAITS_DOUBLE_SIGN,

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
-import { until } from '../support/command.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { until } from '#test/support/command.ts';
 import { findContradictions, kindOf, type Verdict } from './checker.ts';
 import { SweepNetwork, type SweepNetworkOptions } from './network.ts';
 import { nameOf, type Point } from './point.ts';

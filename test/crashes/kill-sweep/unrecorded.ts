@@ -1,6 +1,6 @@
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
-import { hasCode } from '../../runtime/errors.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasCode } from '#runtime/errors.ts';
 import type { Signed } from './power-loss.ts';
 import type { Statement } from './statement.ts';
 

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
-import { BIN } from '../support/command.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { BIN } from '#test/support/command.ts';
 import { KILL_HOME, KILL_POINT, POINT_FILES, type Point } from './point.ts';
 import type { VictimFiles } from './power-loss.ts';
 

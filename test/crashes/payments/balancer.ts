@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
-import { closeHttp } from '../../runtime/io/http/listen.ts';
-import type { Random } from '../../runtime/random.ts';
-import { listenLocally } from '../support/http.ts';
+import { closeHttp } from '#runtime/io/http/listen.ts';
+import type { Random } from '#runtime/random.ts';
+import { listenLocally } from '#test/support/http.ts';
 
 /** The share of requests with each fault: closed before a node has it, after its response, or within the response. */
 const FAULT_RATE = 0.04;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { SerialQueue } from '../../runtime/util/serial-queue.ts';
-import { editConfig } from '../support/edit-config.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
+import { editConfig } from '#test/support/edit-config.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
 export const [VALIDATOR, PRUNING] = [1, 2];
 const LAGGING = 3;

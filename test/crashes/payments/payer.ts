@@ -7,9 +7,9 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { toErrorRecord } from '../../runtime/errors.ts';
-import type * as Sdk from '../../sdk/client.ts';
-import { codeBlocks, ROOT } from '../support/pages.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import type * as Sdk from '#sdk/client.ts';
+import { codeBlocks, ROOT } from '#test/support/pages.ts';
 import { amountOf, recipientOf } from './payments.ts';
 
 const CONCURRENT_PAYMENTS = 16;
@@ -20,7 +20,7 @@ const RETRY_MS = 200;
 const [url = '', networkId = '', keyFile = '', directory = '', count = ''] = process.argv.slice(2);
 // The copy of esbuild in dist/node_modules cannot find its program.
 const { transformSync }: typeof import('esbuild') = createRequire(ROOT)('esbuild');
-const library = new URL('../../client/index.js', import.meta.url).href;
+const library = new URL('../../../client/index.js', import.meta.url).href;
 const { Client, messages, signerFromKey }: typeof Sdk = await import(library);
 const recipe = codeBlocks('docs/develop/client.md', 'ts').get('Pay exactly once')!.replace('potoroo/client', library);
 const { payOnce } = await import(

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BIN, potorooOrThrow } from '../support/command.ts';
+import { BIN, potorooOrThrow } from '#test/support/command.ts';
 import type { StormNetwork } from './network.ts';
 import { KEPT_BLOCKS, type PlannedFault } from './plan.ts';
 

@@ -10,12 +10,12 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
-import { loadConfig } from '../../config/load.ts';
-import { blockHashes } from '../../sdk/node/block-hashes.ts';
-import { SafetyWatch } from '../support/checks/safety-watch.ts';
-import { potorooOrThrow } from '../support/command.ts';
-import { chooseParts, runScenario, type ScenarioContext } from '../support/scenario.ts';
-import { step } from '../support/step.ts';
+import { loadConfig } from '#config/load.ts';
+import { blockHashes } from '#sdk/node/block-hashes.ts';
+import { SafetyWatch } from '#test/support/checks/safety-watch.ts';
+import { potorooOrThrow } from '#test/support/command.ts';
+import { chooseParts, runScenario, type ScenarioContext } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { injectFaults } from './faults.ts';
 import { StormNetwork } from './network.ts';
 import { hangServer, killAllNodes, killAllServers, loseQuorum } from './outages.ts';

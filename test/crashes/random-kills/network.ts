@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HOSTILE_SETTINGS } from '../../actors/pocket/persistence/testing/hostile-settings.ts';
-import { type EmbeddedDatabase, startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
-import { createLog } from '../../runtime/logging/logging.ts';
-import type { ConfigChanges } from '../support/edit-config.ts';
-import { WITH_OUTAGES } from '../support/networks/chain-driver.ts';
-import { databaseProcesses } from '../support/networks/database-processes.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
-import type { ScenarioContext } from '../support/scenario.ts';
+import { HOSTILE_SETTINGS } from '#actors/pocket/persistence/testing/hostile-settings.ts';
+import { type EmbeddedDatabase, startEmbedded } from '#runtime/io/postgres/embedded/embedded.ts';
+import { createLog } from '#runtime/logging/logging.ts';
+import type { ConfigChanges } from '#test/support/edit-config.ts';
+import { WITH_OUTAGES } from '#test/support/networks/chain-driver.ts';
+import { databaseProcesses } from '#test/support/networks/database-processes.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
 import { ARCHIVE_NODES, KEPT_BLOCKS, NODES } from './plan.ts';
 
 const LOAD_PAUSE_MS = 1_500;

@@ -2,19 +2,19 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AdminClient } from '../../actors/nodes/admin.ts';
-import type { Health } from '../../actors/pocket/api/routes/node.ts';
-import { sumMetric } from '../../local-network/node-observer.ts';
-import { isRunning } from '../../runtime/io/files/process-identity.ts';
-import { lastSigned } from '../killsweep/power-loss.ts';
-import { potorooOrThrow } from '../support/command.ts';
-import { eventually } from '../support/eventually.ts';
-import { MovedSigner } from '../support/faults/moved-signer.ts';
-import { fetchText } from '../support/http.ts';
-import { databaseProcesses } from '../support/networks/database-processes.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
-import type { ScenarioContext } from '../support/scenario.ts';
-import { step } from '../support/step.ts';
+import type { Health } from '#api/routes/node.ts';
+import { sumMetric } from '#local-network/node-observer.ts';
+import { AdminClient } from '#nodes/admin.ts';
+import { isRunning } from '#runtime/io/files/process-identity.ts';
+import { potorooOrThrow } from '#test/support/command.ts';
+import { eventually } from '#test/support/eventually.ts';
+import { MovedSigner } from '#test/support/faults/moved-signer.ts';
+import { fetchText } from '#test/support/http.ts';
+import { databaseProcesses } from '#test/support/networks/database-processes.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
+import { lastSigned } from '../kill-sweep/power-loss.ts';
 import type { StormNetwork } from './network.ts';
 
 export async function killAllServers(storm: StormNetwork): Promise<void> {

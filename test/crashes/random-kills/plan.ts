@@ -1,4 +1,4 @@
-import { type Random, seededRandom } from '../../runtime/random.ts';
+import { type Random, seededRandom } from '#runtime/random.ts';
 
 interface At {
   /** Starts at 1. */

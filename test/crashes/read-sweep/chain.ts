@@ -1,11 +1,7 @@
 /** A chain whose answers differ from one height to the next, so that a mix of two heights shows. */
 import assert from 'node:assert/strict';
-import { encodeQc, STEP_COMMIT, voteSignBytes } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { signerOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { signedBy } from '../../actors/pocket/rpc/testing/ledger-api.ts';
-import { changeOf, NETWORK, sendOf, stakedEntry, testKeys } from '../../actors/pocket/utility/testing/fixtures.ts';
+import { signedBy } from '#actors/pocket/rpc/testing/ledger-api.ts';
+import { changeOf, NETWORK, sendOf, stakedEntry, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   A,
   ALICE,
@@ -18,12 +14,16 @@ import {
   profileOf,
   submitOf,
   voteOf,
-} from '../../actors/pocket/utility/testing/holders.ts';
-import { claimOf, serve } from '../../actors/pocket/utility/testing/relays.ts';
-import { reportOn, serviceOf } from '../../actors/pocket/utility/testing/service-network.ts';
-import { messages } from '../../sdk/client.ts';
-import { sign } from '../../wasm/ed25519/ed25519.ts';
-import type { RealLedger } from '../support/real-ledger.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { claimOf, serve } from '#actors/pocket/utility/testing/relays.ts';
+import { reportOn, serviceOf } from '#actors/pocket/utility/testing/service-network.ts';
+import { encodeQc, STEP_COMMIT, voteSignBytes } from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { messages } from '#sdk/client.ts';
+import type { RealLedger } from '#test/support/real-ledger.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 
 export const [APP, SERVICER, FISHERMAN, GATEWAY] = testKeys(6, 7, 8, 9);
 export const SERVICE = '0001';

@@ -1,15 +1,15 @@
 /** Everything that reads the chain through the API: each route of the table, subscriptions, and an extension. */
 import { on } from 'node:events';
 import { WebSocket } from 'ws';
-import { EVENTS, isChainEvent } from '../../actors/pocket/api/routes/events.ts';
-import { silent } from '../../actors/pocket/persistence/testing/harness.ts';
-import { toJson } from '../../actors/pocket/rpc/core/json.ts';
-import { ALL_ROUTES } from '../../actors/pocket/rpc/testing/check-response.ts';
-import { ALICE, BOB } from '../../actors/pocket/utility/testing/holders.ts';
-import type { CodedError } from '../../runtime/errors.ts';
-import { Client } from '../../sdk/client.ts';
-import { readBlocks } from '../../sdk/extension/blocks.ts';
-import { fetchRoute, HOLDER, routeSamples } from '../support/checks/route-samples.ts';
+import { silent } from '#actors/pocket/persistence/testing/harness.ts';
+import { toJson } from '#actors/pocket/rpc/core/json.ts';
+import { ALL_ROUTES } from '#actors/pocket/rpc/testing/check-response.ts';
+import { ALICE, BOB } from '#actors/pocket/utility/testing/holders.ts';
+import { EVENTS, isChainEvent } from '#api/routes/events.ts';
+import type { CodedError } from '#runtime/errors.ts';
+import { Client } from '#sdk/client.ts';
+import { readBlocks } from '#sdk/extension/blocks.ts';
+import { fetchRoute, HOLDER, routeSamples } from '#test/support/checks/route-samples.ts';
 import { APP, FISHERMAN, GATEWAY, GROUP, SERVICE, SERVICER } from './chain.ts';
 import { PATIENCE_MS } from './statement-gate.ts';
 

@@ -1,8 +1,8 @@
 /** Holds an answer before one of its SQL statements. Hundreds can be held at once, so that one real event meets them all. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { QueryQueue } from '../../actors/pocket/rpc/core/query-queue.ts';
-import { Database, type Sql } from '../../actors/pocket/rpc/io/database.ts';
-import { Pool } from '../../runtime/io/postgres/pool.ts';
+import { QueryQueue } from '#actors/pocket/rpc/core/query-queue.ts';
+import { Database, type Sql } from '#actors/pocket/rpc/io/database.ts';
+import { Pool } from '#runtime/io/postgres/pool.ts';
 
 /** Replaces the timeouts that a held answer would run into. */
 export const PATIENCE_MS = 600_000;

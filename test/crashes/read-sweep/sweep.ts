@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { TestNode } from '../../actors/pocket/rpc/testing/node.ts';
+import type { TestNode } from '#actors/pocket/rpc/testing/node.ts';
 import { listReaders, type Reader } from './readers.ts';
 import type { HeldStatement, StatementGate } from './statement-gate.ts';
 import type { Server, World } from './world.ts';

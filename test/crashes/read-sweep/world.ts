@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { testDatabases } from '../../actors/pocket/persistence/testing/databases.ts';
-import { queryValue, startReplicaPair } from '../../actors/pocket/persistence/testing/replica.ts';
-import { announceCommit, healthyPeers, startNode, type TestNode } from '../../actors/pocket/rpc/testing/node.ts';
-import { NETWORK } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { until } from '../support/command.ts';
-import { pruneAll, RealLedger } from '../support/real-ledger.ts';
+import { testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
+import { queryValue, startReplicaPair } from '#actors/pocket/persistence/testing/replica.ts';
+import { announceCommit, healthyPeers, startNode, type TestNode } from '#actors/pocket/rpc/testing/node.ts';
+import { NETWORK } from '#actors/pocket/utility/testing/fixtures.ts';
+import { until } from '#test/support/command.ts';
+import { pruneAll, RealLedger } from '#test/support/real-ledger.ts';
 import { buildChain, followSigned, GENESIS } from './chain.ts';
 import { PATIENCE_MS, type StatementGate } from './statement-gate.ts';
 

@@ -3,21 +3,21 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { OldNode, offerTransaction, subscribe } from '../../actors/byron/legacy/testing/old-node.ts';
-import { submitTransaction } from '../../actors/byron/network/submit.ts';
-import { chooseAdditionalPorts } from '../../local-network/ports.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { toHex } from '../../wasm/bytes.ts';
-import { potoroo, potorooOrThrow, until } from '../support/command.ts';
-import { ROOT } from '../support/pages.ts';
-import { RunningCommand, RunningProcess } from '../support/running-command.ts';
+import { OldNode, offerTransaction, subscribe } from '#actors/byron/legacy/testing/old-node.ts';
+import { submitTransaction } from '#actors/byron/network/submit.ts';
+import { chooseAdditionalPorts } from '#local-network/ports.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { potoroo, potorooOrThrow, until } from '#test/support/command.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { RunningCommand, RunningProcess } from '#test/support/running-command.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { installPythonCardano } from './programs.ts';
 
 const MAGIC = 764_824_073;
-const PEER = join(ROOT, 'test', 'peers', 'python-cardano', 'peer.py');
+const PEER = join(ROOT, 'test/scenarios/byron-peers/python-cardano/peer.py');
 
 const fixtures = process.env.BYRON_FIXTURES;
-assert(fixtures, 'Set BYRON_FIXTURES: see test/vectors/README.md.');
+assert(fixtures, 'Set BYRON_FIXTURES: see test/contracts/vectors/README.md.');
 const python = installPythonCardano();
 const genesis = join(fixtures, 'genesis', 'mainnet-byron-genesis.json');
 const blockFile = join(fixtures, 'mainnet', 'epoch0-first-2300.cbor');

@@ -1,11 +1,11 @@
 /** Builds the third-party programs into the cache. Each function returns its program's path. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { cached, digestOf } from '../support/cache.ts';
-import { ROOT } from '../support/pages.ts';
-import { buildGo } from '../support/programs.ts';
+import { cached, digestOf } from '#test/support/cache.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { buildGo } from '#test/support/programs.ts';
 
-const PEERS = join(ROOT, 'test', 'peers');
+const PEERS = join(ROOT, 'test/scenarios/byron-peers');
 const PYTHON_CARDANO = '1.0.1';
 
 export function buildGouroboros(): string {

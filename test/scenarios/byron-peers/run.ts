@@ -3,16 +3,16 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { record } from '../../actors/byron/chain/cbor-writer.ts';
-import { addressOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../actors/byron/chain/testing/fixtures.ts';
-import { bytesOf, FIRST, type Grown, grow } from '../../actors/byron/storage/testing/chains.ts';
-import { startNode } from '../../actors/byron/testing/node.ts';
-import { findFreePort } from '../../runtime/testing/free-port.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { toHex } from '../../wasm/bytes.ts';
-import { runProgram, until } from '../support/command.ts';
-import { RunningProcess } from '../support/running-command.ts';
-import { step } from '../support/step.ts';
+import { record } from '#actors/byron/chain/cbor-writer.ts';
+import { addressOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '#actors/byron/chain/testing/fixtures.ts';
+import { bytesOf, FIRST, type Grown, grow } from '#actors/byron/storage/testing/chains.ts';
+import { startNode } from '#actors/byron/testing/node.ts';
+import { findFreePort } from '#runtime/testing/free-port.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { runProgram, until } from '#test/support/command.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
+import { step } from '#test/support/step.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { buildGouroboros, buildPallas } from './programs.ts';
 
 const directory = temporaryDirectory();

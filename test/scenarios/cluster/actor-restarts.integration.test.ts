@@ -2,19 +2,19 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
-import { AdminClient } from '../../actors/nodes/admin.ts';
-import { getConsensusState, getHealth } from '../../actors/pocket/api/routes/node.ts';
-import { TransactionSource } from '../../local-network/load/transactions.ts';
-import type { Fault } from '../../runtime/supervision/child-spec.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { ChainAudit } from '../support/checks/chain-audit.ts';
-import { loadKeysOf } from '../support/checks/load.ts';
-import { RetryingClients } from '../support/checks/patient-clients.ts';
-import { SafetyWatch } from '../support/checks/safety-watch.ts';
-import { Scraper } from '../support/checks/scraper.ts';
-import { eventually } from '../support/eventually.ts';
-import { WITH_OUTAGES } from '../support/networks/chain-driver.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
+import { getConsensusState, getHealth } from '#api/routes/node.ts';
+import { TransactionSource } from '#local-network/load/transactions.ts';
+import { AdminClient } from '#nodes/admin.ts';
+import type { Fault } from '#runtime/supervision/child-spec.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { ChainAudit } from '#test/support/checks/chain-audit.ts';
+import { loadKeysOf } from '#test/support/checks/load.ts';
+import { RetryingClients } from '#test/support/checks/patient-clients.ts';
+import { SafetyWatch } from '#test/support/checks/safety-watch.ts';
+import { Scraper } from '#test/support/checks/scraper.ts';
+import { eventually } from '#test/support/eventually.ts';
+import { WITH_OUTAGES } from '#test/support/networks/chain-driver.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
 import { PrivateBuild } from './private-build.ts';
 
 /**

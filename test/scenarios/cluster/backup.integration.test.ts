@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { potoroo, potorooJson } from '../support/command.ts';
-import { wipeHome } from '../support/edit-config.ts';
-import { WITH_OUTAGES } from '../support/networks/chain-driver.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
-import { step } from '../support/step.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { potoroo, potorooJson } from '#test/support/command.ts';
+import { wipeHome } from '#test/support/edit-config.ts';
+import { WITH_OUTAGES } from '#test/support/networks/chain-driver.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
+import { step } from '#test/support/step.ts';
 
 const LOAD = { transfers: 20 };
 const RESTORED = 4;

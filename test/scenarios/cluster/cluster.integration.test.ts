@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { AdminClient } from '../../actors/nodes/admin.ts';
-import { getBlock } from '../../actors/pocket/api/routes/blocks.ts';
-import type { PeerList } from '../../actors/pocket/p2p/core/peer-control.ts';
-import { sumMetric } from '../../local-network/node-observer.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { potoroo, potorooJson } from '../support/command.ts';
-import { fetchText } from '../support/http.ts';
-import { WITH_OUTAGES } from '../support/networks/chain-driver.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
+import type { PeerList } from '#actors/pocket/p2p/core/peer-control.ts';
+import { getBlock } from '#api/routes/blocks.ts';
+import { sumMetric } from '#local-network/node-observer.ts';
+import { AdminClient } from '#nodes/admin.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { potoroo, potorooJson } from '#test/support/command.ts';
+import { fetchText } from '#test/support/http.ts';
+import { WITH_OUTAGES } from '#test/support/networks/chain-driver.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
 
 /** Commands that affect a whole network of four validators. It must restart no actor and lose nothing. */
 

@@ -1,9 +1,9 @@
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { BUILT } from '../../runtime/built.ts';
-import { ODD_NAME } from '../../runtime/testing/odd-paths.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { BUILT } from '#runtime/built.ts';
+import { ODD_NAME } from '#runtime/testing/odd-paths.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 
 const ROOT = fileURLToPath(new URL('../', BUILT));
 const LINKED = ['package.json', 'node_modules', 'wasm', 'dist/page'];

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { LocalnetReport } from '../../local-network/report.ts';
-import { isRunning } from '../../runtime/io/files/process-identity.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import type { Span } from '../../runtime/tracing/span.ts';
-import { potoroo } from '../support/command.ts';
-import { editConfig } from '../support/edit-config.ts';
-import { eventually } from '../support/eventually.ts';
-import { LocalNetwork } from '../support/networks/local-network.ts';
+import type { LocalnetReport } from '#local-network/report.ts';
+import { isRunning } from '#runtime/io/files/process-identity.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import type { Span } from '#runtime/tracing/span.ts';
+import { potoroo } from '#test/support/command.ts';
+import { editConfig } from '#test/support/edit-config.ts';
+import { eventually } from '#test/support/eventually.ts';
+import { LocalNetwork } from '#test/support/networks/local-network.ts';
 
 test('a local network stops on Ctrl-C, resumes where it stopped, and traces a transfer once a node records traces', {
   timeout: 600_000,

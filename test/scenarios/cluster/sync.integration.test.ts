@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { sumMetric } from '../../local-network/node-observer.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { wipeHome } from '../support/edit-config.ts';
-import { eventually } from '../support/eventually.ts';
-import { LyingPeer } from '../support/faults/lying-peer.ts';
-import { fetchText } from '../support/http.ts';
-import { WITH_OUTAGES } from '../support/networks/chain-driver.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { sumMetric } from '#local-network/node-observer.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { wipeHome } from '#test/support/edit-config.ts';
+import { eventually } from '#test/support/eventually.ts';
+import { LyingPeer } from '#test/support/faults/lying-peer.ts';
+import { fetchText } from '#test/support/http.ts';
+import { WITH_OUTAGES } from '#test/support/networks/chain-driver.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
 
 /** A node that has lost all its blocks catches up beside a dishonest peer. `generations` syncs under load. */
 

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { IBC_TREES } from '../../actors/pocket/chain/ibc/entries.ts';
-import { encodeAck, pathPrefix, voucherDenom } from '../../actors/pocket/chain/ibc/packet.ts';
-import { rateLimitKey } from '../../actors/pocket/chain/ibc/paths.ts';
-import { POOL_IBC_ESCROW } from '../../actors/pocket/chain/state/pools.ts';
-import { signedPart } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { type TestDatabases, testDatabases } from '../../actors/pocket/persistence/testing/databases.ts';
-import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
-import type { DryRunReply } from '../../actors/pocket/utility/protocol.ts';
-import { SHORT_SESSIONS } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
-import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
-import { systemClock } from '../../runtime/clock.ts';
-import { checkAndRollBack, pruneAll, RealLedger } from '../support/real-ledger.ts';
+import { type TestDatabases, testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import type { DryRunReply } from '#actors/pocket/utility/protocol.ts';
+import { SHORT_SESSIONS } from '#actors/pocket/utility/testing/fixtures.ts';
+import { withChannel, withClients, withConnection } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { IBC_TREES } from '#chain/ibc/entries.ts';
+import { encodeAck, pathPrefix, voucherDenom } from '#chain/ibc/packet.ts';
+import { rateLimitKey } from '#chain/ibc/paths.ts';
+import { POOL_IBC_ESCROW } from '#chain/state/pools.ts';
+import { signedPart } from '#chain/transactions/transaction.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { checkAndRollBack, pruneAll, RealLedger } from '#test/support/real-ledger.ts';
 
 /** What release 0.4, which has no IBC, computes for the last block before the activation. */
 const HASH_BEFORE_ACTIVATION = '2cfd235913342c82b3bbad3d0947dcbd3691b85045d7b6057977dbeb4712a387';

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
-import { chooseParts, runScenario } from '../support/scenario.ts';
-import { step } from '../support/step.ts';
+import { chooseParts, runScenario } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { type Cluster, startCluster } from './harness/cluster.ts';
 import { chartScenario } from './scenarios/chart.ts';
 import { valuesScenario } from './scenarios/chart-values.ts';

@@ -1,7 +1,7 @@
 /** What a new user tries first. */
 
 import assert from 'node:assert/strict';
-import type { LocalNetwork } from '../support/networks/local-network.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
 import { Reader } from './reader.ts';
 
 const RESTARTED = /^incarnation \d+ is running/m;

@@ -1,6 +1,6 @@
-import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { Client, messages, signerFromKey } from '../../sdk/client.ts';
-import type { LocalNetwork } from '../support/networks/local-network.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { Client, messages, signerFromKey } from '#sdk/client.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
 
 const PAUSED = [3, 4];
 

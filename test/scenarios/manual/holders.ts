@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { addressToBech32 } from '../../sdk/client.ts';
-import { openSql } from '../support/checks/chain-audit.ts';
-import type { LocalNetwork } from '../support/networks/local-network.ts';
-import { codeBlocks, pasteIntoShell, shellBlocks } from '../support/pages.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { addressToBech32 } from '#sdk/client.ts';
+import { openSql } from '#test/support/checks/chain-audit.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
+import { codeBlocks, pasteIntoShell, shellBlocks } from '#test/support/pages.ts';
 import { Reader } from './reader.ts';
 
 const STAKE_AND_VOTE = 'docs/hold/stake-and-vote.md';

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { addressToBech32, Client, isSigned, parseTransactionFile } from '../../sdk/client.ts';
-import type { LocalNetwork } from '../support/networks/local-network.ts';
+import { addressToBech32, Client, isSigned, parseTransactionFile } from '#sdk/client.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
 import { Reader } from './reader.ts';
 
 const PAGE = 'docs/hold/keys.md';

@@ -7,10 +7,10 @@
 
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { LocalNetwork } from '../support/networks/local-network.ts';
-import { ROOT } from '../support/pages.ts';
-import { chooseParts, runScenario } from '../support/scenario.ts';
-import { step } from '../support/step.ts';
+import { LocalNetwork } from '#test/support/networks/local-network.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { chooseParts, runScenario } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { followReadme, followStart } from './first-steps.ts';
 import { halveNetwork } from './halve-network.ts';
 import { delegate, govern, holdReferendum, pay } from './holders.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { LocalNetwork } from '../support/networks/local-network.ts';
-import { codeBlocks, confirmed, pasteIntoShell } from '../support/pages.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
+import { codeBlocks, confirmed, pasteIntoShell } from '#test/support/pages.ts';
 
 /** Someone who follows a page in a terminal beside the local network, with a home of their own. */
 export class Reader {

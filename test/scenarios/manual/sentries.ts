@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
-import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
-import type { Health } from '../../actors/pocket/api/routes/node.ts';
-import { editConfig, setConfig } from '../support/edit-config.ts';
-import type { LocalNetwork } from '../support/networks/local-network.ts';
-import { pasteIntoShell, readPage } from '../support/pages.ts';
+import { listBlocks } from '#api/routes/blocks.ts';
+import type { Health } from '#api/routes/node.ts';
+import { editConfig, setConfig } from '#test/support/edit-config.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
+import { pasteIntoShell, readPage } from '#test/support/pages.ts';
 
 const PAGE = 'docs/operate/validator.md';
 const [OPEN, HIDDEN, SENTRY_A, SENTRY_B] = [1, 2, 3, 4];

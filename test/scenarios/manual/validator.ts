@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { retryUntil } from '../support/command.ts';
-import { STALL_MS } from '../support/networks/heights.ts';
-import type { LocalNetwork } from '../support/networks/local-network.ts';
-import { RunningCommand } from '../support/running-command.ts';
+import { retryUntil } from '#test/support/command.ts';
+import { STALL_MS } from '#test/support/networks/heights.ts';
+import type { LocalNetwork } from '#test/support/networks/local-network.ts';
+import { RunningCommand } from '#test/support/running-command.ts';
 import { Reader } from './reader.ts';
 
 const MINIMUM_PAUSE_BLOCKS = 4;

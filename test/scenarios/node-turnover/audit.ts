@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { BlockHashes } from '../../actors/pocket/api/routes/blocks.ts';
+import type { BlockHashes } from '#api/routes/blocks.ts';
 import type { Member } from './member.ts';
 import type { Network } from './network.ts';
 

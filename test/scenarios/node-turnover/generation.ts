@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { prepareNetwork } from '../../local-network/setup/network.ts';
-import type { Mode } from '../support/networks/test-node.ts';
+import { prepareNetwork } from '#local-network/setup/network.ts';
+import type { Mode } from '#test/support/networks/test-node.ts';
 import type { DelayedLink } from './link.ts';
 import type { Member } from './member.ts';
 import type { Network } from './network.ts';

@@ -1,11 +1,11 @@
-import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
-import type { BlockHashes } from '../../actors/pocket/api/routes/blocks.ts';
-import type { NodePorts } from '../../local-network/ports.ts';
-import type { LocalSigner } from '../../sdk/client.ts';
-import { allBlockHashes, latestHeight } from '../../sdk/node/block-hashes.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
-import { type ConfigChanges, setConfig } from '../support/edit-config.ts';
-import type { TestNode } from '../support/networks/test-node.ts';
+import type { BlockHashes } from '#api/routes/blocks.ts';
+import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
+import type { NodePorts } from '#local-network/ports.ts';
+import type { LocalSigner } from '#sdk/client.ts';
+import { allBlockHashes, latestHeight } from '#sdk/node/block-hashes.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
+import { type ConfigChanges, setConfig } from '#test/support/edit-config.ts';
+import type { TestNode } from '#test/support/networks/test-node.ts';
 import type { DelayedLink } from './link.ts';
 
 interface MemberOptions {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { loadConfig } from '../../config/load.ts';
+import { loadConfig } from '#config/load.ts';
 import type { Generation } from './generation.ts';
 import type { Member } from './member.ts';
 import type { Network } from './network.ts';

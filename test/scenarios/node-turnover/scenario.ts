@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { step } from '../support/step.ts';
+import { step } from '#test/support/step.ts';
 import { assertOneHistory, findMiscounted } from './audit.ts';
 import { createFounders, createSuccessors, type Generation, membersOf, publicNodesOf, setPeers } from './generation.ts';
 import type { Member } from './member.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { AdminClient } from '../../actors/nodes/admin.ts';
-import { step } from '../support/step.ts';
+import { AdminClient } from '#nodes/admin.ts';
+import { step } from '#test/support/step.ts';
 import { type Generation, setPeers } from './generation.ts';
 import type { Member } from './member.ts';
 import type { Network } from './network.ts';

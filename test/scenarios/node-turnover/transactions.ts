@@ -1,7 +1,7 @@
-import { listUnconfirmedTxs } from '../../actors/pocket/api/routes/transactions/transactions.ts';
-import { listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { Client, type LocalSigner, type Message, messages, signerFromKey } from '../../sdk/client.ts';
-import { ChainDriver } from '../support/networks/chain-driver.ts';
+import { listUnconfirmedTxs } from '#api/routes/transactions/transactions.ts';
+import { listKeys, loadKey } from '#keys/keystore.ts';
+import { Client, type LocalSigner, type Message, messages, signerFromKey } from '#sdk/client.ts';
+import { ChainDriver } from '#test/support/networks/chain-driver.ts';
 import type { Generation } from './generation.ts';
 import type { Member } from './member.ts';
 import type { Network } from './network.ts';

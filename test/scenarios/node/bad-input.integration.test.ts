@@ -3,22 +3,27 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
-import type { NodeStatus } from '../../local-network/files.ts';
-import { seededRandom } from '../../runtime/random.ts';
-import { refusingPort } from '../../runtime/testing/refusing-port.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
-import { openSql } from '../support/checks/chain-audit.ts';
-import { type Outcome, potoroo, potorooOrThrow, potorooWithin, until } from '../support/command.ts';
-import { BrokenHome } from '../support/faults/broken-home.ts';
-import { encodeRaw, otherSignature, type RawTransaction, rawTransaction } from '../support/faults/raw-transaction.ts';
-import { startUnknownPeer } from '../support/faults/unknown-peer.ts';
-import { fetchText } from '../support/http.ts';
-import { seedsIn } from '../support/networks/account-seeds.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import type { NodeStatus } from '#local-network/files.ts';
+import { seededRandom } from '#runtime/random.ts';
+import { refusingPort } from '#runtime/testing/refusing-port.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { openSql } from '#test/support/checks/chain-audit.ts';
+import { type Outcome, potoroo, potorooOrThrow, potorooWithin, until } from '#test/support/command.ts';
+import { BrokenHome } from '#test/support/faults/broken-home.ts';
+import {
+  encodeRaw,
+  otherSignature,
+  type RawTransaction,
+  rawTransaction,
+} from '#test/support/faults/raw-transaction.ts';
+import { startUnknownPeer } from '#test/support/faults/unknown-peer.ts';
+import { fetchText } from '#test/support/http.ts';
+import { seedsIn } from '#test/support/networks/account-seeds.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import { exchange, get, post } from './requests.ts';
 
 /** Bad input to one running node. Each must be rejected at the border with an error code, and change nothing. */

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
-import { readTopology } from '../../actors/byron/network/core/topology.ts';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { loadByronConfig } from '../../config/byron.ts';
-import { chooseAdditionalPorts } from '../../local-network/ports.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { outputOf, potoroo } from '../support/command.ts';
-import { codeBlocks, PATH_WITH_POTOROO } from '../support/pages.ts';
+import { genesisText } from '#actors/byron/chain/testing/fixtures.ts';
+import { readTopology } from '#actors/byron/network/core/topology.ts';
+import { loadByronConfig } from '#config/byron.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { chooseAdditionalPorts } from '#local-network/ports.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { outputOf, potoroo } from '#test/support/command.ts';
+import { codeBlocks, PATH_WITH_POTOROO } from '#test/support/pages.ts';
 
 /** Three nodes start, which takes tens of seconds on a loaded machine. */
 const LIMIT_MS = 200_000;

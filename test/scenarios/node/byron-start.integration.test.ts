@@ -4,12 +4,12 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { delegateOf, genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
-import { cardanoCliKey } from '../../actors/byron/forge/testing/cardano-cli-key.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { BIN, until } from '../support/command.ts';
-import { commandLines } from '../support/pages.ts';
-import { RunningProcess } from '../support/running-command.ts';
+import { delegateOf, genesisText } from '#actors/byron/chain/testing/fixtures.ts';
+import { cardanoCliKey } from '#actors/byron/forge/testing/cardano-cli-key.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { BIN, until } from '#test/support/command.ts';
+import { commandLines } from '#test/support/pages.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 
 const CONFIGURATION = `ByronGenesisFile: genesis.json
 Protocol: RealPBFT

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { createInterface } from 'node:readline';
 import { it } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { ONE_THREAD_BIN, potorooOrThrow } from '../support/command.ts';
-import { RunningProcess } from '../support/running-command.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { ONE_THREAD_BIN, potorooOrThrow } from '#test/support/command.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 
 const LOCALNET = ['byron', 'localnet'];
 const K = 5;

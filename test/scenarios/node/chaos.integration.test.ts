@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { CHAOS_ACTORS } from '../../local-network/chaos/plan.ts';
-import type { LocalnetReport } from '../../local-network/report.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { potorooWithin } from '../support/command.ts';
+import { CHAOS_ACTORS } from '#local-network/chaos/plan.ts';
+import type { LocalnetReport } from '#local-network/report.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { potorooWithin } from '#test/support/command.ts';
 
 /** A real node under load. Chaos kills every actor, uses every fault, and sends the node every signal. */
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { codeBlocks, pasteIntoShell, ROOT, readPage, shellBlocks } from '../support/pages.ts';
+import { codeBlocks, pasteIntoShell, ROOT, readPage, shellBlocks } from '#test/support/pages.ts';
 
 const CLIENT = 'docs/develop/client.md';
 /** The second page finds the deposit that the first one makes. */

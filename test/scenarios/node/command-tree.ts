@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import type { HomeLayout } from '../../actors/home-layout.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { type KeyInfo, listKeys } from '../../actors/pocket/keys/keystore.ts';
-import { A } from '../../actors/pocket/utility/testing/holders.ts';
-import { ALLOWED_CODES } from '../../cli/client/review/options.ts';
-import { program } from '../../cli/program.ts';
-import { runCommandWith } from '../../cli/testing/in-process.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { titleOf, withDescendants } from '../../scripts/docs/cli.ts';
+import { A } from '#actors/pocket/utility/testing/holders.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ALLOWED_CODES } from '#cli/client/review/options.ts';
+import { program } from '#cli/program.ts';
+import { runCommandWith } from '#cli/testing/in-process.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { type KeyInfo, listKeys } from '#keys/keystore.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { titleOf, withDescendants } from '#scripts/docs/cli.ts';
 
 /**
  * Runs every command that takes an amount or an address twice: with hex and uPOKT, and with names and POKT. Then each

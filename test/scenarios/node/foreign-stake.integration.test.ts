@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { chmodSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import { genesisText, stakedEntry, type TestKey, testKeys } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { createHome } from '../../config/home.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { potoroo, potorooOrThrow } from '../support/command.ts';
-import { interceptBroadcast } from '../support/faults/intercepted-sender.ts';
+import { genesisText, stakedEntry, type TestKey, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { createHome } from '#config/home.ts';
+import { createKey } from '#keys/keystore.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { potoroo, potorooOrThrow } from '#test/support/command.ts';
+import { interceptBroadcast } from '#test/support/faults/intercepted-sender.ts';
 import { startHome } from './start-home.ts';
 
 const STAKE = 20_000_000_000n;

@@ -15,20 +15,20 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { ActorStats } from '../../actors/pocket/api/routes/diagnostics.ts';
-import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
-import { devnetGenesis, newDevnetKey } from '../../config/devnet.ts';
-import { createHome } from '../../config/home.ts';
-import { environmentOf } from '../../runtime/testing/machines.ts';
-import { ODD_PATH } from '../../runtime/testing/odd-paths.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { Client, messages, signerFromKey } from '../../sdk/client.ts';
+import type { ActorStats } from '#api/routes/diagnostics.ts';
+import { devnetGenesis, newDevnetKey } from '#config/devnet.ts';
+import { createHome } from '#config/home.ts';
+import { encodeKeyFile } from '#keys/key-format.ts';
+import { environmentOf } from '#runtime/testing/machines.ts';
+import { ODD_PATH } from '#runtime/testing/odd-paths.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { Client, messages, signerFromKey } from '#sdk/client.ts';
+import { BATCH_TRANSFERS, commitBatch } from '#test/support/checks/signature-pool.ts';
+import { potoroo, potorooJson, retryUntil, until } from '#test/support/command.ts';
+import { fetchJson } from '#test/support/http.ts';
+import { ON_DEMAND } from '#test/support/networks/chain-driver.ts';
+import { pasteIntoShell } from '#test/support/pages.ts';
 import { PrivateBuild } from '../cluster/private-build.ts';
-import { BATCH_TRANSFERS, commitBatch } from '../support/checks/signature-pool.ts';
-import { potoroo, potorooJson, retryUntil, until } from '../support/command.ts';
-import { fetchJson } from '../support/http.ts';
-import { ON_DEMAND } from '../support/networks/chain-driver.ts';
-import { pasteIntoShell } from '../support/pages.ts';
 
 /** One validator in an environment that does its worst. It must keep committing blocks in the same process. */
 

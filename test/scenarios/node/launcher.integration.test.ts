@@ -5,9 +5,9 @@ import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { MALLOC_SETTINGS } from '../../actors/nodes/malloc.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { ROOT } from '../support/pages.ts';
+import { MALLOC_SETTINGS } from '#nodes/malloc.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { ROOT } from '#test/support/pages.ts';
 
 const directory = temporaryDirectory();
 

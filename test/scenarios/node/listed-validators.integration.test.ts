@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { addressToBech32, Client, type LocalSigner, messages, signerFromKey, toHex } from '../../sdk/client.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
-import { pasteIntoShell } from '../support/pages.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { addressToBech32, Client, type LocalSigner, messages, signerFromKey, toHex } from '#sdk/client.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
+import { pasteIntoShell } from '#test/support/pages.ts';
 import { startHome } from './start-home.ts';
 
 const directory = temporaryDirectory();

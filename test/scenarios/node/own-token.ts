@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
-import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import { policyOf, TestGroup } from '../../actors/pocket/utility/testing/groups.ts';
-import { A, ALICE, BOB } from '../../actors/pocket/utility/testing/holders.ts';
-import { readRememberedNetwork, rememberNetwork } from '../../cli/client/network/remembered.ts';
-import { runCommand } from '../../cli/testing/in-process.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { policyOf, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
+import { A, ALICE, BOB } from '#actors/pocket/utility/testing/holders.ts';
+import { readRememberedNetwork, rememberNetwork } from '#cli/client/network/remembered.ts';
+import { runCommand } from '#cli/testing/in-process.ts';
+import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
+import { createKey } from '#keys/keystore.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 
 /** It owns `message_edit_stake_app_fee`. */
 export const COUNCIL = new TestGroup(ALICE, { ...policyOf([ALICE, BOB], 2), delayBlocks: 6_000n });

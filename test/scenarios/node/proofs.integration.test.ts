@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { outputOf, potorooJson, potorooOrThrow } from '../support/command.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
-import { ROOT, readPage } from '../support/pages.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { outputOf, potorooJson, potorooOrThrow } from '#test/support/command.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
+import { ROOT, readPage } from '#test/support/pages.ts';
 import { followClientGuides } from './client-guides.ts';
 import { post } from './requests.ts';
 

@@ -8,16 +8,16 @@ import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
-import type { Health } from '../../actors/pocket/api/routes/node.ts';
-import { localnetLayout } from '../../local-network/files.ts';
-import { prepareNetwork } from '../../local-network/setup/network.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { until } from '../support/command.ts';
-import { editGenesis } from '../support/edit-config.ts';
-import { MovedSigner, NOBODY } from '../support/faults/moved-signer.ts';
-import { fetchJson, fetchText } from '../support/http.ts';
-import { RunningCommand } from '../support/running-command.ts';
+import type { Health } from '#api/routes/node.ts';
+import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { prepareNetwork } from '#local-network/setup/network.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { until } from '#test/support/command.ts';
+import { editGenesis } from '#test/support/edit-config.ts';
+import { MovedSigner, NOBODY } from '#test/support/faults/moved-signer.ts';
+import { fetchJson, fetchText } from '#test/support/http.ts';
+import { RunningCommand } from '#test/support/running-command.ts';
 
 const BLOCK_MS = 250;
 /** Long enough to tell that a chain has halted. */

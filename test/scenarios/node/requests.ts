@@ -1,6 +1,6 @@
 /** Requests that the client library would refuse to send. */
 import { connect } from 'node:net';
-import type { NodeStatus } from '../../local-network/files.ts';
+import type { NodeStatus } from '#local-network/files.ts';
 
 /** Sends bytes to a port, and returns everything received until the other end closes. */
 export function exchange(port: number, bytes: Uint8Array | string): Promise<string> {

@@ -4,29 +4,20 @@ import assert from 'node:assert/strict';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import { stakedEntry, testKeys } from '../../actors/pocket/utility/testing/fixtures.ts';
-import {
-  A,
-  ALICE,
-  B,
-  BOB,
-  holderGenesis,
-  OWNER,
-  POKT,
-  REFERENDUM,
-} from '../../actors/pocket/utility/testing/holders.ts';
-import { ALLOWED_CODES } from '../../cli/client/review/options.ts';
-import { program } from '../../cli/program.ts';
-import { runCommandWith } from '../../cli/testing/in-process.ts';
-import { createHome } from '../../config/home.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { titleOf, withDescendants } from '../../scripts/docs/cli.ts';
-import { Client, messages, reviewMessage, signerFromKey } from '../../sdk/client.ts';
-import { startRewritingProxy } from '../support/faults/rewriting-proxy.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { stakedEntry, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
+import { A, ALICE, B, BOB, holderGenesis, OWNER, POKT, REFERENDUM } from '#actors/pocket/utility/testing/holders.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ALLOWED_CODES } from '#cli/client/review/options.ts';
+import { program } from '#cli/program.ts';
+import { runCommandWith } from '#cli/testing/in-process.ts';
+import { createHome } from '#config/home.ts';
+import { createKey } from '#keys/keystore.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { titleOf, withDescendants } from '#scripts/docs/cli.ts';
+import { Client, messages, reviewMessage, signerFromKey } from '#sdk/client.ts';
+import { startRewritingProxy } from '#test/support/faults/rewriting-proxy.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { startHome } from './start-home.ts';
 
 const [CAROL, DAVE, ERIN] = testKeys(6, 7, 8);

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { Client, messages, signerFromKey, signTransaction, toTransactionFile } from '../../sdk/client.ts';
-import { potoroo, potorooJson } from '../support/command.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
-import { sendAsText } from '../support/send-as-text.ts';
+import { testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { Client, messages, signerFromKey, signTransaction, toTransactionFile } from '#sdk/client.ts';
+import { potoroo, potorooJson } from '#test/support/command.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
+import { sendAsText } from '#test/support/send-as-text.ts';
 
 const directory = temporaryDirectory();
 

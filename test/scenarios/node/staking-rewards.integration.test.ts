@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
-import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import { stakedEntry } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { A, ALICE, holderGenesis, POKT, REFERENDUM } from '../../actors/pocket/utility/testing/holders.ts';
-import { runCommand } from '../../cli/testing/in-process.ts';
-import { createHome } from '../../config/home.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { Client, messages, signerFromKey } from '../../sdk/client.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { stakedEntry } from '#actors/pocket/utility/testing/fixtures.ts';
+import { A, ALICE, holderGenesis, POKT, REFERENDUM } from '#actors/pocket/utility/testing/holders.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { runCommand } from '#cli/testing/in-process.ts';
+import { createHome } from '#config/home.ts';
+import { createKey } from '#keys/keystore.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { Client, messages, signerFromKey } from '#sdk/client.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { COUNCIL, checkRememberedNetwork, checkTokenName } from './own-token.ts';
 import { startHome } from './start-home.ts';
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
-import type { HomeLayout } from '../../actors/home-layout.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { editGenesis, setConfig } from '../support/edit-config.ts';
-import { ON_DEMAND } from '../support/networks/chain-driver.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { editGenesis, setConfig } from '#test/support/edit-config.ts';
+import { ON_DEMAND } from '#test/support/networks/chain-driver.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
 
 const readJson = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { stateSpaceOf } from '../../actors/pocket/chain/state/state-size.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
-import { stakeOf } from '../../actors/pocket/utility/testing/chain.ts';
-import { SHORT_SESSIONS, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
+import { connect, type TestServer, testServer } from '#actors/pocket/persistence/testing/harness.ts';
+import { stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import { SHORT_SESSIONS, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   createClientOf,
   TRUSTING_MS,
   withChannel,
   withClients,
   withConnection,
-} from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
-import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
-import { serviceOf } from '../../actors/pocket/utility/testing/service-network.ts';
-import { checkAndRollBack, RealLedger } from '../support/real-ledger.ts';
+} from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { serviceOf } from '#actors/pocket/utility/testing/service-network.ts';
+import { stateSpaceOf } from '#chain/state/state-size.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import { checkAndRollBack, RealLedger } from '#test/support/real-ledger.ts';
 
 const LIMIT = 60_000;
 const SNAPSHOT_HEIGHT = 30;

@@ -1,6 +1,6 @@
 import { type Browser, chromium, type Page } from 'playwright-core';
-import { addressToBech32 } from '../../sdk/client.ts';
-import { findChromium } from '../support/programs.ts';
+import { addressToBech32 } from '#sdk/client.ts';
+import { findChromium } from '#test/support/programs.ts';
 
 const executablePath = findChromium();
 const MISSING = 'Chromium was not found. Install it, or set CHROMIUM to its path.';

@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { listClaims } from '../../actors/pocket/api/routes/relays/relays.ts';
-import { listReportCards, listReports } from '../../actors/pocket/api/routes/relays/services.ts';
-import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { Client, type LocalSigner, type Message, messages, signerFromKey, signTransaction } from '../../sdk/client.ts';
-import { setConfig } from '../support/edit-config.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { listClaims } from '#api/routes/relays/relays.ts';
+import { listReportCards, listReports } from '#api/routes/relays/services.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { Client, type LocalSigner, type Message, messages, signerFromKey, signTransaction } from '#sdk/client.ts';
+import { setConfig } from '#test/support/edit-config.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
 export const MARKUP = '<img src="x" onerror="document.title=1"><b>bold</b>';
 export const WEBSITE = `https://a.example/"><b>${'w'.repeat(100)}`;

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { CSV_HEADER } from '../../actors/pocket/api/client/balance-changes-csv.ts';
-import { listValidatorChanges } from '../../actors/pocket/api/routes/proofs.ts';
-import { addressToBech32, Client, messages } from '../../sdk/client.ts';
+import { CSV_HEADER } from '#api/client/balance-changes-csv.ts';
+import { listValidatorChanges } from '#api/routes/proofs.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { addressToBech32, Client, messages } from '#sdk/client.ts';
 import { chooseFromMenu, linkTo, region } from './browser.ts';
 import { commit, type Examples, GROUP_PAYEE, MARKUP, PAYEE, WEBSITE } from './examples.ts';
 import { PHONE, type Site } from './site.ts';

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { Page } from 'playwright-core';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { Client, messages } from '../../sdk/client.ts';
-import { potoroo } from '../support/command.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { Client, messages } from '#sdk/client.ts';
+import { potoroo } from '#test/support/command.ts';
 import { linkTo, region } from './browser.ts';
 import { commit, keyFileOf, MARKUP } from './examples.ts';
 import { PHONE, type Site } from './site.ts';

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { Request } from 'playwright-core';
-import { Connection } from '../../actors/pocket/api/client/connection.ts';
-import { subscribe } from '../../actors/pocket/api/client/subscribe.ts';
-import { getNodeHistory } from '../../actors/pocket/api/routes/diagnostics.ts';
-import { type NodeEvent, subscribeEvents } from '../../actors/pocket/api/routes/events.ts';
+import { Connection } from '#api/client/connection.ts';
+import { subscribe } from '#api/client/subscribe.ts';
+import { getNodeHistory } from '#api/routes/diagnostics.ts';
+import { type NodeEvent, subscribeEvents } from '#api/routes/events.ts';
 import { type Site, waitForHeight } from './site.ts';
 
 export async function testLiveUpdates(suite: TestContext, { network, url, open }: Site) {

@@ -8,9 +8,9 @@
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseArgs } from 'node:util';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { TestNetwork, type TestNetworkOptions } from '../support/networks/test-network.ts';
-import { chooseParts } from '../support/scenario.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { TestNetwork, type TestNetworkOptions } from '#test/support/networks/test-network.ts';
+import { chooseParts } from '#test/support/scenario.ts';
 import { launchBrowser, skip } from './browser.ts';
 import { commitExamples, type Examples } from './examples.ts';
 import { testExplorer } from './explorer.ts';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { addressToBech32, Client } from '../../sdk/client.ts';
+import { addressToBech32, Client } from '#sdk/client.ts';
 import { chooseFromMenu, linkTo } from './browser.ts';
 import { type Examples, MARKUP } from './examples.ts';
 import type { Site } from './site.ts';

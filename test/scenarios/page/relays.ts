@@ -4,11 +4,11 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { TestContext } from 'node:test';
 import type { Page } from 'playwright-core';
-import type { NodeConfigInput } from '../../config/schema.ts';
-import { closeHttp } from '../../runtime/io/http/listen.ts';
-import { potoroo } from '../support/command.ts';
-import { editConfig } from '../support/edit-config.ts';
-import { fetchText, listenLocally } from '../support/http.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
+import { closeHttp } from '#runtime/io/http/listen.ts';
+import { potoroo } from '#test/support/command.ts';
+import { editConfig } from '#test/support/edit-config.ts';
+import { fetchText, listenLocally } from '#test/support/http.ts';
 import { findCutContent } from './browser.ts';
 import { PHONE, type Site } from './site.ts';
 

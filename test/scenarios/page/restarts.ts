@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { potoroo } from '../support/command.ts';
-import { setConfig } from '../support/edit-config.ts';
+import { potoroo } from '#test/support/command.ts';
+import { setConfig } from '#test/support/edit-config.ts';
 import { chooseFromMenu, findCutContent } from './browser.ts';
 import { PHONE, type Site, waitForHeight } from './site.ts';
 

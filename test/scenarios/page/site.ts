@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { Browser, BrowserContext, BrowserContextOptions, Page } from 'playwright-core';
-import { LIMIT_MS } from '../support/command.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import { LIMIT_MS } from '#test/support/command.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { collectErrors } from './browser.ts';
 
 export const PHONE = { width: 390, height: 800 };

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { Client, messages } from '../../sdk/client.ts';
+import { Client, messages } from '#sdk/client.ts';
 import { findCutContent, linkTo, region } from './browser.ts';
 import { commit, type Examples } from './examples.ts';
 import { PHONE, type Site } from './site.ts';

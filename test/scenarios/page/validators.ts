@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { ACTOR_ROUTES } from '../../actors/pocket/api/routes/actors.ts';
-import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
-import type { JoinedBroadcast } from '../../cli/commands/debug/join.ts';
-import { messages } from '../../sdk/client.ts';
+import { ACTOR_ROUTES } from '#api/routes/actors.ts';
+import type { TreeBroadcasts } from '#api/routes/diagnostics.ts';
+import type { JoinedBroadcast } from '#cli/commands/debug/join.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { messages } from '#sdk/client.ts';
 import { findCutContent, linkTo, region } from './browser.ts';
 import { commit } from './examples.ts';
 import { PHONE, type Site, waitForHeight } from './site.ts';

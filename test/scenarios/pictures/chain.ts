@@ -4,9 +4,9 @@ import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { newDevnetKey } from '../../config/devnet.ts';
-import { addressToBech32, type Client, messages, signerFromKey } from '../../sdk/client.ts';
-import { LocalNetwork } from '../support/networks/local-network.ts';
+import { newDevnetKey } from '#config/devnet.ts';
+import { addressToBech32, type Client, messages, signerFromKey } from '#sdk/client.ts';
+import { LocalNetwork } from '#test/support/networks/local-network.ts';
 
 export const GEM = 1_000_000n;
 const PREFIX = 'gem';

@@ -4,14 +4,14 @@ import { execFileSync, type StdioOptions } from 'node:child_process';
 import { copyFileSync, cpSync, existsSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, join } from 'node:path';
-import { callOf } from '../../actors/pocket/gateway/testing/three-servicers.ts';
-import { cached, digestOf } from '../support/cache.ts';
-import { withExtraCertificates } from '../support/environment.ts';
-import { postJson } from '../support/http.ts';
-import { ROOT } from '../support/pages.ts';
-import { installPython } from '../support/python.ts';
-import type { Fixture } from '../support/relays/fixture.ts';
-import { RunningProcess } from '../support/running-command.ts';
+import { callOf } from '#actors/pocket/gateway/testing/three-servicers.ts';
+import { cached, digestOf } from '#test/support/cache.ts';
+import { withExtraCertificates } from '#test/support/environment.ts';
+import { postJson } from '#test/support/http.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { installPython } from '#test/support/python.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 
 const CLIENTS = join(ROOT, 'test', 'relays', 'clients');
 

@@ -1,6 +1,6 @@
-import { retryUntil } from '../support/command.ts';
-import type { Fixture } from '../support/relays/fixture.ts';
-import { RunningProcess } from '../support/running-command.ts';
+import { retryUntil } from '#test/support/command.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 
 /** Generous, because one machine runs all parts. */
 const START_MS = 120_000;

@@ -1,10 +1,10 @@
 /** Reads from the homes of miners and fishermen what they have yet to claim, report, prove or see settled. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { parseLogName } from '../../actors/pocket/relay/wire/log-name.ts';
-import { hasCode } from '../../runtime/errors.ts';
+import { parseLogName } from '#actors/pocket/relay/wire/log-name.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { hasCode } from '#runtime/errors.ts';
 
 /** Identifies a claim, or a report if it has a fisherman. The fields are those of the API. */
 export interface Work {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sessionWindows } from '../../actors/pocket/chain/relays/windows.ts';
-import { NodeApi } from '../../actors/pocket/relay/chain/node-api.ts';
-import { eventually } from '../support/eventually.ts';
-import { fetchJson } from '../support/http.ts';
-import { TestNetwork, type TestNetworkOptions } from '../support/networks/test-network.ts';
-import type { Fixture } from '../support/relays/fixture.ts';
+import { NodeApi } from '#actors/pocket/relay/chain/node-api.ts';
+import { sessionWindows } from '#chain/relays/windows.ts';
+import { eventually } from '#test/support/eventually.ts';
+import { fetchJson } from '#test/support/http.ts';
+import { TestNetwork, type TestNetworkOptions } from '#test/support/networks/test-network.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 import { describeWork, listOpenWork, type Work } from './open-work.ts';
 import { Submissions } from './submissions.ts';
 

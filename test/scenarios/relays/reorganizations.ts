@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { chooseAdditionalPorts } from '../../local-network/ports.ts';
-import { seededRandom } from '../../runtime/random.ts';
-import { postJson } from '../support/http.ts';
-import { RelayWorld } from '../support/relays/relay-world.ts';
-import { runScenario } from '../support/scenario.ts';
+import { chooseAdditionalPorts } from '#local-network/ports.ts';
+import { seededRandom } from '#runtime/random.ts';
+import { postJson } from '#test/support/http.ts';
+import { RelayWorld } from '#test/support/relays/relay-world.ts';
+import { runScenario } from '#test/support/scenario.ts';
 import { anvil, callEthereum, installJavaScriptClients, startClient } from './clients.ts';
 import { ManagedProcess } from './managed-process.ts';
 

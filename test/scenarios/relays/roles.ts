@@ -2,12 +2,12 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
-import type { KeyInfo } from '../../actors/pocket/keys/keystore.ts';
-import { ONE_THREAD_BIN } from '../support/command.ts';
-import { ON_DEMAND } from '../support/networks/chain-driver.ts';
-import type { Fixture } from '../support/relays/fixture.ts';
+import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '#chain/encoding/address-text.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { KeyInfo } from '#keys/keystore.ts';
+import { ONE_THREAD_BIN } from '#test/support/command.ts';
+import { ON_DEMAND } from '#test/support/networks/chain-driver.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 import { ManagedProcess } from './managed-process.ts';
 import type { RelayChain } from './relay-chain.ts';
 

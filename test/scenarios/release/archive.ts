@@ -1,8 +1,8 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { outputOf } from '../support/command.ts';
-import { findProgram } from '../support/programs.ts';
-import type { ScenarioContext } from '../support/scenario.ts';
+import { outputOf } from '#test/support/command.ts';
+import { findProgram } from '#test/support/programs.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
 import { RELEASE, SUFFIX } from './build.ts';
 import { checkRehearsal } from './launch/rehearsal.ts';
 

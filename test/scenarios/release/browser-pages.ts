@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../actors/home-layout.ts';
-import { readStatus } from '../../local-network/files.ts';
-import { toHex } from '../../sdk/client.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { readStatus } from '#local-network/files.ts';
+import { toHex } from '#sdk/client.ts';
+import { seedsIn } from '#test/support/networks/account-seeds.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { step } from '#test/support/step.ts';
 import { collectErrors, launchBrowser } from '../page/browser.ts';
-import { seedsIn } from '../support/networks/account-seeds.ts';
-import { ROOT } from '../support/pages.ts';
-import { step } from '../support/step.ts';
 import { readmeExample } from './client-package.ts';
 import { MNEMONIC, type Network } from './network.ts';
 

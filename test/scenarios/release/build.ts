@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { version } from '../../runtime/io/process/version.ts';
-import { outputOf } from '../support/command.ts';
-import { withExtraCertificates } from '../support/environment.ts';
-import { ROOT } from '../support/pages.ts';
+import { version } from '#runtime/io/process/version.ts';
+import { outputOf } from '#test/support/command.ts';
+import { withExtraCertificates } from '#test/support/environment.ts';
+import { ROOT } from '#test/support/pages.ts';
 
 export const RELEASE = join(ROOT, 'release');
 export const SUFFIX = `${version()}-${process.platform}-${process.arch}`;

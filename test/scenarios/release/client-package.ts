@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import * as library from '../../sdk/client.ts';
-import { outputOf } from '../support/command.ts';
-import { ROOT } from '../support/pages.ts';
-import { step } from '../support/step.ts';
+import * as library from '#sdk/client.ts';
+import { outputOf } from '#test/support/command.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { step } from '#test/support/step.ts';
 import { CLIENT_TARBALL } from './build.ts';
 import { COMPILER_OPTIONS, type Project } from './project.ts';
 

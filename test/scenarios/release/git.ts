@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { outputOf } from '../support/command.ts';
-import { withExtraCertificates } from '../support/environment.ts';
-import { ROOT } from '../support/pages.ts';
-import type { ScenarioContext } from '../support/scenario.ts';
-import { step } from '../support/step.ts';
+import { outputOf } from '#test/support/command.ts';
+import { withExtraCertificates } from '#test/support/environment.ts';
+import { ROOT } from '#test/support/pages.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 
 const GIT_URL = `git+${pathToFileURL(ROOT)}`;
 const BLOCKS = 3;

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { readPage } from '../support/pages.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { readPage } from '#test/support/pages.ts';
 
 test('Git ignores the tarball that `npm pack` leaves in a checkout', () => {
   const cwd = temporaryDirectory();

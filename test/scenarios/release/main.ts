@@ -1,8 +1,8 @@
 /** The scenario `release`. See README.md. */
 
 import { parseArgs } from 'node:util';
-import { chooseParts, runScenario, type ScenarioContext } from '../support/scenario.ts';
-import { step } from '../support/step.ts';
+import { chooseParts, runScenario, type ScenarioContext } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { checkArchive } from './archive.ts';
 import { checkBrowserPages } from './browser-pages.ts';
 import { buildRelease } from './build.ts';

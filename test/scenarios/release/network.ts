@@ -4,15 +4,15 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
-import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
-import { closeHttp } from '../../runtime/io/http/listen.ts';
-import { environmentOf, LARGE_MACHINE } from '../../runtime/testing/machines.ts';
-import { Client, messages, signerFromKey, signerFromMnemonic } from '../../sdk/client.ts';
-import { retryUntil } from '../support/command.ts';
-import { listenLocally } from '../support/http.ts';
-import { seedsIn } from '../support/networks/account-seeds.ts';
-import { RunningProcess } from '../support/running-command.ts';
-import type { ScenarioContext } from '../support/scenario.ts';
+import { type LocalnetLayout, localnetLayout, type NodeStatus, readStatus } from '#local-network/files.ts';
+import { closeHttp } from '#runtime/io/http/listen.ts';
+import { environmentOf, LARGE_MACHINE } from '#runtime/testing/machines.ts';
+import { Client, messages, signerFromKey, signerFromMnemonic } from '#sdk/client.ts';
+import { retryUntil } from '#test/support/command.ts';
+import { listenLocally } from '#test/support/http.ts';
+import { seedsIn } from '#test/support/networks/account-seeds.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
 import type { Project } from './project.ts';
 
 /** Its account is funded. */

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { FileSet } from '../../scripts/docs/testing/links.ts';
-import { outputOf } from '../support/command.ts';
-import { withExtraCertificates } from '../support/environment.ts';
-import { codeBlocks, readPage } from '../support/pages.ts';
-import { step } from '../support/step.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { FileSet } from '#scripts/docs/testing/links.ts';
+import { outputOf } from '#test/support/command.ts';
+import { withExtraCertificates } from '#test/support/environment.ts';
+import { codeBlocks, readPage } from '#test/support/pages.ts';
+import { step } from '#test/support/step.ts';
 import { COMPILER_OPTIONS, type Project, TSC } from './project.ts';
 
 /** Everything that may be in the package. */

@@ -1,10 +1,10 @@
 /** The programs of the manual and the examples, run in the project against its network. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { decodeTransaction, signerFromMnemonic } from '../../sdk/client.ts';
-import { followHttpGuide } from '../api-contract/http-guide.ts';
-import { shellBlocks } from '../support/pages.ts';
-import { step } from '../support/step.ts';
+import { decodeTransaction, signerFromMnemonic } from '#sdk/client.ts';
+import { followHttpGuide } from '#test/contracts/api/http-guide.ts';
+import { shellBlocks } from '#test/support/pages.ts';
+import { step } from '#test/support/step.ts';
 import { MNEMONIC, type Network } from './network.ts';
 
 export async function checkPrograms(network: Network): Promise<void> {

@@ -1,9 +1,9 @@
 /** A user's project outside any checkout, which has installed both packages, Vite, Vitest and the newest Node.js. */
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { outputOf } from '../support/command.ts';
-import { withExtraCertificates } from '../support/environment.ts';
-import { ROOT, readPage } from '../support/pages.ts';
+import { outputOf } from '#test/support/command.ts';
+import { withExtraCertificates } from '#test/support/environment.ts';
+import { ROOT, readPage } from '#test/support/pages.ts';
 import { CLIENT_TARBALL } from './build.ts';
 
 const VITE = 'vite@8.4.6';

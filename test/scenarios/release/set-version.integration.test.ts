@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { outputOf } from '../support/command.ts';
-import { ROOT } from '../support/pages.ts';
-import { findProgram } from '../support/programs.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { outputOf } from '#test/support/command.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { findProgram } from '#test/support/programs.ts';
 
 /** Each V is renamed, and each 7.8.9 stays. */
 const FILES = {
@@ -14,7 +14,7 @@ const FILES = {
   'actors/pocket/rpc/io/openapi/recorded-examples.ts': '"V" "potoroo V" 17.8.9',
   'CHANGELOG.md': 'potoroo-7.8.9.tgz',
   'bench/results/cluster.md': 'potoroo:7.8.9',
-  'test/upgrade/README.md': 'potoroo:7.8.9',
+  'test/compatibility/upgrade/README.md': 'potoroo:7.8.9',
 };
 
 const skip = !findProgram('git') && 'needs Git';

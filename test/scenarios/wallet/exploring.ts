@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { listValidatorPerformance } from '../../actors/pocket/api/routes/holders/explorer.ts';
-import { collect } from '../../sdk/client/testing/collect.ts';
-import { createMnemonic, messages, signerFromMnemonic } from '../../sdk/client.ts';
+import { listValidatorPerformance } from '#api/routes/holders/explorer.ts';
+import { collect } from '#sdk/client/testing/collect.ts';
+import { createMnemonic, messages, signerFromMnemonic } from '#sdk/client.ts';
 import { region } from '../page/browser.ts';
 import { commit } from '../page/examples.ts';
 import type { Story } from './story.ts';

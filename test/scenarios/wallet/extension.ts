@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { ROOT } from '../support/pages.ts';
+import { ROOT } from '#test/support/pages.ts';
 import { installMetaMask, Snap } from './snap.ts';
 
 const SCOPE = 'solana:5eykt4UsFv8P8NJdTREpY1vzqKqZKvdp';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
-import { collect } from '../../sdk/client/testing/collect.ts';
-import { addressToBech32 } from '../../sdk/client.ts';
+import { collect } from '#sdk/client/testing/collect.ts';
+import { addressToBech32 } from '#sdk/client.ts';
 import type { Story } from './story.ts';
 
 /** A holder in a browser that writes `1.000,5`. It runs beside the steps of `STAKING`, on their referendum. */

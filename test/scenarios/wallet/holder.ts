@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { findCutContent } from '../page/browser.ts';
 import { PHONE } from '../page/site.ts';
 import { findAccessibilityViolations } from '../page/views.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
 import type { Extension } from './extension.ts';
 
 const screenshots = process.env.POTOROO_PICTURES ?? '';

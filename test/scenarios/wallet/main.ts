@@ -8,12 +8,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { Client, createMnemonic } from '../../sdk/client.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { Client, createMnemonic } from '#sdk/client.ts';
+import { potorooJson } from '#test/support/command.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
 import { launchBrowser, skip } from '../page/browser.ts';
 import { PHONE, siteOf } from '../page/site.ts';
-import { potorooJson } from '../support/command.ts';
-import { TestNetwork } from '../support/networks/test-network.ts';
 import { EXPLORING } from './exploring.ts';
 import { Extension } from './extension.ts';
 import { leaveInGerman, stakeInGerman } from './german.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { request } from 'node:http';
 import type { Route } from 'playwright-core';
-import { sendTestFunds, TEST_FUNDS_UPOKT } from '../../actors/pocket/api/test-funds.ts';
-import { addressToBech32, messages } from '../../sdk/client.ts';
-import { shortenBech32 } from '../../web/text/format.ts';
+import { sendTestFunds, TEST_FUNDS_UPOKT } from '#api/test-funds.ts';
+import { addressToBech32, messages } from '#sdk/client.ts';
+import { shortenBech32 } from '#web/text/format.ts';
 import type { Story } from './story.ts';
 
 const BROADCASTS = '**/v1/client/broadcast_tx_*';

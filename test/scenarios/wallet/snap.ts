@@ -6,9 +6,9 @@ import { copyFileSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { type Context, createContext, runInContext } from 'node:vm';
-import { cached, digestOf } from '../support/cache.ts';
-import { withExtraCertificates } from '../support/environment.ts';
-import { ROOT } from '../support/pages.ts';
+import { cached, digestOf } from '#test/support/cache.ts';
+import { withExtraCertificates } from '#test/support/environment.ts';
+import { ROOT } from '#test/support/pages.ts';
 
 const PACKAGE = join(ROOT, 'test', 'wallet', 'metamask');
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { collect } from '../../sdk/client/testing/collect.ts';
-import { addressToBech32, messages } from '../../sdk/client.ts';
+import { collect } from '#sdk/client/testing/collect.ts';
+import { addressToBech32, messages } from '#sdk/client.ts';
 import { region } from '../page/browser.ts';
 import { commit } from '../page/examples.ts';
 import type { Story } from './story.ts';

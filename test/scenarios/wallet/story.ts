@@ -1,5 +1,5 @@
-import type { Client } from '../../sdk/client.ts';
-import type { TestNetwork } from '../support/networks/test-network.ts';
+import type { Client } from '#sdk/client.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import type { Extension } from './extension.ts';
 import type { Holder } from './holder.ts';
 

@@ -1,12 +1,12 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import type { LeaderElection } from '#chain/genesis/genesis.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import type { Range, WideAreaProfile } from '../kit/wide-area.ts';
 import { type BrokenRulesName, brokenRules, RULES } from './broken-rules.ts';
 import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault, TOPOLOGY_FAULTS } from './faults/faults.ts';
 import type { Drawn, Scenario } from './scenario.ts';
 import { drawValidatorCount } from './topology/run-topology.ts';
-import type { Range, WideAreaProfile } from './world/wide-area.ts';
 
 /** The parsed arguments of `npm run sim`. */
 export interface SimulationArgs extends Required<Omit<Scenario, 'seed' | 'faultsMs' | 'real' | 'nodes'>> {

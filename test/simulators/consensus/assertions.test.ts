@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../actors/pocket/chain/consensus/consensus.ts';
-import type { Rules } from '../../actors/pocket/consensus/core/rules.ts';
-import type { State } from '../../actors/pocket/consensus/core/state.ts';
+import type { Rules } from '#actors/pocket/consensus/core/rules.ts';
+import type { State } from '#actors/pocket/consensus/core/state.ts';
+import { MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import { modelKeys, rulesWith } from './node/keys.ts';
 import { World } from './world/world.ts';
 

@@ -1,21 +1,15 @@
 import { fromBinary } from '@bufbuild/protobuf';
-import {
-  decodeQc,
-  encodeQc,
-  MESSAGE_VOTE,
-  type QuorumCertificate,
-  STEP_PREPARE,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import { equalBytes, fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus_pb.ts';
-import type { Rules, VerifiedQc } from '../../actors/pocket/consensus/core/rules.ts';
-import { checkRequest } from '../../actors/pocket/signer/core/request.ts';
-import { decide, type SafetyState } from '../../actors/pocket/signer/core/rules.ts';
-import type { SignRequest } from '../../actors/pocket/signer/protocol.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { sha256 } from '../../wasm/hash/hash.ts';
+import type { Rules, VerifiedQc } from '#actors/pocket/consensus/core/rules.ts';
+import { checkRequest } from '#actors/pocket/signer/core/request.ts';
+import { decide, type SafetyState } from '#actors/pocket/signer/core/rules.ts';
+import type { SignRequest } from '#actors/pocket/signer/protocol.ts';
+import { decodeQc, encodeQc, MESSAGE_VOTE, type QuorumCertificate, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import { equalBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
+import { QuorumCertificateSchema } from '#chain/gen/consensus_pb.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { memoize } from '../kit/memoize.ts';
 import type { Fault } from './faults/faults.ts';
-import { memoize } from './memoize.ts';
 import { type Keys, signaturesFit } from './node/keys.ts';
 import { type SignerModel, safeSigner, verifyJustify } from './node/signer.ts';
 

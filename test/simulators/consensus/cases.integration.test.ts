@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Effect } from '#actors/pocket/consensus/core/effect.ts';
+import { isLeader } from '#actors/pocket/consensus/core/state.ts';
+import { FIRST_BUDGET_BYTES, MIN_BUDGET_BYTES } from '#actors/pocket/consensus/core/voting/link-budget.ts';
+import { eventsOf } from '#actors/pocket/consensus/testing/events.ts';
 import {
   decodeQc,
   MESSAGE_PROPOSE,
@@ -8,13 +12,9 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import { drawLeader, epochSchedule } from '../../actors/pocket/chain/consensus/epoch-schedule.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Effect } from '../../actors/pocket/consensus/core/effect.ts';
-import { isLeader } from '../../actors/pocket/consensus/core/state.ts';
-import { FIRST_BUDGET_BYTES, MIN_BUDGET_BYTES } from '../../actors/pocket/consensus/core/voting/link-budget.ts';
-import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
+} from '#chain/consensus/consensus.ts';
+import { drawLeader, epochSchedule } from '#chain/consensus/epoch-schedule.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { modelKeys } from './node/keys.ts';
 import { leaves } from './node/ledger.ts';
 import type { SimulatedNode } from './node/node.ts';

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isLeader } from '#actors/pocket/consensus/core/state.ts';
+import { FIRST_BUDGET_BYTES, MIN_BUDGET_BYTES } from '#actors/pocket/consensus/core/voting/link-budget.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,
   MESSAGE_VOTE,
   STEP_NEWROUND,
   STEP_PREPARE,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { isLeader } from '../../actors/pocket/consensus/core/state.ts';
-import { FIRST_BUDGET_BYTES, MIN_BUDGET_BYTES } from '../../actors/pocket/consensus/core/voting/link-budget.ts';
+} from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import { modelKeys } from './node/keys.ts';
 import { World } from './world/world.ts';
 

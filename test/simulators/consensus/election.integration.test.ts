@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
+import { eventsOf } from '#actors/pocket/consensus/testing/events.ts';
+import { decodeQc } from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { LeaderElection } from '#chain/genesis/genesis.ts';
 import { type Keys, modelKeys, realKeys } from './node/keys.ts';
 import { advance, reach } from './testing.ts';
 import { NO_FAULTS } from './world/settings.ts';

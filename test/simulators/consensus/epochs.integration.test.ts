@@ -1,17 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeQc, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../actors/pocket/chain/consensus/consensus.ts';
-import {
-  drawLeader,
-  EPOCH_ABSENT_AFTER_BLOCKS,
-  epochSchedule,
-} from '../../actors/pocket/chain/consensus/epoch-schedule.ts';
-import { FIRST_OPEN_ROUND } from '../../actors/pocket/chain/consensus/leader-schedule.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { isLeader } from '../../actors/pocket/consensus/core/state.ts';
-import { expectedLeader } from '../../actors/pocket/consensus/core/voting/schedule.ts';
-import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
+import { isLeader } from '#actors/pocket/consensus/core/state.ts';
+import { expectedLeader } from '#actors/pocket/consensus/core/voting/schedule.ts';
+import { eventsOf } from '#actors/pocket/consensus/testing/events.ts';
+import { decodeQc, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import { drawLeader, EPOCH_ABSENT_AFTER_BLOCKS, epochSchedule } from '#chain/consensus/epoch-schedule.ts';
+import { FIRST_OPEN_ROUND } from '#chain/consensus/leader-schedule.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { LeaderElection } from '#chain/genesis/genesis.ts';
 import type { Committed } from './node/disk.ts';
 import { type Keys, modelKeys } from './node/keys.ts';
 import { joins, leaves } from './node/ledger.ts';

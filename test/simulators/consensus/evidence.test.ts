@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { verifyEvidence } from '../../actors/pocket/chain/transactions/evidence.ts';
-import { NETWORK_ID } from '../../actors/pocket/consensus/testing/settings.ts';
+import { NETWORK_ID } from '#actors/pocket/consensus/testing/settings.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { verifyEvidence } from '#chain/transactions/evidence.ts';
 import { realKeys, rulesWith } from './node/keys.ts';
 import { signsAnything } from './node/signer.ts';
 import { World } from './world/world.ts';

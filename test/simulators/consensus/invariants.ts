@@ -1,19 +1,13 @@
 import { fromBinary, toBinary } from '@bufbuild/protobuf';
-import { bodyRoot } from '../../actors/pocket/chain/blocks/block.ts';
-import {
-  MESSAGE_VOTE,
-  type SignedView,
-  STEP_COMMIT,
-  STEP_NEWROUND,
-  STEP_PREPARE,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import type { ValidatorSet } from '../../actors/pocket/chain/consensus/validators.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { BlockHeaderSchema, BlockSchema } from '../../actors/pocket/chain/gen/block_pb.ts';
-import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus_pb.ts';
-import type { SignRequest } from '../../actors/pocket/signer/protocol.ts';
-import { sha256 } from '../../wasm/hash/hash.ts';
-import { hexOf, memoize } from './memoize.ts';
+import type { SignRequest } from '#actors/pocket/signer/protocol.ts';
+import { bodyRoot } from '#chain/blocks/block.ts';
+import { MESSAGE_VOTE, type SignedView, STEP_COMMIT, STEP_NEWROUND, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import type { ValidatorSet } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { BlockHeaderSchema, BlockSchema } from '#chain/gen/block_pb.ts';
+import { QuorumCertificateSchema } from '#chain/gen/consensus_pb.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { hexOf, memoize } from '../kit/memoize.ts';
 import type { Committed } from './node/disk.ts';
 
 /** What must hold at every step of every run. */

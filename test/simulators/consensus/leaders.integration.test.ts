@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeQc, encodeQc, MESSAGE_VOTE, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { EPOCH_ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/epoch-schedule.ts';
-import { ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/leader-schedule.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { isCommitVote } from '../../actors/pocket/consensus/core/voting/late-votes.ts';
-import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
+import { isCommitVote } from '#actors/pocket/consensus/core/voting/late-votes.ts';
+import { eventsOf } from '#actors/pocket/consensus/testing/events.ts';
+import { decodeQc, encodeQc, MESSAGE_VOTE, STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { EPOCH_ABSENT_AFTER_BLOCKS } from '#chain/consensus/epoch-schedule.ts';
+import { ABSENT_AFTER_BLOCKS } from '#chain/consensus/leader-schedule.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { type Keys, modelKeys } from './node/keys.ts';
 import type { SimulatedNode } from './node/node.ts';
 import { extend, failedRounds, missedBy, startUnderLoad, turnsOf } from './testing.ts';

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { scanRecords } from '#actors/pocket/consensus/io/journal-format.ts';
+import { entered, message, seeds, set, timeoutFor, vote } from '#actors/pocket/consensus/testing/four-validators.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
 import {
   type ConsensusMessage,
   encodeQc,
@@ -12,20 +15,10 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import { leaderOf } from '../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { scanRecords } from '../../actors/pocket/consensus/io/journal-format.ts';
-import {
-  entered,
-  message,
-  seeds,
-  set,
-  timeoutFor,
-  vote,
-} from '../../actors/pocket/consensus/testing/four-validators.ts';
-import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+} from '#chain/consensus/consensus.ts';
+import { leaderOf } from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { Disk, GENESIS_MS } from './node/disk.ts';
 import { HostedValidator } from './node/hosted.ts';
 

@@ -1,7 +1,9 @@
-import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { LATEST_VERSION, RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
-import { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts';
+import { TEST_SETTINGS } from '#actors/pocket/consensus/testing/settings.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { LeaderElection } from '#chain/genesis/genesis.ts';
+import { LATEST_VERSION, RULES_SINCE } from '#chain/governance/versions.ts';
+import { RandomSource } from '../kit/random-source.ts';
+import type { Range, WideAreaProfile } from '../kit/wide-area.ts';
 import { type BrokenRules, type BrokenRulesName, brokenRules } from './broken-rules.ts';
 import { ALL_FAULTS, addCounts, type Fault, type FaultCounts } from './faults/faults.ts';
 import { FaultInjector } from './faults/injector.ts';
@@ -18,10 +20,8 @@ import { LifeWorld } from './recovery/life-world.ts';
 import { createTopology, runTopology } from './topology/run-topology.ts';
 import { BATCH_FATES, type BatchFate, BatchGossip } from './world/batch-gossip.ts';
 import { populate } from './world/population.ts';
-import { RandomSource } from './world/random-source.ts';
 import type { WorldSettings } from './world/settings.ts';
 import type { Traffic } from './world/traffic.ts';
-import type { Range, WideAreaProfile } from './world/wide-area.ts';
 import { World } from './world/world.ts';
 
 /** Blocks that every node must still commit once the faults are over. */

@@ -1,3 +1,4 @@
+import { eventsOf } from '#actors/pocket/consensus/testing/events.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,
@@ -7,9 +8,8 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
+} from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { modelKeys } from './node/keys.ts';
 import type { SimulatedNode } from './node/node.ts';
 import type { Command } from './script.ts';

@@ -3,12 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { listDirectory } from '../../runtime/util/list-directory.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
 import { type Command, parseScript, rewritten, ScriptError } from './script.ts';
 import { ScriptRunner } from './script-runner.ts';
 
 /** The scripts are read from the sources, because the build does not copy them. */
-const directory = fileURLToPath(new URL('../../../test/simulation/scripts', import.meta.url));
+const directory = fileURLToPath(new URL('../../../../test/simulators/consensus/scripts', import.meta.url));
 const files = listDirectory(directory).filter((name) => name.endsWith('.txt'));
 /** SCRIPTS=rewrite replaces the expected outputs with the actual ones. */
 const rewrites = process.env.SCRIPTS === 'rewrite';
@@ -41,7 +41,7 @@ for (const file of files) {
   test(file.replace('.txt', ''), () => {
     const path = join(directory, file);
     const text = readFileSync(path, 'utf8');
-    const outputs = play(`test/simulation/scripts/${file}`, text);
+    const outputs = play(`test/simulators/consensus/scripts/${file}`, text);
     if (rewrites) writeFileSync(path, rewritten(text, outputs));
   });
 }

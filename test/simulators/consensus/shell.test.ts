@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasCode } from '../../runtime/errors.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { HostedValidator } from './node/hosted.ts';
 import { keysOf } from './node/keys.ts';
 

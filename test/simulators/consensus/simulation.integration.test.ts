@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { hotpokt } from '../../actors/pocket/consensus/core/rules.ts';
-import { NETWORK_ID } from '../../actors/pocket/consensus/testing/settings.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { hotpokt } from '#actors/pocket/consensus/core/rules.ts';
+import { NETWORK_ID } from '#actors/pocket/consensus/testing/settings.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { commandOf } from './args.ts';
 import type { BrokenRules } from './broken-rules.ts';
 import { ALL_FAULTS } from './faults/faults.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { decodeQc } from '#chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import type { Committed } from './node/disk.ts';
 import type { SimulatedNode } from './node/node.ts';
 import type { World } from './world/world.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Input } from '../../actors/pocket/consensus/core/input.ts';
+import type { Input } from '#actors/pocket/consensus/core/input.ts';
+import { Timeline } from '../kit/timeline.ts';
+import { WideArea, type WideAreaProfile } from '../kit/wide-area.ts';
 import { modelKeys } from './node/keys.ts';
 import { type Scenario, simulate } from './scenario.ts';
 import { reach } from './testing.ts';
-import { Timeline } from './world/timeline.ts';
-import { WideArea, type WideAreaProfile } from './world/wide-area.ts';
 import { World } from './world/world.ts';
 
 /** 100 bytes a millisecond. */

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { MAX_JOBS, oneOf, range, UsageError } from '../simulation/args.ts';
-import type { Range } from '../simulation/world/wide-area.ts';
+import { MAX_JOBS, oneOf, range, UsageError } from '../consensus/args.ts';
+import type { Range } from '../kit/wide-area.ts';
 import type { RunOptions } from './batch.ts';
 import { BROKEN_RULE_NAMES, BROKEN_RULES } from './broken-rules.ts';
 import { CLIENT_NAMES, CLIENTS } from './clients/clients.ts';

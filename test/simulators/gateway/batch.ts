@@ -1,4 +1,4 @@
-import { RULES, type Rule } from '../../actors/pocket/gateway/tracker/core/rules.ts';
+import { RULES, type Rule } from '#actors/pocket/gateway/tracker/core/rules.ts';
 import { BROKEN_RULES, type BrokenRuleName, withBrokenRule } from './broken-rules.ts';
 import { CONDITIONAL_CHECKS } from './conditions.ts';
 import { type Choices, scenarioOf } from './scenario.ts';

@@ -1,4 +1,4 @@
-import { RandomSource } from '../simulation/world/random-source.ts';
+import { RandomSource } from '../kit/random-source.ts';
 import { CLIENT_NAMES, type ClientName } from './clients/clients.ts';
 import { DIRECT_CLIENT_NAMES, DIRECT_CLIENTS, type DirectClientName } from './direct/clients.ts';
 import { SOFTWARE, SOFTWARE_NAMES, type SoftwareName } from './nodes/software.ts';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { Piscina } from 'piscina';
-import { formatProgress } from './report.ts';
-import type { Range } from './world/wide-area.ts';
+import { formatProgress } from '../consensus/report.ts';
+import type { Range } from './wide-area.ts';
 
 const PROGRESS_MS = 3_000;
 /** 128 plus the number of SIGINT, as in shells. */

@@ -1,4 +1,4 @@
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 
 /** Caches a function's results by the identity of its argument. The nodes of a world share most objects. */
 export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) => V {

@@ -1,4 +1,4 @@
-import { type Random, seededRandom } from '../../../runtime/random.ts';
+import { type Random, seededRandom } from '#runtime/random.ts';
 
 /** Random choices on top of a source of randomness. */
 export class RandomSource {

@@ -1,4 +1,4 @@
-import { GENESIS_MS } from '../node/disk.ts';
+import { GENESIS_MS } from '../consensus/node/disk.ts';
 
 interface Task {
   readonly atMs: number;

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { MAX_JOBS, oneOf, range, UsageError } from '../simulation/args.ts';
-import type { Range } from '../simulation/world/wide-area.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { MAX_JOBS, oneOf, range, UsageError } from '../consensus/args.ts';
+import type { Range } from '../kit/wide-area.ts';
 import { BROKEN_RULE_NAMES, BROKEN_RULES, type BrokenRuleName } from './broken-rules.ts';
 import { CHECKS } from './oracle/violation.ts';
 import { type Choices, type Scenario, UPGRADE_HEIGHT } from './scenario.ts';

@@ -5,13 +5,18 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { knownMessage } from '../../actors/pocket/api/routes/transactions/messages.ts';
-import { ADDRESS_BYTES } from '../../actors/pocket/chain/encoding/address.ts';
-import { MAX_AMOUNT } from '../../actors/pocket/chain/encoding/amounts.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { isActive } from '../../actors/pocket/chain/state/actor.ts';
-import { decodeBond } from '../../actors/pocket/chain/state/bond.ts';
-import { DELEGATOR_BYTES, ENTRY_BYTES, POSITION_BYTES } from '../../actors/pocket/chain/state/state-size.ts';
+import { toJson } from '#actors/pocket/rpc/core/json.ts';
+import { validatorsChangedBy } from '#actors/pocket/utility/core/ledger/forecast/power-changes.ts';
+import { costOf } from '#actors/pocket/utility/core/ledger/ledger.ts';
+import { UndoLog } from '#actors/pocket/utility/core/ledger/overlays/undo-log.ts';
+import type { PreparedTransaction } from '#actors/pocket/utility/core/ledger/prepared-transaction.ts';
+import { knownMessage } from '#api/routes/transactions/messages.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { isActive } from '#chain/state/actor.ts';
+import { decodeBond } from '#chain/state/bond.ts';
+import { DELEGATOR_BYTES, ENTRY_BYTES, POSITION_BYTES } from '#chain/state/state-size.ts';
 import {
   canFreeState,
   carriedBy,
@@ -24,18 +29,13 @@ import {
   powerChangesOf,
   readsOf,
   signerOf,
-} from '../../actors/pocket/chain/transactions/message-codecs.ts';
-import { isEvidence, isGovernanceMessage } from '../../actors/pocket/chain/transactions/message-kinds.ts';
-import type { Message, PowerChange } from '../../actors/pocket/chain/transactions/messages.ts';
-import { toJson } from '../../actors/pocket/rpc/core/json.ts';
-import { validatorsChangedBy } from '../../actors/pocket/utility/core/forecast/power-changes.ts';
-import { costOf } from '../../actors/pocket/utility/core/ledger.ts';
-import { UndoLog } from '../../actors/pocket/utility/core/overlays/undo-log.ts';
-import type { PreparedTransaction } from '../../actors/pocket/utility/core/prepared-transaction.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { addressUsesOf } from '../../sdk/client/review/addresses.ts';
-import { estimateGrowth } from '../../sdk/client/transactions/growth-estimate.ts';
-import { RandomSource } from '../simulation/world/random-source.ts';
+} from '#chain/transactions/message-codecs.ts';
+import { isEvidence, isGovernanceMessage } from '#chain/transactions/message-kinds.ts';
+import type { Message, PowerChange } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { addressUsesOf } from '#sdk/client/review/addresses.ts';
+import { estimateGrowth } from '#sdk/client/transactions/growth-estimate.ts';
+import { RandomSource } from '../kit/random-source.ts';
 import { scenarioOf } from './scenario.ts';
 import { simulate } from './simulate.ts';
 import { mover } from './tactics/moves.ts';

@@ -1,5 +1,5 @@
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
-import { RandomSource } from '../simulation/world/random-source.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { RandomSource } from '../kit/random-source.ts';
 import type { BrokenRuleName } from './broken-rules.ts';
 import { STRATEGIES, STRATEGY_NAMES, type StrategyName } from './strategies.ts';
 import { TACTIC_NAMES, type TacticName } from './tactics/tactics.ts';

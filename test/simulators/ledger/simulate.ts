@@ -1,5 +1,5 @@
-import { sha256 } from '../../wasm/hash/hash.ts';
-import { RandomSource } from '../simulation/world/random-source.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { RandomSource } from '../kit/random-source.ts';
 import { withBrokenRule } from './broken-rules.ts';
 import { NodeMempool } from './node/node-mempool.ts';
 import { Oracle } from './oracle/oracle.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isGovernanceMessage } from '../../actors/pocket/chain/transactions/message-kinds.ts';
+import { isGovernanceMessage } from '#chain/transactions/message-kinds.ts';
 import { runSeed } from './batch.ts';
 import { balanceChange } from './oracle/facts.ts';
 import { poolRewardOf } from './oracle/funds.ts';

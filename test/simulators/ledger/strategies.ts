@@ -1,4 +1,4 @@
-import type { RandomSource } from '../simulation/world/random-source.ts';
+import type { RandomSource } from '../kit/random-source.ts';
 import { CYCLE_BLOCKS } from './tactics/floods.ts';
 import type { TacticName } from './tactics/tactics.ts';
 import {

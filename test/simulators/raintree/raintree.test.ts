@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { levelTargets } from '../../actors/pocket/p2p/core/tree/plan.ts';
-import { repairMsFor, stepMsFor } from '../../actors/pocket/p2p/core/tree/timing.ts';
+import { levelTargets } from '#actors/pocket/p2p/core/tree/plan.ts';
+import { repairMsFor, stepMsFor } from '#actors/pocket/p2p/core/tree/timing.ts';
 import { parseRainTreeArgs } from './args.ts';
 import { DEFAULT_LINKS, simulate } from './simulate.ts';
 import { checkTargets, FAULTS } from './targets.ts';

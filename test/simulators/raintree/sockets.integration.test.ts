@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
-import { addressOfValidator, hexOf, until } from '../../actors/pocket/p2p/testing/network.ts';
+import { addressOfValidator, hexOf, until } from '#actors/pocket/p2p/testing/network.ts';
 import { BAD_INPUTS, sendBadInput } from './faulty-validator.ts';
 import { SocketMesh } from './sockets.ts';
 

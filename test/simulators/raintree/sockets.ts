@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { planTree } from '../../actors/pocket/p2p/core/tree/plan.ts';
-import type { TreeMode } from '../../actors/pocket/p2p/protocol.ts';
+import { planTree } from '#actors/pocket/p2p/core/tree/plan.ts';
+import type { TreeMode } from '#actors/pocket/p2p/protocol.ts';
 import {
   addressOfValidator,
   frozenClock,
@@ -12,8 +12,8 @@ import {
   testNode,
   until,
   untilValidators,
-} from '../../actors/pocket/p2p/testing/network.ts';
-import { sha256 } from '../../wasm/hash/hash.ts';
+} from '#actors/pocket/p2p/testing/network.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 /** One broadcast between real hosts. Copies are counted from the bytes on the consensus streams. */
 export interface SocketOutcome {

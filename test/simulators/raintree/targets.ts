@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { levelTargets } from '../../actors/pocket/p2p/core/tree/plan.ts';
+import { levelTargets } from '#actors/pocket/p2p/core/tree/plan.ts';
 import { DEFAULT_LINKS, type Method, type Summary, simulate } from './simulate.ts';
 
 export const FAULTS = [

@@ -1,6 +1,6 @@
-import { type Body, encodeControl, type TreeControl } from '../../actors/pocket/p2p/core/tree/frames.ts';
-import type { TreeHost } from '../../actors/pocket/p2p/core/tree/host.ts';
-import { RainTree } from '../../actors/pocket/p2p/core/tree/rain-tree.ts';
+import { type Body, encodeControl, type TreeControl } from '#actors/pocket/p2p/core/tree/frames.ts';
+import type { TreeHost } from '#actors/pocket/p2p/core/tree/host.ts';
+import { RainTree } from '#actors/pocket/p2p/core/tree/rain-tree.ts';
 import { AUTHOR, type Outcome, type World } from './world.ts';
 
 const addressOf = (node: number): string => node.toString(16).padStart(40, '0');

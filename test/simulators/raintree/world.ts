@@ -1,5 +1,5 @@
-import { RandomSource } from '../simulation/world/random-source.ts';
-import { Timeline } from '../simulation/world/timeline.ts';
+import { RandomSource } from '../kit/random-source.ts';
+import { Timeline } from '../kit/timeline.ts';
 
 /** Nodes lie in a unit square, so one-way latencies range from 5 to 146 ms. */
 const MIN_LATENCY_MS = 5;

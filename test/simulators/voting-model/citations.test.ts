@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readPage } from '../support/pages.ts';
+import { readPage } from '#test/support/pages.ts';
 import { MODEL } from './spin.ts';
 
 const PAGE = 'docs/protocol/consensus.md';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { consensusSignBytes, decodeQc, encodeQc, MESSAGE_VOTE } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { COMPLETE } from '../../actors/pocket/signer/core/guard.ts';
-import { decodeRecord, encodeRecord } from '../../actors/pocket/signer/core/record.ts';
-import { checkRequest } from '../../actors/pocket/signer/core/request.ts';
-import { type Decision, decide, type SafetyState, UNSIGNED_STATE } from '../../actors/pocket/signer/core/rules.ts';
-import { hasCode } from '../../runtime/errors.ts';
-import { sha256 } from '../../wasm/hash/hash.ts';
+import { COMPLETE } from '#actors/pocket/signer/core/guard.ts';
+import { decodeRecord, encodeRecord } from '#actors/pocket/signer/core/record.ts';
+import { checkRequest } from '#actors/pocket/signer/core/request.ts';
+import { type Decision, decide, type SafetyState, UNSIGNED_STATE } from '#actors/pocket/signer/core/rules.ts';
+import { consensusSignBytes, decodeQc, encodeQc, MESSAGE_VOTE } from '#chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { formatTransition, type ModelState, VOTES, type Vote } from './transitions.ts';
 
 /** Not the first, so that there are QCs of an earlier height. */

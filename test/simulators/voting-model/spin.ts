@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { outputOf } from '../support/command.ts';
-import { ROOT } from '../support/pages.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { outputOf } from '#test/support/command.ts';
+import { ROOT } from '#test/support/pages.ts';
 
-export const MODEL = 'test/model/voting.pml';
+export const MODEL = 'test/simulators/voting-model/voting.pml';
 
 const LIMIT_MS = 120_000;
 const MAX_MEMORY_MB = 1_024;

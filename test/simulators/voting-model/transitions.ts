@@ -1,4 +1,4 @@
-import { STEP_COMMIT, STEP_PRECOMMIT, STEP_PREPARE } from '../../actors/pocket/chain/consensus/consensus.ts';
+import { STEP_COMMIT, STEP_PRECOMMIT, STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import { printAllRuns } from './spin.ts';
 
 /** The transitions of one signer in voting.pml, as lines of text that can be compared with those of the real one. */

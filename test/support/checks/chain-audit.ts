@@ -1,6 +1,6 @@
 import postgres from 'postgres';
-import { blockHash, bodyRoot, decodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { blockHash, bodyRoot, decodeHeader } from '#chain/blocks/block.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import { until } from '../command.ts';
 
 interface BlockRow {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import type { LocalnetLayout } from '../../../local-network/files.ts';
-import { verifyChain } from '../../../local-network/verify.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { LocalnetLayout } from '#local-network/files.ts';
+import { verifyChain } from '#local-network/verify.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 
 /** What it takes to sign transfers from a local network's load accounts. */
 export function loadKeysOf(layout: LocalnetLayout) {

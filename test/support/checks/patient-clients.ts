@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isAccepted } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
-import { getHttpStatus } from '../../../actors/pocket/rpc/errors.ts';
-import type { SignedTransaction, TransactionSource } from '../../../local-network/load/transactions.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { NodeClient } from '../../../sdk/node/node-client.ts';
+import { getHttpStatus } from '#actors/pocket/rpc/errors.ts';
+import { isAccepted } from '#chain/transactions/submission-codes.ts';
+import type { SignedTransaction, TransactionSource } from '#local-network/load/transactions.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import { LIMIT_MS } from '../command.ts';
 
 /** The delay before a retry. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { listValidators } from '../../../actors/pocket/api/routes/actors.ts';
-import { getBlock } from '../../../actors/pocket/api/routes/blocks.ts';
-import { getRetention } from '../../../actors/pocket/api/routes/node.ts';
-import type { ResponseOf, Route } from '../../../actors/pocket/api/routes/route.ts';
-import { listTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { signedBytes, signTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { ALL_ROUTES } from '../../../actors/pocket/rpc/testing/check-response.ts';
-import { sendOf, testKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { ALL_ROUTES } from '#actors/pocket/rpc/testing/check-response.ts';
+import { sendOf, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { listValidators } from '#api/routes/actors.ts';
+import { getBlock } from '#api/routes/blocks.ts';
+import { getRetention } from '#api/routes/node.ts';
+import type { ResponseOf, Route } from '#api/routes/route.ts';
+import { listTxs } from '#api/routes/transactions/transactions.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { signedBytes, signTransaction } from '#chain/transactions/transaction.ts';
 import { holderAddress } from '../networks/large-genesis.ts';
 
 /** Requests for every route of the table, to compare their costs on chains of `enlargeGenesis`. None changes the chain. */

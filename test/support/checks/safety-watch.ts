@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { MESSAGE_VOTE } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { decodeRecord, SLOT_BYTES } from '../../../actors/pocket/signer/core/record.ts';
+import { decodeRecord, SLOT_BYTES } from '#actors/pocket/signer/core/record.ts';
+import { MESSAGE_VOTE } from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 
 /**
  * Polls a running signer's safety record for double signs. Every signature is recorded before it leaves the signer, and

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { sumMetric } from '../../../local-network/node-observer.ts';
-import { Client, messages, signerFromKey } from '../../../sdk/client.ts';
+import { sumMetric } from '#local-network/node-observer.ts';
+import { Client, messages, signerFromKey } from '#sdk/client.ts';
 import { until } from '../command.ts';
 import { fetchJson, fetchText } from '../http.ts';
 

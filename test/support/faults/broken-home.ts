@@ -1,6 +1,6 @@
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { NodeConfigInput } from '../../../config/schema.ts';
+import type { NodeConfigInput } from '#config/schema.ts';
 import type { NetworkView } from '../networks/network-view.ts';
 
 /**

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { createServer, request as forward } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import { broadcastTxCommit, broadcastTxSync } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
+import { broadcastTxCommit, broadcastTxSync } from '#api/routes/transactions/broadcast.ts';
 import { listenLocally } from '../http.ts';
 import { RunningCommand } from '../running-command.ts';
 

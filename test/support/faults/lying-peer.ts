@@ -1,17 +1,17 @@
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { decodeQc, encodeQc } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { decodeSyncResponse, encodeSyncRequest } from '../../../actors/pocket/chain/sync/sync.ts';
-import { p2pConfigSchema } from '../../../actors/pocket/p2p/config.ts';
-import { Network } from '../../../actors/pocket/p2p/io/network.ts';
-import { testCheckpointer, testSigner, testTip } from '../../../actors/pocket/p2p/testing/network.ts';
-import type { PersistenceProtocol, StoredBlock } from '../../../actors/pocket/persistence/protocol.ts';
-import type { Peer } from '../../../runtime/actor/actor.ts';
-import { systemClock } from '../../../runtime/clock.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { systemRandom } from '../../../runtime/random.ts';
+import { p2pConfigSchema } from '#actors/pocket/p2p/config.ts';
+import { Network } from '#actors/pocket/p2p/io/network.ts';
+import { testCheckpointer, testSigner, testTip } from '#actors/pocket/p2p/testing/network.ts';
+import type { PersistenceProtocol, StoredBlock } from '#actors/pocket/persistence/protocol.ts';
+import { decodeQc, encodeQc } from '#chain/consensus/consensus.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { decodeSyncResponse, encodeSyncRequest } from '#chain/sync/sync.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { systemRandom } from '#runtime/random.ts';
 
 const TIMEOUT_MS = 5_000;
 /** The most blocks that a peer serves in one response. */

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
-import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
+import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
+import { refusingPort } from '#runtime/testing/refusing-port.ts';
 import { BIN, potoroo } from '../command.ts';
 import { editConfig } from '../edit-config.ts';
 import { RunningProcess } from '../running-command.ts';

@@ -1,10 +1,10 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
-import { MessageSendSchema } from '../../../actors/pocket/chain/gen/message_pb.ts';
-import { TransactionSchema } from '../../../actors/pocket/chain/gen/transaction_pb.ts';
-import { publicKeyOf, sign } from '../../../wasm/ed25519/ed25519.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { MessageSendSchema } from '#chain/gen/message_pb.ts';
+import { TransactionSchema } from '#chain/gen/transaction_pb.ts';
+import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
 
 /** The fields of a transaction, for building ones that the chain's encoder rejects. */
 export interface RawTransaction {

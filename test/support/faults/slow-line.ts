@@ -1,5 +1,5 @@
 import { connect, createServer, type Socket } from 'node:net';
-import { listenOnFreePort } from '../../../runtime/testing/free-port.ts';
+import { listenOnFreePort } from '#runtime/testing/free-port.ts';
 
 /** Bytes are forwarded this often, which is smooth enough for timeouts of seconds. */
 const TICK_MS = 20;

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
 
 /** The seeds in a directory of unencrypted key files, such as a local network's accounts. */
 export function seedsIn(directory: string): Uint8Array[] {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { broadcastTxsSync } from '../../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { isAccepted } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
-import type { LocalnetLayout } from '../../../local-network/files.ts';
-import { TransactionSource } from '../../../local-network/load/transactions.ts';
-import { latestHeight } from '../../../sdk/node/block-hashes.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { broadcastTxsSync } from '#api/routes/transactions/broadcast.ts';
+import { isAccepted } from '#chain/transactions/submission-codes.ts';
+import type { LocalnetLayout } from '#local-network/files.ts';
+import { TransactionSource } from '#local-network/load/transactions.ts';
+import { latestHeight } from '#sdk/node/block-hashes.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { loadKeysOf } from '../checks/load.ts';
 import { retryUntil } from '../command.ts';
 import { STALL_MS, waitForHeight } from './heights.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { latestHeight } from '../../../sdk/node/block-hashes.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { latestHeight } from '#sdk/node/block-hashes.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 
 /** A node that commits no block for this long has stalled. It allows for a start and a few failed rounds. */
 export const STALL_MS = 90_000;

@@ -1,9 +1,9 @@
 import { createHash, hash } from 'node:crypto';
 import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { genesisStatePath } from '../../../actors/home-layout.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { SHARES_PER_UPOKT } from '../../../actors/pocket/chain/state/delegation/shares.ts';
-import { POOL_VALIDATOR_STAKE } from '../../../actors/pocket/chain/state/pools.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { SHARES_PER_UPOKT } from '#chain/state/delegation/shares.ts';
+import { POOL_VALIDATOR_STAKE } from '#chain/state/pools.ts';
+import { genesisStatePath } from '#config/home-layout.ts';
 
 const BALANCE_UPOKT = 1_000_000;
 const DELEGATION_UPOKT = 1_000_000n;

@@ -1,16 +1,16 @@
 import { readdirSync } from 'node:fs';
-import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
-import { type NodeCommand, sendNodeCommand } from '../../../local-network/control.ts';
+import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
+import { type NodeCommand, sendNodeCommand } from '#local-network/control.ts';
 import {
   type LocalnetLayout,
   type LocalnetStatus,
   localnetLayout,
   type NodeStatus,
   readStatus,
-} from '../../../local-network/files.ts';
-import { exampleCall } from '../../../local-network/setup/relays.ts';
-import { latestHeight } from '../../../sdk/node/block-hashes.ts';
-import { NodeClient } from '../../../sdk/node/node-client.ts';
+} from '#local-network/files.ts';
+import { exampleCall } from '#local-network/setup/relays.ts';
+import { latestHeight } from '#sdk/node/block-hashes.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import { type Poll, potorooJson, retryUntil } from '../command.ts';
 import { fetchJson } from '../http.ts';
 import { STALL_MS, waitForHeight } from './heights.ts';

@@ -1,8 +1,8 @@
 /** `localnet` with stand-in nodes: <directory> [--blocks N] [--chaos MODE --seed S] [--json] */
 import { fileURLToPath } from 'node:url';
-import { runLocalnet } from '../../../cli/commands/localnet/run.ts';
-import { reportError } from '../../../cli/terminal/terminal.ts';
-import type { ChaosMode } from '../../../local-network/chaos/plan.ts';
+import { runLocalnet } from '#cli/commands/localnet/run.ts';
+import { reportError } from '#cli/terminal/terminal.ts';
+import type { ChaosMode } from '#local-network/chaos/plan.ts';
 
 const [directory, ...options] = process.argv.slice(2);
 const given = (name: string): string | undefined =>

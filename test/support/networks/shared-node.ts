@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { LocalNodeOptions, ManagedNode } from '../../../local-network/local-node.ts';
+import type { LocalNodeOptions, ManagedNode } from '#local-network/local-node.ts';
 import { ONE_THREAD_BIN } from '../command.ts';
 import type { HostNotice, HostRequest } from '../one-thread/host.ts';
 

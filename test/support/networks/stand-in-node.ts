@@ -7,10 +7,10 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { serveAdmin } from '../../../actors/nodes/admin.ts';
-import { CHAOS_ACTORS } from '../../../local-network/chaos/plan.ts';
-import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { CHAOS_ACTORS } from '#local-network/chaos/plan.ts';
+import { serveAdmin } from '#nodes/admin.ts';
+import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
 
 const BLOCK_MS = 100;
 const RECOVERY_MS = 20;

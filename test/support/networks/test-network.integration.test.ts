@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { localnetLayout, readStatus } from '../../../local-network/files.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import { localnetLayout, readStatus } from '#local-network/files.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { waitForHeight } from './heights.ts';
 import { TestNetwork } from './test-network.ts';
 

@@ -1,12 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listUnconfirmedTxs } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
-import { type NodeCommand, serveControl } from '../../../local-network/control.ts';
-import { type LocalnetStatus, localnetLayout, type NodeStatus, writeStatus } from '../../../local-network/files.ts';
-import { published } from '../../../local-network/localnet.ts';
-import { type NetworkOptions, prepareNetwork } from '../../../local-network/setup/network.ts';
-import type { ControlServer } from '../../../runtime/io/control-socket.ts';
+import { listUnconfirmedTxs } from '#api/routes/transactions/transactions.ts';
+import { type NodeCommand, serveControl } from '#local-network/control.ts';
+import { type LocalnetStatus, localnetLayout, type NodeStatus, writeStatus } from '#local-network/files.ts';
+import { published } from '#local-network/localnet.ts';
+import { type NetworkOptions, prepareNetwork } from '#local-network/setup/network.ts';
+import type { ControlServer } from '#runtime/io/control-socket.ts';
 import { assertOneChain } from '../checks/load.ts';
 import type { Poll } from '../command.ts';
 import { type ConfigChanges, setConfig } from '../edit-config.ts';

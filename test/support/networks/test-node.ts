@@ -1,4 +1,4 @@
-import { LocalNode, type LocalNodeOptions, type ManagedNode } from '../../../local-network/local-node.ts';
+import { LocalNode, type LocalNodeOptions, type ManagedNode } from '#local-network/local-node.ts';
 import { BIN, ONE_THREAD_BIN } from '../command.ts';
 import { SharedNode } from './shared-node.ts';
 

@@ -1,14 +1,15 @@
 /** Runs any number of nodes in this process, for the test that has forked it. See ../networks/shared-node.ts. */
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { serveAdmin } from '../../../actors/nodes/admin.ts';
-import { startNode } from '../../../actors/nodes/pocket.ts';
-import { lockHome } from '../../../cli/process/lock.ts';
-import { pocketNode } from '../../../cli/process/pocket-node.ts';
-import { removeRunFiles, writeNodeFile } from '../../../cli/process/run-files.ts';
-import type { NodeConfig } from '../../../config/schema.ts';
-import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
-import { version } from '../../../runtime/io/process/version.ts';
-import { createLog } from '../../../runtime/logging/logging.ts';
+
+import { lockHome } from '#cli/process/lock.ts';
+import { pocketNode } from '#cli/process/pocket-node.ts';
+import { removeRunFiles, writeNodeFile } from '#cli/process/run-files.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import { serveAdmin } from '#nodes/admin.ts';
+import { startNode } from '#nodes/pocket.ts';
+import { hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { version } from '#runtime/io/process/version.ts';
+import { createLog } from '#runtime/logging/logging.ts';
 
 export interface HostRequest {
   readonly action: 'start' | 'stop';

@@ -1,5 +1,5 @@
 import { createServer, type RequestListener } from 'node:http';
-import { closeHttp } from '../../../runtime/io/http/listen.ts';
+import { closeHttp } from '#runtime/io/http/listen.ts';
 import { listenLocally } from '../http.ts';
 import type { ScenarioContext } from '../scenario.ts';
 

@@ -1,6 +1,6 @@
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { closeHttp } from '../../../runtime/io/http/listen.ts';
+import { closeHttp } from '#runtime/io/http/listen.ts';
 import { listenLocally } from '../http.ts';
 
 /** A load balancer over two nodes. Every new request goes to the one that is behind, and its repeats alternate. */

@@ -1,12 +1,12 @@
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { RELAY_PARAMS } from '../../../actors/pocket/chain/state/params.ts';
-import { transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { closeHttp } from '../../../runtime/io/http/listen.ts';
-import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { sha3_256 } from '../../../wasm/hash/hash.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { RELAY_PARAMS } from '#chain/state/params.ts';
+import { transactionHash } from '#chain/transactions/transaction.ts';
+import { closeHttp } from '#runtime/io/http/listen.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 import { listenLocally } from '../http.ts';
 
 export interface TestKey {

@@ -1,19 +1,19 @@
 import { join } from 'node:path';
 import { Registry } from 'prom-client';
-import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
-import { SampleStore } from '../../../actors/pocket/fisherman/io/sample-store.ts';
-import { fishermanMetrics } from '../../../actors/pocket/fisherman/metrics.ts';
-import { Reporter } from '../../../actors/pocket/fisherman/reporter.ts';
-import { Claimer } from '../../../actors/pocket/miner/claimer.ts';
-import { ChainApi } from '../../../actors/pocket/miner/io/chain-api.ts';
-import { minerMetrics } from '../../../actors/pocket/miner/metrics.ts';
-import { RelayLogStore } from '../../../actors/pocket/miner/relay-log-store.ts';
-import type { Session } from '../../../actors/pocket/persistence/protocol.ts';
-import type { NodeApi } from '../../../actors/pocket/relay/chain/node-api.ts';
-import type { ChainTip } from '../../../actors/pocket/relay/chain/session-terms.ts';
-import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { serve } from '../../../actors/pocket/utility/testing/relays.ts';
-import { APP, FISHERMAN } from '../../../actors/pocket/utility/testing/service-network.ts';
+import { readHistory } from '#actors/pocket/fisherman/io/history-file.ts';
+import { SampleStore } from '#actors/pocket/fisherman/io/sample-store.ts';
+import { fishermanMetrics } from '#actors/pocket/fisherman/metrics.ts';
+import { Reporter } from '#actors/pocket/fisherman/reporter.ts';
+import { Claimer } from '#actors/pocket/miner/claimer.ts';
+import { ChainApi } from '#actors/pocket/miner/io/chain-api.ts';
+import { minerMetrics } from '#actors/pocket/miner/metrics.ts';
+import { RelayLogStore } from '#actors/pocket/miner/relay-log-store.ts';
+import type { Session } from '#actors/pocket/persistence/protocol.ts';
+import type { NodeApi } from '#actors/pocket/relay/chain/node-api.ts';
+import type { ChainTip } from '#actors/pocket/relay/chain/session-terms.ts';
+import type { TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { serve } from '#actors/pocket/utility/testing/relays.ts';
+import { APP, FISHERMAN } from '#actors/pocket/utility/testing/service-network.ts';
 import { recordLog } from '../recorded-log.ts';
 
 /**

@@ -1,9 +1,9 @@
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
-import { leafSignature, signBatch } from '../../../actors/pocket/chain/relays/batch-signature.ts';
-import { encodeCountedRelay } from '../../../actors/pocket/chain/relays/counted-relay.ts';
-import { encodeRelayMeta, encodeRelayResult } from '../../../actors/pocket/chain/relays/relay.ts';
-import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { leafSignature, signBatch } from '#chain/relays/batch-signature.ts';
+import { encodeCountedRelay } from '#chain/relays/counted-relay.ts';
+import { encodeRelayMeta, encodeRelayResult } from '#chain/relays/relay.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 export const [GATEWAY, SERVICER] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
 const [signer, servicer] = [publicKeyOf(GATEWAY), publicKeyOf(SERVICER)];

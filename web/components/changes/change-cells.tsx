@@ -1,4 +1,4 @@
-import type { BalanceEntry } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
+import type { BalanceEntry } from '#api/routes/holders/balance-changes.ts';
 import { reasonName } from '../../text/message.ts';
 import { Address, Amount, ChainText, formatAmount } from '../values.tsx';
 

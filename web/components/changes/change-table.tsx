@@ -1,4 +1,4 @@
-import { listBalanceChanges, type RewardDay } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
+import { listBalanceChanges, type RewardDay } from '#api/routes/holders/balance-changes.ts';
 import { api } from '../../data/api.ts';
 import { type ChangePage, type ChangeRow, dayOf, isRewardDay } from '../../data/changes/change-rows.ts';
 import type { ChangeRequest } from '../../data/changes/changes.ts';

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
-import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
-import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
+import { readChangePages } from '#api/client/balance-changes.ts';
+import { MAX_PER_PAGE } from '#api/routes/fields.ts';
 import { api } from '../../data/api.ts';
 import { type ChangeRequest, collectCsv } from '../../data/changes/changes.ts';
 import { formatCount } from '../../text/format.ts';

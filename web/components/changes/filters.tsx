@@ -1,4 +1,4 @@
-import { CHANGE_REASONS } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
+import { CHANGE_REASONS } from '#api/routes/holders/balance-changes.ts';
 import { parseRoute, type Route, toHref } from '../../data/route.ts';
 import { MESSAGE_TYPES, messageName, reasonName } from '../../text/message.ts';
 

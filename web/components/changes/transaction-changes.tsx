@@ -1,4 +1,4 @@
-import type { Effects } from '../../../actors/pocket/api/routes/transactions/effects.ts';
+import type { Effects } from '#api/routes/transactions/effects.ts';
 import { type Column, Table } from '../table.tsx';
 import { Address } from '../values.tsx';
 import { Change, counterpartyOf, Reason } from './change-cells.tsx';

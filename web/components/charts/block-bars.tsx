@@ -1,4 +1,4 @@
-import type { BlockSummary } from '../../../actors/pocket/api/routes/blocks.ts';
+import type { BlockSummary } from '#api/routes/blocks.ts';
 import { toHref } from '../../data/route.ts';
 import { formatCount, formatNumber } from '../../text/format.ts';
 import { Legend } from './legend.tsx';

@@ -1,4 +1,4 @@
-import type { TreeBroadcast, TreeBroadcasts } from '../../../actors/pocket/api/routes/diagnostics.ts';
+import type { TreeBroadcast, TreeBroadcasts } from '#api/routes/diagnostics.ts';
 import { toHref } from '../../data/route.ts';
 import { layOutTree, type PositionedNode } from '../../data/tree-layout.ts';
 

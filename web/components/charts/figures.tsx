@@ -3,7 +3,7 @@ import {
   type ActivityMinutes,
   type ActivityPeriod,
   getActivity,
-} from '../../../actors/pocket/api/routes/holders/explorer.ts';
+} from '#api/routes/holders/explorer.ts';
 import { useQuery } from '../../data/api.ts';
 import { connection, hasDiagnostics, nowMs, samples } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';

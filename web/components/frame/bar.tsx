@@ -1,4 +1,4 @@
-import { listProblems } from '../../../actors/pocket/rpc/core/health/advice.ts';
+import { listProblems } from '#actors/pocket/rpc/core/health/advice.ts';
 import { CHAIN } from '../../data/chain.ts';
 import { acceptsWallets, connection, hasDiagnostics, health, networkId } from '../../data/live.ts';
 import { HOME, toHref } from '../../data/route.ts';

@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { listTreeBroadcasts } from '../../../actors/pocket/api/routes/diagnostics.ts';
+import { listTreeBroadcasts } from '#api/routes/diagnostics.ts';
 import { useQuery } from '../../data/api.ts';
 import { hasDiagnostics } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';

@@ -1,4 +1,4 @@
-import { listProblems, type Problem } from '../../../actors/pocket/rpc/core/health/advice.ts';
+import { listProblems, type Problem } from '#actors/pocket/rpc/core/health/advice.ts';
 import { connection, health, refusal } from '../../data/live.ts';
 import { capitalize } from '../../text/format.ts';
 import { fieldName } from '../../text/message.ts';

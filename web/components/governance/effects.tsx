@@ -1,4 +1,4 @@
-import type { Referendum } from '../../../actors/pocket/api/routes/governance/referenda.ts';
+import type { Referendum } from '#api/routes/governance/referenda.ts';
 import { messageName } from '../../text/message.ts';
 import { unnest } from '../../text/sentence/actions.ts';
 import { Deadline } from '../deadline.tsx';

@@ -1,4 +1,4 @@
-import type { Referendum } from '../../../actors/pocket/api/routes/governance/referenda.ts';
+import type { Referendum } from '#api/routes/governance/referenda.ts';
 import { useLoaded } from '../../data/api.ts';
 import { walletAddress } from '../../data/connected.ts';
 import { readOwnVotes, type StakeVote } from '../../data/holders/own-votes.ts';

@@ -1,10 +1,10 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
-import { getGovernance, listParamChanges } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import { formatParam, formatPeriod, paramMeaning } from '../../../actors/pocket/api/text/params.ts';
-import { HEX_ADDRESS } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { renameToken } from '../../../actors/pocket/chain/encoding/token-name.ts';
-import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
+import { getGovernance, listParamChanges } from '#api/routes/governance/governance.ts';
+import { formatParam, formatPeriod, paramMeaning } from '#api/text/params.ts';
+import { HEX_ADDRESS } from '#chain/encoding/address-text.ts';
+import { renameToken } from '#chain/encoding/token-name.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
 import { useQuery } from '../../data/api.ts';
 import { summaryCount, token } from '../../data/live.ts';
 import { formatNumber, UNKNOWN } from '../../text/format.ts';

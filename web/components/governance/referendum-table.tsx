@@ -1,4 +1,4 @@
-import type { Referendum } from '../../../actors/pocket/api/routes/governance/referenda.ts';
+import type { Referendum } from '#api/routes/governance/referenda.ts';
 import { toHref } from '../../data/route.ts';
 import { formatBasisPoints } from '../../text/format.ts';
 import { Deadline } from '../deadline.tsx';

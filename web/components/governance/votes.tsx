@@ -4,8 +4,8 @@ import {
   getReferendum,
   listReferendumVotes,
   type ValidatorVote,
-} from '../../../actors/pocket/api/routes/governance/referenda.ts';
-import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+} from '#api/routes/governance/referenda.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import type { QueryState } from '../../data/query.ts';

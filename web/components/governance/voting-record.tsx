@@ -1,4 +1,4 @@
-import { listReferenda, type Referendum } from '../../../actors/pocket/api/routes/governance/referenda.ts';
+import { listReferenda, type Referendum } from '#api/routes/governance/referenda.ts';
 import { useQuery } from '../../data/api.ts';
 import { summaryCount } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';

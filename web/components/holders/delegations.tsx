@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import { type Delegation, listDelegations } from '#api/routes/holders/delegations.ts';
 import { useQuery } from '../../data/api.ts';
 import { withoutWithdrawable } from '../../data/holders/positions.ts';
 import { refreshCount } from '../../data/live.ts';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
-import type { Delegation } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
+import type { Delegation } from '#api/routes/holders/delegations.ts';
 import { useLoaded } from '../../data/api.ts';
 import { MAX_RANKED_DELEGATORS, readDelegators } from '../../data/holders/validators.ts';
 import { refreshCount } from '../../data/live.ts';

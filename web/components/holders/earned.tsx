@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { getHolding, type Rewards } from '../../../actors/pocket/api/routes/holders/explorer.ts';
-import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
-import type { CodedError } from '../../../runtime/errors.ts';
+import { getHolding, type Rewards } from '#api/routes/holders/explorer.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
+import type { CodedError } from '#runtime/errors.ts';
 import { api } from '../../data/api.ts';
 import { addEarlierRewards, dailyRate } from '../../data/holders/rewards.ts';
 import { blocks } from '../../data/live.ts';

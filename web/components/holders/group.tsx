@@ -1,4 +1,4 @@
-import { getGroup, listProposals, type Proposal } from '../../../actors/pocket/api/routes/governance/groups.ts';
+import { getGroup, listProposals, type Proposal } from '#api/routes/governance/groups.ts';
 import { useQuery } from '../../data/api.ts';
 import { REFERENDUM_ADDRESS } from '../../data/labels.ts';
 import { refreshCount } from '../../data/live.ts';

@@ -1,6 +1,6 @@
 import { useRef } from 'preact/hooks';
-import { getHolding, REWARD_CHANGES } from '../../../actors/pocket/api/routes/holders/explorer.ts';
-import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+import { getHolding, REWARD_CHANGES } from '#api/routes/holders/explorer.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
 import { summaryCount } from '../../data/live.ts';
 import { formatNumber } from '../../text/format.ts';

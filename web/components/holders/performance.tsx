@@ -1,10 +1,6 @@
-import { getParam, listParamChanges } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import {
-  listValidatorPerformance,
-  PERFORMANCE_DAYS,
-  type ValidatorPerformance,
-} from '../../../actors/pocket/api/routes/holders/explorer.ts';
-import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+import { getParam, listParamChanges } from '#api/routes/governance/governance.ts';
+import { listValidatorPerformance, PERFORMANCE_DAYS, type ValidatorPerformance } from '#api/routes/holders/explorer.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
 import { isYieldRising } from '../../data/holders/yield.ts';
 import { summaryCount } from '../../data/live.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
 import { loadTrustedHeader, verify } from '../../data/verify.ts';
 import type { FailedVerification, TrustedProof, Verification, VerifiedBalance } from '../../light-client/worker.ts';
 import { formatCount, formatNumber } from '../../text/format.ts';

@@ -1,4 +1,4 @@
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
 import { formatNumber } from '../../text/format.ts';
 import { Deadline } from '../deadline.tsx';
 

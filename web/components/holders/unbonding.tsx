@@ -1,4 +1,4 @@
-import type { Delegation } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import type { Delegation } from '#api/routes/holders/delegations.ts';
 import { Deadline } from '../deadline.tsx';
 import { Amount } from '../values.tsx';
 

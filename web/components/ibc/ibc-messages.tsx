@@ -1,4 +1,4 @@
-import type { IbcMessageJson } from '../../../actors/pocket/api/routes/transactions/messages.ts';
+import type { IbcMessageJson } from '#api/routes/transactions/messages.ts';
 import { formatNumber } from '../../text/format.ts';
 import { Properties } from '../properties.tsx';
 import { ChainText } from '../values.tsx';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { listTokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
+import { listTokenBalances } from '#api/routes/ibc.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import { CursorButton } from '../results/cursor-button.tsx';

@@ -1,4 +1,4 @@
-import { type Claim, listClaims } from '../../../actors/pocket/api/routes/relays/relays.ts';
+import { type Claim, listClaims } from '#api/routes/relays/relays.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import { PagedResult } from '../results/paged-result.tsx';

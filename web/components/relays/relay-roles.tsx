@@ -4,7 +4,7 @@ import type {
   GatewayStatus,
   ServicerReadiness,
   ServicerStatus,
-} from '../../../actors/pocket/api/routes/relays/relay-status.ts';
+} from '#api/routes/relays/relay-status.ts';
 import { formatNumber, UNKNOWN } from '../../text/format.ts';
 import { ProblemList } from '../frame/problems.tsx';
 import { type Column, Table } from '../table.tsx';

@@ -1,5 +1,5 @@
-import { listReportCards, listReports, type ReportCard } from '../../../actors/pocket/api/routes/relays/services.ts';
-import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
+import { listReportCards, listReports, type ReportCard } from '#api/routes/relays/services.ts';
+import type { ReportJson } from '#chain/state/record-json.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import { formatNumber, formatShare } from '../../text/format.ts';

@@ -1,4 +1,4 @@
-import { getSession } from '../../../actors/pocket/api/routes/relays/relays.ts';
+import { getSession } from '#api/routes/relays/relays.ts';
 import { useQuery } from '../../data/api.ts';
 import { blocks, refreshCount } from '../../data/live.ts';
 import { formatNumber } from '../../text/format.ts';

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import { isOutage } from '../../../actors/pocket/api/client/errors.ts';
-import type { CodedError } from '../../../runtime/errors.ts';
+import { isOutage } from '#api/client/errors.ts';
+import type { CodedError } from '#runtime/errors.ts';
 import type { QueryState } from '../../data/query.ts';
 
 export interface QueryResultProps<T> {

@@ -1,10 +1,6 @@
-import type {
-  BalanceEntry,
-  listBalanceChanges,
-  RewardDay,
-} from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
-import { endOfBlock, toCursor } from '../../../actors/pocket/api/routes/holders/change-position.ts';
-import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+import type { BalanceEntry, listBalanceChanges, RewardDay } from '#api/routes/holders/balance-changes.ts';
+import { endOfBlock, toCursor } from '#api/routes/holders/change-position.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
 import type { ChangeRequest } from './changes.ts';
 import { type CursorPage, fillPage } from './fill-page.ts';
 

@@ -1,7 +1,7 @@
-import { CSV_HEADER, toCsvLine } from '../../../actors/pocket/api/client/balance-changes-csv.ts';
-import type { BalanceEntry, listBalanceChanges } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
-import type { RequestOf } from '../../../actors/pocket/api/routes/route.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { CSV_HEADER, toCsvLine } from '#api/client/balance-changes-csv.ts';
+import type { BalanceEntry, listBalanceChanges } from '#api/routes/holders/balance-changes.ts';
+import type { RequestOf } from '#api/routes/route.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Params } from '../route.ts';
 
 export type ChangeRequest = RequestOf<typeof listBalanceChanges>;

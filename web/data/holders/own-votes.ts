@@ -1,11 +1,7 @@
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
-import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import {
-  getReferendum,
-  listReferendumVotes,
-  type ValidatorVote,
-} from '../../../actors/pocket/api/routes/governance/referenda.ts';
-import { listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
+import { MAX_PER_PAGE } from '#api/routes/fields.ts';
+import { getReferendum, listReferendumVotes, type ValidatorVote } from '#api/routes/governance/referenda.ts';
+import { listDelegations } from '#api/routes/holders/delegations.ts';
 import { api } from '../api.ts';
 import { isBonded } from './positions.ts';
 

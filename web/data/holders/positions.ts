@@ -1,4 +1,4 @@
-import type { Delegation } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import type { Delegation } from '#api/routes/holders/delegations.ts';
 
 /** False if it only has unbonding tokens, or if its validator has been paid out. */
 export function isBonded({ shares, validator_status }: Delegation): boolean {

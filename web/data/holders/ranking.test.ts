@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
 import { findLink } from '../tabs.ts';
 import { rankValidators, sortRows } from './ranking.ts';
 import { isYieldRising, medianOf } from './yield.ts';

@@ -1,4 +1,4 @@
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
 
 export interface RankedValidator extends StakedActor {
   /** Counts from 1. Null outside the validator set. */

@@ -1,4 +1,4 @@
-import type { Rewards } from '../../../actors/pocket/api/routes/holders/explorer.ts';
+import type { Rewards } from '#api/routes/holders/explorer.ts';
 
 /** The most requests that one click sends. */
 export const REWARD_REQUESTS = 100;

@@ -1,8 +1,8 @@
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
-import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { getAccountBalances, MAX_BALANCE_ADDRESSES } from '../../../actors/pocket/api/routes/holders/accounts.ts';
-import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
-import { listTopAccounts, TOP_ACCOUNTS } from '../../../actors/pocket/api/routes/holders/explorer.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
+import { MAX_PER_PAGE } from '#api/routes/fields.ts';
+import { getAccountBalances, MAX_BALANCE_ADDRESSES } from '#api/routes/holders/accounts.ts';
+import { type Delegation, listDelegations } from '#api/routes/holders/delegations.ts';
+import { listTopAccounts, TOP_ACCOUNTS } from '#api/routes/holders/explorer.ts';
 import { api } from '../api.ts';
 import { readValidators } from './validators.ts';
 

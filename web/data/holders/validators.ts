@@ -1,6 +1,6 @@
-import { listValidators, type StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
-import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
-import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/holders/delegations.ts';
+import { listValidators, type StakedActor } from '#api/routes/actors.ts';
+import { MAX_PER_PAGE } from '#api/routes/fields.ts';
+import { type Delegation, listDelegations } from '#api/routes/holders/delegations.ts';
 import { api, useLoaded } from '../api.ts';
 import type { QueryState } from '../query.ts';
 import { withoutWithdrawable } from './positions.ts';

@@ -1,4 +1,4 @@
-import type { TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { TypedMessageJson } from '#chain/transactions/message-codecs.ts';
 import { formatBasisPoints, formatCount, formatNumber } from '../format.ts';
 import { messageName } from '../message.ts';
 import { address, joinPhrases, type Part, type Phrase, phrase, referendum, text, tokens } from './parts.ts';

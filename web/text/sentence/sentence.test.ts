@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { messageTypes, type TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { messageTypes, type TypedMessageJson } from '#chain/transactions/message-codecs.ts';
 import type { Part } from './parts.ts';
 import { type Moved, type Outcome, sentenceOf } from './sentence.ts';
 

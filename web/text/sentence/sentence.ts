@@ -1,4 +1,4 @@
-import type { TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { TypedMessageJson } from '#chain/transactions/message-codecs.ts';
 import {
   type Action,
   abridge,

@@ -1,4 +1,4 @@
-import { type GroupSummary, listGroupSummaries } from '../../../actors/pocket/api/routes/holders/explorer.ts';
+import { type GroupSummary, listGroupSummaries } from '#api/routes/holders/explorer.ts';
 import { Deadline } from '../../components/deadline.tsx';
 import { Title } from '../../components/frame/title.tsx';
 import { CursorResult } from '../../components/results/paged-result.tsx';

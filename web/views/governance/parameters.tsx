@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Governance, getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import type { ParamTopic } from '../../../actors/pocket/chain/governance/param-spec.ts';
-import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
+import { type Governance, getGovernance } from '#api/routes/governance/governance.ts';
+import type { ParamTopic } from '#chain/governance/param-spec.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
 import { Copy } from '../../components/copy.tsx';
 import { Deadline } from '../../components/deadline.tsx';
 import { Title } from '../../components/frame/title.tsx';

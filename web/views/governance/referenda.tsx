@@ -1,11 +1,7 @@
-import { getGovernance } from '../../../actors/pocket/api/routes/governance/governance.ts';
-import {
-  type Referendum as Found,
-  getReferendum,
-  listReferenda,
-} from '../../../actors/pocket/api/routes/governance/referenda.ts';
-import { listBalanceChanges } from '../../../actors/pocket/api/routes/holders/balance-changes.ts';
-import { earliestTimeMs } from '../../../actors/pocket/api/text/height-dates.ts';
+import { getGovernance } from '#api/routes/governance/governance.ts';
+import { type Referendum as Found, getReferendum, listReferenda } from '#api/routes/governance/referenda.ts';
+import { listBalanceChanges } from '#api/routes/holders/balance-changes.ts';
+import { earliestTimeMs } from '#api/text/height-dates.ts';
 import { type Action, Commands } from '../../components/commands.tsx';
 import { Deadline } from '../../components/deadline.tsx';
 import { NestedMessages } from '../../components/field.tsx';

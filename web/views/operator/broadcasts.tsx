@@ -1,9 +1,4 @@
-import {
-  isRepair,
-  listTreeBroadcasts,
-  type TreeBroadcast,
-  type TreeBroadcasts,
-} from '../../../actors/pocket/api/routes/diagnostics.ts';
+import { isRepair, listTreeBroadcasts, type TreeBroadcast, type TreeBroadcasts } from '#api/routes/diagnostics.ts';
 import { BroadcastTree } from '../../components/charts/broadcast-tree.tsx';
 import { Legend } from '../../components/charts/legend.tsx';
 import { Title } from '../../components/frame/title.tsx';

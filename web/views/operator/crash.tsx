@@ -1,5 +1,5 @@
-import { getCrash } from '../../../actors/pocket/api/routes/diagnostics.ts';
-import type { CrashReport } from '../../../runtime/supervision/records/crash-report.ts';
+import { getCrash } from '#api/routes/diagnostics.ts';
+import type { CrashReport } from '#runtime/supervision/records/crash-report.ts';
 import { Title } from '../../components/frame/title.tsx';
 import { Properties } from '../../components/properties.tsx';
 import { QueryResult } from '../../components/results/query-result.tsx';

@@ -1,5 +1,5 @@
-import { type ActorStats, listCrashes } from '../../../actors/pocket/api/routes/diagnostics.ts';
-import type { NodeEvent } from '../../../actors/pocket/api/routes/events.ts';
+import { type ActorStats, listCrashes } from '#api/routes/diagnostics.ts';
+import type { NodeEvent } from '#api/routes/events.ts';
 import { Title } from '../../components/frame/title.tsx';
 import { Empty, Loading, QueryResult } from '../../components/results/query-result.tsx';
 import { Time } from '../../components/values.tsx';

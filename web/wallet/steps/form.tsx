@@ -1,6 +1,6 @@
 import { useRef } from 'preact/hooks';
-import { getEpoch } from '../../../actors/pocket/api/routes/actors.ts';
-import { getParam } from '../../../actors/pocket/api/routes/governance/governance.ts';
+import { getEpoch } from '#api/routes/actors.ts';
+import { getParam } from '#api/routes/governance/governance.ts';
 import { Deadline } from '../../components/deadline.tsx';
 import { Address, formatAddress, formatAmount } from '../../components/values.tsx';
 import { useQuery } from '../../data/api.ts';

@@ -1,7 +1,7 @@
-import { listReferenda } from '../../../actors/pocket/api/routes/governance/referenda.ts';
-import type { Delegation } from '../../../actors/pocket/api/routes/holders/delegations.ts';
-import { getHolding } from '../../../actors/pocket/api/routes/holders/explorer.ts';
-import { isLocalNetwork, isLocalOrigin, sendTestFunds } from '../../../actors/pocket/api/test-funds.ts';
+import { listReferenda } from '#api/routes/governance/referenda.ts';
+import type { Delegation } from '#api/routes/holders/delegations.ts';
+import { getHolding } from '#api/routes/holders/explorer.ts';
+import { isLocalNetwork, isLocalOrigin, sendTestFunds } from '#api/test-funds.ts';
 import { Earned } from '../../components/holders/earned.tsx';
 import { Unbonding } from '../../components/holders/unbonding.tsx';
 import { Properties } from '../../components/properties.tsx';

@@ -1,6 +1,6 @@
-import { getTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
-import { messageJson, type TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import { decodeTransaction } from '../../../sdk/client/transactions/sign.ts';
+import { getTx } from '#api/routes/transactions/transactions.ts';
+import { messageJson, type TypedMessageJson } from '#chain/transactions/message-codecs.ts';
+import { decodeTransaction } from '#sdk/client/transactions/sign.ts';
 import { Deadline } from '../../components/deadline.tsx';
 import { Properties } from '../../components/properties.tsx';
 import { Sentence } from '../../components/sentence.tsx';

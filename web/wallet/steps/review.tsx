@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { messageJson, type TypedMessageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { WalletSigner } from '../../../sdk/client/wallet.ts';
+import { messageJson, type TypedMessageJson } from '#chain/transactions/message-codecs.ts';
+import type { WalletSigner } from '#sdk/client/wallet.ts';
 import { Properties } from '../../components/properties.tsx';
 import { Sentence } from '../../components/sentence.tsx';
 import { Amount, ChainText } from '../../components/values.tsx';

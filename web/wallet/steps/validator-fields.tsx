@@ -1,4 +1,4 @@
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
 import { type PerformanceQuery, usePerformance, Yield } from '../../components/holders/performance.tsx';
 import { ChainText, formatAddress } from '../../components/values.tsx';
 import { stakeOf } from '../../data/holders/ranking.ts';

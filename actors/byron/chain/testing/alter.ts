@@ -1,4 +1,4 @@
-import { sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 import { decodeBlock, hashOfHeader, headerOf } from '../block.ts';
 import { CborReader } from '../cbor-reader.ts';
 import { blob, embedded, head, join, record, uint } from '../cbor-writer.ts';

@@ -1,4 +1,4 @@
-import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
 import { blob, head, join, record, text, uint } from '../cbor-writer.ts';
 import type { Version } from '../governance.ts';
 import { digest } from '../hashes.ts';

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import { toHex } from '../../../../wasm/bytes.ts';
-import { sign } from '../../../../wasm/ed25519/ed25519.ts';
-import { blob, list, record } from '../../chain/cbor-writer.ts';
-import { delegateOf, genesisText, MAGIC } from '../../chain/testing/fixtures.ts';
+import { blob, list, record } from '#actors/byron/chain/cbor-writer.ts';
+import { delegateOf, genesisText, MAGIC } from '#actors/byron/chain/testing/fixtures.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { toHex } from '#wasm/bytes.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 import { cardanoCliKey } from '../testing/cardano-cli-key.ts';
 import { type LeaderCredentials, readLeaderCredentials } from './keys.ts';
 

@@ -1,15 +1,15 @@
 import { closeSync, openSync } from 'node:fs';
 import * as z from 'zod';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { decodeText, parseJson } from '../../../../runtime/formats/text.ts';
-import { readBytes } from '../../../../runtime/io/files/file.ts';
-import { protectSecret } from '../../../../runtime/io/files/secret-access.ts';
-import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
-import { verify } from '../../../../wasm/ed25519/ed25519.ts';
-import { CborReader } from '../../chain/cbor-reader.ts';
-import { blob, record, uint } from '../../chain/cbor-writer.ts';
-import { ED25519_BYTES, KEY_BYTES } from '../../chain/hashes.ts';
-import { certificateMessage } from '../../chain/signing.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { blob, record, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { ED25519_BYTES, KEY_BYTES } from '#actors/byron/chain/hashes.ts';
+import { certificateMessage } from '#actors/byron/chain/signing.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { decodeText, parseJson } from '#runtime/formats/text.ts';
+import { readBytes } from '#runtime/io/files/file.ts';
+import { protectSecret } from '#runtime/io/files/secret-access.ts';
+import { equalBytes, toHex } from '#wasm/bytes.ts';
+import { verify } from '#wasm/ed25519/ed25519.ts';
 import { keyFromExtended, keyFromSeed, type SigningKey } from './signing-key.ts';
 
 /** A key file of cardano-sl also holds wallet keys. */

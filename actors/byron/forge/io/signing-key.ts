@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
-import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
-import { join } from '../../chain/cbor-writer.ts';
-import { ED25519_BYTES } from '../../chain/hashes.ts';
+import { join } from '#actors/byron/chain/cbor-writer.ts';
+import { ED25519_BYTES } from '#actors/byron/chain/hashes.ts';
+import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
 
 const { BASE, Fn: scalars } = ed25519.Point;
 

@@ -1,8 +1,8 @@
 import { closeSync, constants, fdatasyncSync, fsyncSync, mkdirSync, openSync, readSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { takeFileLock } from '../../../../runtime/io/files/file-lock.ts';
-import { crc32 } from '../../../../wasm/hash/hash.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { takeFileLock } from '#runtime/io/files/file-lock.ts';
+import { crc32 } from '#wasm/hash/hash.ts';
 
 /** A u64 slot and its CRC-32. There are two copies, so a torn write leaves one intact. */
 const COPY_BYTES = 12;

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { blob, join } from '../../chain/cbor-writer.ts';
-import type { Signer } from '../../chain/testing/fixtures.ts';
+import { blob, join } from '#actors/byron/chain/cbor-writer.ts';
+import type { Signer } from '#actors/byron/chain/testing/fixtures.ts';
 
 /** A key in the binary form of cardano-cli: the secret as RFC 8032 expands it, the public key and the chain code. */
 export function cardanoCliKey({ seed, key }: Signer): Uint8Array {

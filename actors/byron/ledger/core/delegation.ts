@@ -1,7 +1,7 @@
-import type { CodedError } from '../../../../runtime/errors.ts';
-import type { Genesis } from '../../chain/genesis.ts';
-import type { Certificate } from '../../chain/governance.ts';
-import { hashKey } from '../../chain/hashes.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import type { Certificate } from '#actors/byron/chain/governance.ts';
+import { hashKey } from '#actors/byron/chain/hashes.ts';
+import type { CodedError } from '#runtime/errors.ts';
 import { ledgerError } from './ledger-error.ts';
 
 /** The delegation state, by key hash. Immutable: a block produces a new one. */

@@ -1,10 +1,10 @@
-import type { CodedError } from '../../../../runtime/errors.ts';
-import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
-import { LruMap } from '../../../../wasm/lru.ts';
-import type { BoundaryBlock, MainBlock } from '../../chain/block.ts';
-import type { CheckedBlock } from '../../chain/checked-block.ts';
-import type { Genesis } from '../../chain/genesis.ts';
-import { latin1 } from '../../chain/hashes.ts';
+import type { BoundaryBlock, MainBlock } from '#actors/byron/chain/block.ts';
+import type { CheckedBlock } from '#actors/byron/chain/checked-block.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
+import type { CodedError } from '#runtime/errors.ts';
+import { equalBytes, toHex } from '#wasm/bytes.ts';
+import { LruMap } from '#wasm/lru.ts';
 import { genesisCertificateConflict } from './delegation.ts';
 import type { Ledger } from './ledger.ts';
 import { ledgerError } from './ledger-error.ts';

@@ -1,6 +1,6 @@
-import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
-import { slotOfHeader } from '../../chain/block.ts';
-import type { Genesis } from '../../chain/genesis.ts';
+import { slotOfHeader } from '#actors/byron/chain/block.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { equalBytes, toHex } from '#wasm/bytes.ts';
 import { ledgerError } from './ledger-error.ts';
 
 /** The last block of a chain. */

@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CodedError } from '../../../../runtime/errors.ts';
-import { toHex } from '../../../../wasm/bytes.ts';
-import { decodeBlock } from '../../chain/block.ts';
-import { checkBlocks } from '../../chain/checked-block.ts';
-import { readGenesis } from '../../chain/genesis.ts';
-import { hashKey } from '../../chain/hashes.ts';
-import { addressOfKey } from '../../chain/make-transaction.ts';
-import { flatFee } from '../../chain/testing/alter.ts';
+import { decodeBlock } from '#actors/byron/chain/block.ts';
+import { checkBlocks } from '#actors/byron/chain/checked-block.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
+import { hashKey } from '#actors/byron/chain/hashes.ts';
+import { addressOfKey } from '#actors/byron/chain/make-transaction.ts';
+import { flatFee } from '#actors/byron/chain/testing/alter.ts';
 import {
   addressOf,
   boundaryBlock,
@@ -29,7 +27,9 @@ import {
   RICH_INPUT,
   signer,
   voteFor,
-} from '../../chain/testing/fixtures.ts';
+} from '#actors/byron/chain/testing/fixtures.ts';
+import type { CodedError } from '#runtime/errors.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { issuerOf } from './delegation.ts';
 import { Ledger } from './ledger.ts';
 import { replay } from './replay.ts';

@@ -1,7 +1,7 @@
-import type { MainBlock } from '../../chain/block.ts';
-import type { CheckedBlock } from '../../chain/checked-block.ts';
-import type { Genesis } from '../../chain/genesis.ts';
-import { hashKey } from '../../chain/hashes.ts';
+import type { MainBlock } from '#actors/byron/chain/block.ts';
+import type { CheckedBlock } from '#actors/byron/chain/checked-block.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { hashKey } from '#actors/byron/chain/hashes.ts';
 import { activateDelegations, type Delegation, initialDelegation, issuerOf } from './delegation.ts';
 import { type Tip, validateEnvelope } from './header-envelope.ts';
 import { ledgerError } from './ledger-error.ts';

@@ -1,8 +1,8 @@
-import type { Genesis } from '../../chain/genesis.ts';
-import type { Certificate, Proposal, Version, Vote } from '../../chain/governance.ts';
-import { hashKey } from '../../chain/hashes.ts';
-import type { Parameters } from '../../chain/parameters.ts';
-import type { Transaction } from '../../chain/transaction.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import type { Certificate, Proposal, Version, Vote } from '#actors/byron/chain/governance.ts';
+import { hashKey } from '#actors/byron/chain/hashes.ts';
+import type { Parameters } from '#actors/byron/chain/parameters.ts';
+import type { Transaction } from '#actors/byron/chain/transaction.ts';
 import { type Delegation, genesisCertificateConflict, issuerOf, scheduleDelegation } from './delegation.ts';
 import { ledgerError } from './ledger-error.ts';
 import { applyTransaction, reapplyTransaction, type Unsigned } from './transactions.ts';

@@ -1,6 +1,6 @@
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { type Block, decodeBlock } from '../../chain/block.ts';
-import { checkBlocks } from '../../chain/checked-block.ts';
+import { type Block, decodeBlock } from '#actors/byron/chain/block.ts';
+import { checkBlocks } from '#actors/byron/chain/checked-block.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { DeviationFinder } from './deviations.ts';
 import { checkBlockIntegrity, type Ledger } from './ledger.ts';
 

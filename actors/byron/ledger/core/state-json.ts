@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { toHex } from '../../../../wasm/bytes.ts';
-import { type Genesis, MAIN_MAGIC } from '../../chain/genesis.ts';
-import { PARAMETERS, type Parameters, proposedBaseFee } from '../../chain/parameters.ts';
+import { type Genesis, MAIN_MAGIC } from '#actors/byron/chain/genesis.ts';
+import { PARAMETERS, type Parameters, proposedBaseFee } from '#actors/byron/chain/parameters.ts';
+import { toHex } from '#wasm/bytes.ts';
 import type { Ledger, LedgerState } from './ledger.ts';
 import { ledgerError } from './ledger-error.ts';
 import { SignatureWindow } from './signature-window.ts';

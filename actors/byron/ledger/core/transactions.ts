@@ -1,9 +1,9 @@
-import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
-import { type Address, REDEEM_KEY, readAddress } from '../../chain/address.ts';
-import { CborReader } from '../../chain/cbor-reader.ts';
-import { addressHashes, addressRootInput } from '../../chain/hashes.ts';
-import { FEE_PARTS, type Parameters } from '../../chain/parameters.ts';
-import { LOVELACE_MAX, type Transaction } from '../../chain/transaction.ts';
+import { type Address, REDEEM_KEY, readAddress } from '#actors/byron/chain/address.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { addressHashes, addressRootInput } from '#actors/byron/chain/hashes.ts';
+import { FEE_PARTS, type Parameters } from '#actors/byron/chain/parameters.ts';
+import { LOVELACE_MAX, type Transaction } from '#actors/byron/chain/transaction.ts';
+import { equalBytes, toHex } from '#wasm/bytes.ts';
 import { ledgerError } from './ledger-error.ts';
 import { type Alias, type UtxoDiff, type UtxoEntry, utxoKey } from './utxo.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CborReader } from '../../chain/cbor-reader.ts';
-import { readGenesis } from '../../chain/genesis.ts';
-import { readProposal } from '../../chain/governance.ts';
-import { delegateOf, genesisText, MAGIC, proposal } from '../../chain/testing/fixtures.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
+import { readProposal } from '#actors/byron/chain/governance.ts';
+import { delegateOf, genesisText, MAGIC, proposal } from '#actors/byron/chain/testing/fixtures.ts';
 import { initialUpdateState, registerProposal } from './updates.ts';
 
 test('a no-op proposal is rejected, except for two historical ones on a test network', () => {

@@ -1,6 +1,6 @@
-import { toHex } from '../../../../wasm/bytes.ts';
-import type { Installer, Proposal, Version, Vote } from '../../chain/governance.ts';
-import { PARAMETERS, type Parameters, WHOLE } from '../../chain/parameters.ts';
+import type { Installer, Proposal, Version, Vote } from '#actors/byron/chain/governance.ts';
+import { PARAMETERS, type Parameters, WHOLE } from '#actors/byron/chain/parameters.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { ledgerError } from './ledger-error.ts';
 
 export const APPLICATION_NAME_MAX = 12;

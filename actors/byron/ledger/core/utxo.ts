@@ -1,5 +1,5 @@
-import type { Genesis } from '../../chain/genesis.ts';
-import { latin1 } from '../../chain/hashes.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
 
 /** An unspent output. */
 export interface UtxoEntry {

@@ -1,6 +1,6 @@
-import { toHex } from '../../../../wasm/bytes.ts';
-import type { Genesis } from '../../chain/genesis.ts';
-import { makeBoundaryBlock } from '../../chain/make-block.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { makeBoundaryBlock } from '#actors/byron/chain/make-block.ts';
+import { toHex } from '#wasm/bytes.ts';
 
 /** By genesis hash. These blocks list the first slot leaders, which this node cannot compute. */
 const PUBLIC_NETWORKS: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
-import { join } from '../../chain/cbor-writer.ts';
-import { protocolViolation } from '../../peering/peer-errors.ts';
+import { join } from '#actors/byron/chain/cbor-writer.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
 import { BLOCK_MESSAGE_BYTES } from './messages.ts';
 
 /** Each side numbers its light connections from here. Lower numbers are control codes. */

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { join } from '../../chain/cbor-writer.ts';
-import { latin1 } from '../../chain/hashes.ts';
-import { unmapIpv4 } from '../../peering/address.ts';
+import { join } from '#actors/byron/chain/cbor-writer.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
+import { unmapIpv4 } from '#actors/byron/peering/address.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { readU32, u32 } from './frames.ts';
 
 const VERSION = 0;

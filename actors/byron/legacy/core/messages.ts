@@ -1,10 +1,10 @@
-import { hasCode } from '../../../../runtime/errors.ts';
-import { decodeHeader, type Header } from '../../chain/block.ts';
-import { STORED_BLOCK_BYTES } from '../../chain/block-stream.ts';
-import { CborReader } from '../../chain/cbor-reader.ts';
-import { blob, list, record, text, uint } from '../../chain/cbor-writer.ts';
-import { HASH_BYTES } from '../../chain/hashes.ts';
-import { protocolViolation } from '../../peering/peer-errors.ts';
+import { decodeHeader, type Header } from '#actors/byron/chain/block.ts';
+import { STORED_BLOCK_BYTES } from '#actors/byron/chain/block-stream.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { blob, list, record, text, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { HASH_BYTES } from '#actors/byron/chain/hashes.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import { hasCode } from '#runtime/errors.ts';
 
 /** cardano-sl's limit on the headers in one message, and on the blocks of one GetBlocks request. */
 export const RANGE_MAX = 2_200;

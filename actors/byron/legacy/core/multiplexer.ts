@@ -1,6 +1,6 @@
-import { join, uint } from '../../chain/cbor-writer.ts';
-import { MessageSplitter } from '../../peering/message-splitter.ts';
-import { protocolViolation } from '../../peering/peer-errors.ts';
+import { join, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { MessageSplitter } from '#actors/byron/peering/message-splitter.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
 import { encodeFrame, FIRST_LIGHT_ID, type Frame, FrameDecoder } from './frames.ts';
 import { decode } from './messages.ts';
 import { CONVERSATIONS, type ConversationKind, decodePeerData, kindOfCode, PEER_DATA_BYTES } from './peer-data.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { toHex } from '../../../../wasm/bytes.ts';
-import { blob, head, join, list, record } from '../../chain/cbor-writer.ts';
+import { blob, head, join, list, record } from '#actors/byron/chain/cbor-writer.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { HASH, multiplexer, mutated, OPENERS, RECORDING, SAMPLES } from '../testing/samples.ts';
 import { encodeFrame, u32 } from './frames.ts';
 import { answerConnectRequest, CONNECT_REQUEST, readConnectReply } from './handshake.ts';

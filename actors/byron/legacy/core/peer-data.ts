@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { equalBytes } from '../../../../wasm/bytes.ts';
-import { CborReader } from '../../chain/cbor-reader.ts';
-import { embedded, head, join, record, uint } from '../../chain/cbor-writer.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { embedded, head, join, record, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { equalBytes } from '#wasm/bytes.ts';
 import {
   BLOCK_MESSAGE_BYTES,
   decode,

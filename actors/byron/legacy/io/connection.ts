@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import { answerConnectRequest, CONNECT_REQUEST, readConnectReply } from '../core/handshake.ts';
 import { type Codec, decode } from '../core/messages.ts';
 import { type ConversationState, Multiplexer, type MultiplexerOptions } from '../core/multiplexer.ts';

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import type { StorageClient } from '../../peering/storage-client.ts';
+import type { StorageClient } from '#actors/byron/peering/storage-client.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { LegacyMetrics } from '../metrics.ts';
 
 /** What the conversations with one peer need. */

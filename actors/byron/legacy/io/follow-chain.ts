@@ -1,8 +1,8 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { toHex } from '../../../../wasm/bytes.ts';
-import { type Header, hashOfHeader } from '../../chain/block.ts';
-import { protocolViolation } from '../../peering/peer-errors.ts';
-import { ORIGIN } from '../../storage/protocol.ts';
+import { type Header, hashOfHeader } from '#actors/byron/chain/block.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import { ORIGIN } from '#actors/byron/storage/protocol.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { blockMessage, getBlocksMessage, getHeadersMessage, headersMessage, streamMessage } from '../core/messages.ts';
 import type { Connection, Conversation } from './connection.ts';
 import type { LegacyContext } from './context.ts';

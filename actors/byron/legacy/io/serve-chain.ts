@@ -1,7 +1,7 @@
-import { equalBytes } from '../../../../wasm/bytes.ts';
-import { type Header, headerOf } from '../../chain/block.ts';
-import { protocolViolation } from '../../peering/peer-errors.ts';
-import type { Point, StoredBlock, StoredHeader } from '../../storage/protocol.ts';
+import { type Header, headerOf } from '#actors/byron/chain/block.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import type { Point, StoredBlock, StoredHeader } from '#actors/byron/storage/protocol.ts';
+import { equalBytes } from '#wasm/bytes.ts';
 import {
   blockMessage,
   getBlocksMessage,

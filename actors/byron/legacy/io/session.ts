@@ -1,5 +1,5 @@
-import { equalBytes } from '../../../../wasm/bytes.ts';
-import { protocolViolation } from '../../peering/peer-errors.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import { equalBytes } from '#wasm/bytes.ts';
 import { headersMessage, subscribeMessage } from '../core/messages.ts';
 import type { ConversationKind } from '../core/peer-data.ts';
 import { type Connection, type Conversation, ignoreTimeout } from './connection.ts';

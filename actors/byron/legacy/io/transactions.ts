@@ -1,8 +1,8 @@
-import { equalBytes } from '../../../../wasm/bytes.ts';
-import { LruMap } from '../../../../wasm/lru.ts';
-import type { CborReader } from '../../chain/cbor-reader.ts';
-import { digest, latin1 } from '../../chain/hashes.ts';
-import { protocolViolation } from '../../peering/peer-errors.ts';
+import type { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { digest, latin1 } from '#actors/byron/chain/hashes.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import { equalBytes } from '#wasm/bytes.ts';
+import { LruMap } from '#wasm/lru.ts';
 import { decode, offerMessage, requestMessage } from '../core/messages.ts';
 import { type Connection, type Conversation, ignoreTimeout } from './connection.ts';
 import type { LegacyContext } from './context.ts';

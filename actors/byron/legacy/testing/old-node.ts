@@ -1,10 +1,10 @@
 import { connect, createServer, type Socket } from 'node:net';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { listenOnFreePort } from '../../../../runtime/testing/free-port.ts';
-import { equalBytes } from '../../../../wasm/bytes.ts';
-import { type Header, headerOf } from '../../chain/block.ts';
-import { type ForgedBlock, MAGIC } from '../../chain/testing/fixtures.ts';
+import { type Header, headerOf } from '#actors/byron/chain/block.ts';
+import { type ForgedBlock, MAGIC } from '#actors/byron/chain/testing/fixtures.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { listenOnFreePort } from '#runtime/testing/free-port.ts';
+import { equalBytes } from '#wasm/bytes.ts';
 import {
   blockMessage,
   getBlocksMessage,

@@ -1,4 +1,4 @@
-import type { Point } from '../../storage/protocol.ts';
+import type { Point } from '#actors/byron/storage/protocol.ts';
 import type { OfferedHeader } from './header.ts';
 import { isSamePoint } from './protocols/point.ts';
 

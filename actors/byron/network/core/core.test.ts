@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../../../wasm/bytes.ts';
-import { reachOf } from '../../peering/address.ts';
-import { ORIGIN, type Point } from '../../storage/protocol.ts';
+import { reachOf } from '#actors/byron/peering/address.ts';
+import { ORIGIN, type Point } from '#actors/byron/storage/protocol.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { Candidate } from './candidate.ts';
 import { splitIntoRanges } from './fetch-ranges.ts';
 import type { OfferedHeader } from './header.ts';

@@ -1,5 +1,5 @@
-import { join } from '../../chain/cbor-writer.ts';
-import { protocolViolation } from '../../peering/peer-errors.ts';
+import { join } from '#actors/byron/chain/cbor-writer.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
 
 /** Time (µs), mode and protocol, length. */
 const HEADER_BYTES = 8;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '../../../../runtime/random.ts';
-import type { PeerAddress } from '../../peering/address.ts';
+import type { PeerAddress } from '#actors/byron/peering/address.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { Governor } from './governor.ts';
 
 const TARGETS = { known: 20, established: 6, active: 4 };

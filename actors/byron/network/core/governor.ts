@@ -1,6 +1,6 @@
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
-import { shuffled } from '../../../../runtime/util/shuffle.ts';
-import { idOf, type PeerAddress } from '../../peering/address.ts';
+import { idOf, type PeerAddress } from '#actors/byron/peering/address.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
+import { shuffled } from '#runtime/util/shuffle.ts';
 
 /** Target numbers of known, established and active peers. */
 export interface Targets {

@@ -1,6 +1,6 @@
-import { equalBytes } from '../../../../wasm/bytes.ts';
-import { decodeHeader, type Header, hashOfHeader, headerOf, slotOfHeader } from '../../chain/block.ts';
-import type { Point, TaggedHeader } from '../../storage/protocol.ts';
+import { decodeHeader, type Header, hashOfHeader, headerOf, slotOfHeader } from '#actors/byron/chain/block.ts';
+import type { Point, TaggedHeader } from '#actors/byron/storage/protocol.ts';
+import { equalBytes } from '#wasm/bytes.ts';
 import { readHeader } from './protocols/chain-sync.ts';
 
 /** A block's position in its chain. */

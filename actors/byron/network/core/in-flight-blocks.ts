@@ -1,4 +1,4 @@
-import { toHex } from '../../../../wasm/bytes.ts';
+import { toHex } from '#wasm/bytes.ts';
 import type { OfferedHeader } from './header.ts';
 
 /** A peer that sends nothing for this long loses its blocks to another peer. */

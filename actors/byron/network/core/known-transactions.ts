@@ -1,5 +1,5 @@
-import { toHex } from '../../../../wasm/bytes.ts';
-import { LruMap } from '../../../../wasm/lru.ts';
+import { toHex } from '#wasm/bytes.ts';
+import { LruMap } from '#wasm/lru.ts';
 
 const REMEMBERED = 10_000;
 

@@ -1,5 +1,5 @@
-import { CborReader } from '../../chain/cbor-reader.ts';
-import { protocolViolation } from '../../peering/peer-errors.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
 
 /** The client is the initiator of a mini-protocol, and the server is the responder. */
 export type Role = 'client' | 'server';

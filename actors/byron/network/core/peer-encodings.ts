@@ -1,5 +1,5 @@
-import { LruMap } from '../../../../wasm/lru.ts';
-import { formatAddress, type PeerAddress } from '../../peering/address.ts';
+import { formatAddress, type PeerAddress } from '#actors/byron/peering/address.ts';
+import { LruMap } from '#wasm/lru.ts';
 import type { PeerEncoding, TxEncoding } from './protocols/transaction-encoding.ts';
 
 /** More than the default number of connections. A forgotten peer costs one more reconnection. */

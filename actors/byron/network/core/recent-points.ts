@@ -1,4 +1,4 @@
-import { ORIGIN, type Point } from '../../storage/protocol.ts';
+import { ORIGIN, type Point } from '#actors/byron/storage/protocol.ts';
 import { isSamePoint } from './protocols/point.ts';
 
 /** More than the maximum rollback of any Byron network. */

@@ -1,8 +1,8 @@
-import { toHex } from '../../../../wasm/bytes.ts';
-import { CborReader } from '../../chain/cbor-reader.ts';
-import { list, record, uint } from '../../chain/cbor-writer.ts';
-import { protocolViolation } from '../../peering/peer-errors.ts';
-import type { LedgerView } from '../../storage/protocol.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { list, record, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import type { LedgerView } from '#actors/byron/storage/protocol.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { encodePoint, isOrigin } from './protocols/point.ts';
 import { eraMismatch } from './protocols/transaction-encoding.ts';
 

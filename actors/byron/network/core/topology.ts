@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { respellKeys } from '../../../../runtime/formats/key-case.ts';
-import { parseJsonOrYaml } from '../../../../runtime/formats/yaml.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { respellKeys } from '#runtime/formats/key-case.ts';
+import { parseJsonOrYaml } from '#runtime/formats/yaml.ts';
 
 const count = z.int().min(0).max(1_000);
 const port = z

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { toHex } from '../../../../wasm/bytes.ts';
-import { blob, embedded, head, join, list, record, text, uint } from '../../chain/cbor-writer.ts';
-import { MessageSplitter } from '../../peering/message-splitter.ts';
+import { blob, embedded, head, join, list, record, text, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { MessageSplitter } from '#actors/byron/peering/message-splitter.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { EgressQueue } from './egress-queue.ts';
 import { encodeFrame, FRAME_PAYLOAD_BYTES, type Frame, FrameReader } from './frame.ts';
 

@@ -1,8 +1,8 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import type { Random } from '../../../../runtime/random.ts';
-import type { ChangeNotifier } from '../../peering/change-notifier.ts';
-import type { StorageClient } from '../../peering/storage-client.ts';
-import type { Traces } from '../../traces.ts';
+import type { ChangeNotifier } from '#actors/byron/peering/change-notifier.ts';
+import type { StorageClient } from '#actors/byron/peering/storage-client.ts';
+import type { Traces } from '#actors/byron/traces.ts';
+import type { Clock } from '#runtime/clock.ts';
+import type { Random } from '#runtime/random.ts';
 import type { InFlightBlocks } from '../core/in-flight-blocks.ts';
 import type { KnownTransactions } from '../core/known-transactions.ts';
 import type { PeerEncodings } from '../core/peer-encodings.ts';

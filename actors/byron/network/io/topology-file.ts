@@ -1,4 +1,4 @@
-import { readParsed } from '../../../../runtime/io/files/file.ts';
+import { readParsed } from '#runtime/io/files/file.ts';
 import type { NetworkStart } from '../config.ts';
 import { readTopology, type Topology } from '../core/topology.ts';
 

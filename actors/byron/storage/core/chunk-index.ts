@@ -1,4 +1,4 @@
-import { latin1 } from '../../chain/hashes.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
 
 /** Offset u64, offset and size of the header u16 each, CRC-32 of the block u32, hash, slot u64. */
 export const ENTRY_BYTES = 56;

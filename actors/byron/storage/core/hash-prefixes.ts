@@ -1,4 +1,4 @@
-import { latin1 } from '../../chain/hashes.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
 import { type ChunkIndex, ENTRY_BYTES, HASH_AT } from './chunk-index.ts';
 
 /** The sorted first four bytes of the block hashes of one epoch. */

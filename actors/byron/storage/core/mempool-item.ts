@@ -1,6 +1,4 @@
-import { verifyPlain } from '../../../../wasm/ed25519/plain.ts';
-import type { SignedMessage } from '../../../../wasm/ed25519/verify-format.ts';
-import { CborReader } from '../../chain/cbor-reader.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
 import {
   type Certificate,
   type Proposal,
@@ -8,12 +6,14 @@ import {
   readProposal,
   readVote,
   type Vote,
-} from '../../chain/governance.ts';
-import { digest } from '../../chain/hashes.ts';
-import { signedByIssuer, signedByProposer, signedByVoter, signedByWitness } from '../../chain/signing.ts';
-import { readTransaction, type Transaction } from '../../chain/transaction.ts';
-import type { PendingState } from '../../ledger/core/pending-state.ts';
-import type { Unsigned } from '../../ledger/core/transactions.ts';
+} from '#actors/byron/chain/governance.ts';
+import { digest } from '#actors/byron/chain/hashes.ts';
+import { signedByIssuer, signedByProposer, signedByVoter, signedByWitness } from '#actors/byron/chain/signing.ts';
+import { readTransaction, type Transaction } from '#actors/byron/chain/transaction.ts';
+import type { PendingState } from '#actors/byron/ledger/core/pending-state.ts';
+import type { Unsigned } from '#actors/byron/ledger/core/transactions.ts';
+import { verifyPlain } from '#wasm/ed25519/plain.ts';
+import type { SignedMessage } from '#wasm/ed25519/verify-format.ts';
 
 interface Common {
   readonly id: Uint8Array;

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { latin1 } from '../../chain/hashes.ts';
-import type { PendingState } from '../../ledger/core/pending-state.ts';
-import type { Unsigned } from '../../ledger/core/transactions.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
+import type { PendingState } from '#actors/byron/ledger/core/pending-state.ts';
+import type { Unsigned } from '#actors/byron/ledger/core/transactions.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { addItem, type Item, verifyOnDemand } from './mempool-item.ts';
 
 /** Block space reserved for the header, the wrappers, certificates and an update. */

@@ -1,6 +1,6 @@
-import type { LedgerState, Undo } from '../../ledger/core/ledger.ts';
-import { SignatureWindow } from '../../ledger/core/signature-window.ts';
-import type { UtxoEntry, UtxoUndo } from '../../ledger/core/utxo.ts';
+import type { LedgerState, Undo } from '#actors/byron/ledger/core/ledger.ts';
+import { SignatureWindow } from '#actors/byron/ledger/core/signature-window.ts';
+import type { UtxoEntry, UtxoUndo } from '#actors/byron/ledger/core/utxo.ts';
 
 /**
  * A view of a past ledger state that can be read incrementally while the ledger advances. It overlays the current UTxO

@@ -1,12 +1,17 @@
-import type { CodedError } from '../../../../runtime/errors.ts';
-import { blob, embedded, head, record, text, uint } from '../../chain/cbor-writer.ts';
-import type { Certificate, Proposal, Vote } from '../../chain/governance.ts';
-import { hashKey } from '../../chain/hashes.ts';
-import { encodeInput, LOVELACE_MAX, type Transaction, type Witness } from '../../chain/transaction.ts';
-import type { DelegationRule } from '../../ledger/core/delegation.ts';
-import type { PendingState } from '../../ledger/core/pending-state.ts';
-import { APPLICATION_NAME_MAX, type ProposalRule, SYSTEM_TAG_MAX, type VoteRule } from '../../ledger/core/updates.ts';
-import { utxoKey } from '../../ledger/core/utxo.ts';
+import { blob, embedded, head, record, text, uint } from '#actors/byron/chain/cbor-writer.ts';
+import type { Certificate, Proposal, Vote } from '#actors/byron/chain/governance.ts';
+import { hashKey } from '#actors/byron/chain/hashes.ts';
+import { encodeInput, LOVELACE_MAX, type Transaction, type Witness } from '#actors/byron/chain/transaction.ts';
+import type { DelegationRule } from '#actors/byron/ledger/core/delegation.ts';
+import type { PendingState } from '#actors/byron/ledger/core/pending-state.ts';
+import {
+  APPLICATION_NAME_MAX,
+  type ProposalRule,
+  SYSTEM_TAG_MAX,
+  type VoteRule,
+} from '#actors/byron/ledger/core/updates.ts';
+import { utxoKey } from '#actors/byron/ledger/core/utxo.ts';
+import type { CodedError } from '#runtime/errors.ts';
 import type { Item } from './mempool-item.ts';
 import { encodeVersion } from './update-state.ts';
 

@@ -1,8 +1,8 @@
-import { crc32 } from '../../../../wasm/hash/hash.ts';
-import type { Genesis } from '../../chain/genesis.ts';
-import type { LedgerState } from '../../ledger/core/ledger.ts';
-import { loadState, saveState } from '../../ledger/core/state-json.ts';
-import type { UtxoEntry } from '../../ledger/core/utxo.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import type { LedgerState } from '#actors/byron/ledger/core/ledger.ts';
+import { loadState, saveState } from '#actors/byron/ledger/core/state-json.ts';
+import type { UtxoEntry } from '#actors/byron/ledger/core/utxo.ts';
+import { crc32 } from '#wasm/hash/hash.ts';
 
 /**
  * The snapshot format: a marker, the format version, and the length-prefixed JSON of the state without its UTxO set.

@@ -1,5 +1,5 @@
-import { type Header, slotOfHeader } from '../../chain/block.ts';
-import { latin1 } from '../../chain/hashes.ts';
+import { type Header, slotOfHeader } from '#actors/byron/chain/block.ts';
+import { latin1 } from '#actors/byron/chain/hashes.ts';
 import type { BlockLocation, VolatileBlock } from './block-tree.ts';
 
 /** Derives a stored block's position from its header. @param slots slots per epoch */

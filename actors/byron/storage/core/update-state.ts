@@ -1,8 +1,8 @@
-import { blob, embedded, head, join, list, record, text, uint } from '../../chain/cbor-writer.ts';
-import type { Installer, Version } from '../../chain/governance.ts';
-import { digest } from '../../chain/hashes.ts';
-import { FEE_PARTS, PARAMETERS, type Parameters } from '../../chain/parameters.ts';
-import { compareVersions, type UpdateState } from '../../ledger/core/updates.ts';
+import { blob, embedded, head, join, list, record, text, uint } from '#actors/byron/chain/cbor-writer.ts';
+import type { Installer, Version } from '#actors/byron/chain/governance.ts';
+import { digest } from '#actors/byron/chain/hashes.ts';
+import { FEE_PARTS, PARAMETERS, type Parameters } from '#actors/byron/chain/parameters.ts';
+import { compareVersions, type UpdateState } from '#actors/byron/ledger/core/updates.ts';
 
 const MAP = 5;
 const TAG = 6;

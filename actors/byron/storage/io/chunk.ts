@@ -1,6 +1,6 @@
-import { equalBytes } from '../../../../wasm/bytes.ts';
-import { crc32 } from '../../../../wasm/hash/hash.ts';
-import { decodeHeader, hashOfHeader, slotOfHeader } from '../../chain/block.ts';
+import { decodeHeader, hashOfHeader, slotOfHeader } from '#actors/byron/chain/block.ts';
+import { equalBytes } from '#wasm/bytes.ts';
+import { crc32 } from '#wasm/hash/hash.ts';
 import { ChunkIndex, type IndexedBlock } from '../core/chunk-index.ts';
 import { AppendOnlyFile } from './disk.ts';
 import { readStoredBlocks } from './volatile-db.ts';

@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { readLock, takeFileLock } from '../../../../runtime/io/files/file-lock.ts';
-import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
-import type { Genesis } from '../../chain/genesis.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { readLock, takeFileLock } from '#runtime/io/files/file-lock.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { withDiskErrors } from './disk.ts';
 import { inspectDatabase, readMarker } from './inspect.ts';
 

@@ -1,5 +1,5 @@
 import { closeSync, constants, fdatasyncSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
-import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
 
 /**
  * Runs a database operation and maps system errors to coded ones.

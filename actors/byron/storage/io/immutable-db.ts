@@ -1,10 +1,10 @@
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from 'pino';
-import { equalBytes } from '../../../../wasm/bytes.ts';
-import { decodeHeader } from '../../chain/block.ts';
-import type { Genesis } from '../../chain/genesis.ts';
-import type { Tip } from '../../ledger/core/header-envelope.ts';
+import { decodeHeader } from '#actors/byron/chain/block.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import type { Tip } from '#actors/byron/ledger/core/header-envelope.ts';
+import { equalBytes } from '#wasm/bytes.ts';
 import type { ChunkIndex, IndexedBlock } from '../core/chunk-index.ts';
 import { Chunk, type ImmutableBlock } from './chunk.ts';
 import { withDiskErrors } from './disk.ts';

@@ -11,10 +11,10 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import { blob, record, uint } from '../../chain/cbor-writer.ts';
-import { readGenesis } from '../../chain/genesis.ts';
-import { genesisText, K, MAGIC, signer } from '../../chain/testing/fixtures.ts';
+import { blob, record, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
+import { genesisText, K, MAGIC, signer } from '#actors/byron/chain/testing/fixtures.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import type { ChainDbOptions } from '../chain-db.ts';
 import { bytesOf, FIRST, genesis, grow, openChain } from '../testing/chains.ts';
 

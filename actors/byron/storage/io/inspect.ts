@@ -1,11 +1,11 @@
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { equalBytes } from '../../../../wasm/bytes.ts';
-import { readBlockFile } from '../../block-file.ts';
-import { type Header, headerOf } from '../../chain/block.ts';
-import { laterEraOf } from '../../chain/eras.ts';
-import type { Genesis } from '../../chain/genesis.ts';
+import { readBlockFile } from '#actors/byron/block-file.ts';
+import { type Header, headerOf } from '#actors/byron/chain/block.ts';
+import { laterEraOf } from '#actors/byron/chain/eras.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { equalBytes } from '#wasm/bytes.ts';
 import { ENTRY_BYTES } from '../core/chunk-index.ts';
 
 /** Larger than any header. */

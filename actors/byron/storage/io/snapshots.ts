@@ -1,10 +1,10 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hasCode } from '../../../../runtime/errors.ts';
-import { crc32 } from '../../../../wasm/hash/hash.ts';
-import type { Genesis } from '../../chain/genesis.ts';
-import type { LedgerState } from '../../ledger/core/ledger.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import type { LedgerState } from '#actors/byron/ledger/core/ledger.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { crc32 } from '#wasm/hash/hash.ts';
 import type { PastLedgerView } from '../core/past-ledger-view.ts';
 import { CHECKSUM_BYTES, decodeSnapshot, encodeHead, encodeOutputs } from '../core/snapshot-format.ts';
 import { diskError, withDiskErrors } from './disk.ts';

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Header, headerOf } from '../../chain/block.ts';
-import { STORED_BLOCK_BYTES, splitBlocks } from '../../chain/block-stream.ts';
+import { type Header, headerOf } from '#actors/byron/chain/block.ts';
+import { STORED_BLOCK_BYTES, splitBlocks } from '#actors/byron/chain/block-stream.ts';
 import type { BlockLocation } from '../core/block-tree.ts';
 import { AppendOnlyFile, withDiskErrors } from './disk.ts';
 

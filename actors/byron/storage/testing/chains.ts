@@ -1,9 +1,8 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { headerOf } from '../../chain/block.ts';
-import { readGenesis } from '../../chain/genesis.ts';
+import { headerOf } from '#actors/byron/chain/block.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
 import {
   boundaryBlock,
   type Draft,
@@ -11,9 +10,10 @@ import {
   genesisText,
   K,
   mainBlock,
-} from '../../chain/testing/fixtures.ts';
-import type { Ledger } from '../../ledger/core/ledger.ts';
-import { saveState } from '../../ledger/core/state-json.ts';
+} from '#actors/byron/chain/testing/fixtures.ts';
+import type { Ledger } from '#actors/byron/ledger/core/ledger.ts';
+import { saveState } from '#actors/byron/ledger/core/state-json.ts';
+import { systemClock } from '#runtime/clock.ts';
 import { ChainDb, type ChainDbOptions } from '../chain-db.ts';
 import type { TaggedHeader } from '../protocol.ts';
 

@@ -1,9 +1,8 @@
-import { sign } from '../../../../wasm/ed25519/ed25519.ts';
-import { encodeAddress, magicAttributes } from '../../chain/address.ts';
-import { blob, head, join, list, record, text, uint } from '../../chain/cbor-writer.ts';
-import { readGenesis } from '../../chain/genesis.ts';
-import { addressHashes, addressRootInput, digest } from '../../chain/hashes.ts';
-import type { SignedTransaction } from '../../chain/make-block.ts';
+import { encodeAddress, magicAttributes } from '#actors/byron/chain/address.ts';
+import { blob, head, join, list, record, text, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { readGenesis } from '#actors/byron/chain/genesis.ts';
+import { addressHashes, addressRootInput, digest } from '#actors/byron/chain/hashes.ts';
+import type { SignedTransaction } from '#actors/byron/chain/make-block.ts';
 import {
   alter,
   alterBlock,
@@ -12,7 +11,7 @@ import {
   flatFee,
   longHead,
   type Replacements,
-} from '../../chain/testing/alter.ts';
+} from '#actors/byron/chain/testing/alter.ts';
 import {
   addressOf,
   boundaryBlock,
@@ -30,7 +29,8 @@ import {
   RICH_INPUT,
   signer,
   voteFor,
-} from '../../chain/testing/fixtures.ts';
+} from '#actors/byron/chain/testing/fixtures.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 
 /** A network whose fee is 1000.9 lovelace. */
 export const genesis = readGenesis(genesisWith({ txFeePolicy: { summand: '1000900000000', multiplier: '0' } }));

@@ -1,6 +1,6 @@
 /** Adds the blocks that its parent sends, one per message, until it is killed: `writer-process.js DIRECTORY`. */
 
-import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import { openChain } from './chains.ts';
 
 const chain = await openChain(process.argv[2] as string);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { decodeSignedHeader } from '../../chain/ibc/checkpoint.ts';
-import { encodeCheckpointVote, type VoteContent, votesOfCommit } from '../../chain/ibc/checkpoint-vote.ts';
-import { testCheckpoint, testVote } from '../../chain/ibc/testing/checkpoints.ts';
-import { testHeader, testValidators } from '../../chain/testing/fixtures.ts';
+import { decodeSignedHeader } from '#chain/ibc/checkpoint.ts';
+import { encodeCheckpointVote, type VoteContent, votesOfCommit } from '#chain/ibc/checkpoint-vote.ts';
+import { testCheckpoint, testVote } from '#chain/ibc/testing/checkpoints.ts';
+import { testHeader, testValidators } from '#chain/testing/fixtures.ts';
 import { Collector, type Decided, type Effect, MAX_LATE_HEIGHTS, WINDOW } from './collector.ts';
 import { MAX_HELD, MAX_HELD_PER_PEER } from './held-votes.ts';
 

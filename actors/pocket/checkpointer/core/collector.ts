@@ -1,10 +1,10 @@
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../chain/encoding/invalid-data.ts';
-import type { Checkpoint } from '../../chain/ibc/checkpoint.ts';
-import { type CheckpointVote, decodeCheckpointVote } from '../../chain/ibc/checkpoint-vote.ts';
-import type { Verdict } from '../../p2p/protocol.ts';
-import type { ShownHeader } from '../../signer/protocol.ts';
+import type { Verdict } from '#actors/pocket/p2p/protocol.ts';
+import type { ShownHeader } from '#actors/pocket/signer/protocol.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
+import type { Checkpoint } from '#chain/ibc/checkpoint.ts';
+import { type CheckpointVote, decodeCheckpointVote } from '#chain/ibc/checkpoint-vote.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import { HeldVotes, type Received } from './held-votes.ts';
 import { Tally, type VoteResult } from './tally.ts';
 

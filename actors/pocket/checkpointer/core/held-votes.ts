@@ -1,4 +1,4 @@
-import type { CheckpointVote } from '../../chain/ibc/checkpoint-vote.ts';
+import type { CheckpointVote } from '#chain/ibc/checkpoint-vote.ts';
 
 /** One vote of each of the most validators. */
 export const MAX_HELD_PER_PEER = 1_000;

@@ -1,12 +1,12 @@
-import { verify } from '../../../../wasm/ed25519/ed25519.ts';
-import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
-import { type Checkpoint, encodeSignedHeader, isCheckpointQuorum } from '../../chain/ibc/checkpoint.ts';
+import { equalBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
+import { type Checkpoint, encodeSignedHeader, isCheckpointQuorum } from '#chain/ibc/checkpoint.ts';
 import {
   type CheckpointVote,
   checkpointSignBytes,
   encodeCheckpointVote,
   verifyCheckpointVote,
-} from '../../chain/ibc/checkpoint-vote.ts';
+} from '#chain/ibc/checkpoint-vote.ts';
+import { verify } from '#wasm/ed25519/ed25519.ts';
 
 /** `invalid`: forged, or not by a validator of the height. `false`: a real signature over another checkpoint. */
 export type VoteResult = 'counted' | 'unneeded' | 'invalid' | 'false';

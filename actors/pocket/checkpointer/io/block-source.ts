@@ -1,10 +1,10 @@
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { LruMap } from '../../../../wasm/lru.ts';
-import { decodeHeader } from '../../chain/blocks/block.ts';
-import { decodeValidatorSet, type ValidatorSet } from '../../chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { checkpointOf, checkpointSet, encodeCheckpointSet } from '../../chain/ibc/checkpoint.ts';
-import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { decodeValidatorSet, type ValidatorSet } from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { checkpointOf, checkpointSet, encodeCheckpointSet } from '#chain/ibc/checkpoint.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { LruMap } from '#wasm/lru.ts';
 import type { Decided } from '../core/collector.ts';
 import type { Tally } from '../core/tally.ts';
 

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
-import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 import type { CheckpointerMetrics } from '../metrics.ts';
 
 /** A lasting fault fails at every height, so each kind is logged once a minute. */

@@ -1,9 +1,9 @@
-import type { Context } from '../../../../runtime/actor/actor.ts';
-import { joinByteList } from '../../chain/encoding/byte-list.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { CheckpointVote } from '../../chain/ibc/checkpoint-vote.ts';
-import { falseCheckpointTransaction } from '../../chain/transactions/transaction.ts';
-import { submitResults, utilityProtocol } from '../../utility/protocol.ts';
+import { submitResults, utilityProtocol } from '#actors/pocket/utility/protocol.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { CheckpointVote } from '#chain/ibc/checkpoint-vote.ts';
+import { falseCheckpointTransaction } from '#chain/transactions/transaction.ts';
+import type { Context } from '#runtime/actor/actor.ts';
 import type { CheckpointerStart } from '../config.ts';
 import type { CheckpointerProtocol } from '../protocol.ts';
 import type { FailureLog } from './failure-log.ts';

@@ -1,8 +1,8 @@
-import type { Header } from '../../chain/blocks/block.ts';
-import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
-import type { SyncedHeader } from '../../chain/sync/sync.ts';
-import type { Evidence } from '../../chain/transactions/evidence.ts';
-import type { SignRequest } from '../../signer/protocol.ts';
+import type { SignRequest } from '#actors/pocket/signer/protocol.ts';
+import type { Header } from '#chain/blocks/block.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
+import type { SyncedHeader } from '#chain/sync/sync.ts';
+import type { Evidence } from '#chain/transactions/evidence.ts';
 import type { BlockTimestamp } from './clock-estimator.ts';
 import type { TimerName } from './input.ts';
 import type { VerifiedQc } from './rules.ts';

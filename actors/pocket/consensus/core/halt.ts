@@ -1,6 +1,6 @@
-import type { HealthCause } from '../../api/health-reason.ts';
-import { powerOf } from '../../chain/consensus/validators.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import type { HealthCause } from '#api/health-reason.ts';
+import { powerOf } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { isLeader, type State } from './state.ts';
 import { isDoubted } from './sync/peers.ts';
 import { roundTimeMs } from './voting/pacemaker.ts';

@@ -1,6 +1,6 @@
-import { type ConsensusMessage, decodeQc } from '../../chain/consensus/consensus.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import type { SafetyRecord } from '../../signer/protocol.ts';
+import type { SafetyRecord } from '#actors/pocket/signer/protocol.ts';
+import { type ConsensusMessage, decodeQc } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
 import type { VerifiedQc } from './rules.ts';

@@ -1,9 +1,9 @@
-import { decodeQc, type QuorumCertificate, verifyQc } from '../../chain/consensus/consensus.ts';
-import { vrfVerify } from '../../chain/consensus/ecvrf.ts';
-import { type TimeoutCertificate, verifyTimeoutCertificate } from '../../chain/consensus/timeout-certificate.ts';
-import { isQuorumOf, type Validator, type ValidatorSet } from '../../chain/consensus/validators.ts';
-import type { VerifiedVotes } from '../../chain/consensus/verified-votes.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
+import { decodeQc, type QuorumCertificate, verifyQc } from '#chain/consensus/consensus.ts';
+import { vrfVerify } from '#chain/consensus/ecvrf.ts';
+import { type TimeoutCertificate, verifyTimeoutCertificate } from '#chain/consensus/timeout-certificate.ts';
+import { isQuorumOf, type Validator, type ValidatorSet } from '#chain/consensus/validators.ts';
+import type { VerifiedVotes } from '#chain/consensus/verified-votes.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 
 /** A certificate with verified signatures, and its canonical encoding. */
 export interface VerifiedQc {

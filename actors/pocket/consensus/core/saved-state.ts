@@ -1,5 +1,5 @@
-import { verifiedHeader } from '../../chain/blocks/block.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { verifiedHeader } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { newForwardingState } from './messages/forwarding-state.ts';
 import type { KnownBlock, Lead, Start, State, View } from './state.ts';
 import { initialState } from './step.ts';

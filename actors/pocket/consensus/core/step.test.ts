@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { Block } from '../../chain/blocks/block.ts';
+import type { Block } from '#chain/blocks/block.ts';
 import {
   decodeQc,
   encodeQc,
@@ -11,14 +10,15 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../chain/consensus/consensus.ts';
+} from '#chain/consensus/consensus.ts';
 import {
   decodeTimeoutCertificate,
   encodeTimeoutCertificate,
   verifyTimeoutCertificate,
-} from '../../chain/consensus/timeout-certificate.ts';
-import { leaderOf, validatorSet } from '../../chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+} from '#chain/consensus/timeout-certificate.ts';
+import { leaderOf, validatorSet } from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { eventsOf } from '../testing/events.ts';
 import {
   block,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeBlock } from '../../chain/blocks/block.ts';
-import { STEP_DECIDE } from '../../chain/consensus/consensus.ts';
+import { decodeBlock } from '#chain/blocks/block.ts';
+import { STEP_DECIDE } from '#chain/consensus/consensus.ts';
 import { eventsOf } from '../testing/events.ts';
 import { block, certified, Harness, leader, NOW_MS, prepare, replica } from '../testing/four-validators.ts';
 import { reportTimestamp } from './timestamps.ts';

@@ -1,5 +1,5 @@
-import type { Header } from '../../chain/blocks/block.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import type { Header } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { report, type State, wallClockMs } from './state.ts';
 
 /** A height that takes this much longer than the block interval is slow: its block may be old when it arrives. */

@@ -10,8 +10,8 @@ import {
   rmSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { writeAll } from '../../../../runtime/io/files/write-all.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { writeAll } from '#runtime/io/files/write-all.ts';
 
 /** Only the owner of the home directory may read the journal. */
 const FILE_MODE = 0o600;

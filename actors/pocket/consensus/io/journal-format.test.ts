@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
 import type { Input } from '../core/input.ts';
 import type { JournaledInput } from '../core/recovery.ts';
 import { decodeHead, decodeInput, encodeHead, encodeInput, type Head, scanRecords } from './journal-format.ts';

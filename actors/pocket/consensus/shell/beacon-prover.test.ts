@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
-import type { SignerProtocol } from '../../signer/protocol.ts';
+import type { SignerProtocol } from '#actors/pocket/signer/protocol.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { BeaconProver, type BeaconTerms, PROVE_AHEAD_AFTER_MS } from './beacon-prover.ts';
 
 const TERMS: BeaconTerms = { proposer: new Uint8Array(20), height: 5n, previous: new Uint8Array(32) };

@@ -1,7 +1,7 @@
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import type { SignerProtocol } from '../../signer/protocol.ts';
+import type { SignerProtocol } from '#actors/pocket/signer/protocol.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import type { Clock } from '#runtime/clock.ts';
 
 /** The clients of the last block get their replies first. A busy leader proposes sooner, and so asks only once. */
 export const PROVE_AHEAD_AFTER_MS = 50;

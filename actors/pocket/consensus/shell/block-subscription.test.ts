@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import type { P2pProtocol } from '../../p2p/protocol.ts';
+import type { P2pProtocol } from '#actors/pocket/p2p/protocol.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
 import { FollowingWorld } from '../testing/following-world.ts';
 import { BlockSubscription } from './block-subscription.ts';
 

@@ -1,5 +1,5 @@
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import type { P2pProtocol } from '../../p2p/protocol.ts';
+import type { P2pProtocol } from '#actors/pocket/p2p/protocol.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
 import type { State } from '../core/state.ts';
 import type { SyncPeer } from '../core/sync/state.ts';
 

@@ -1,11 +1,11 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
-import { CHANGES_OFFSET } from '../../chain/blocks/validator-changes.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { decodeSyncResponse, encodeSyncRequest } from '../../chain/sync/sync.ts';
-import type { ChangeGap } from '../../persistence/protocol.ts';
+import type { ChangeGap } from '#actors/pocket/persistence/protocol.ts';
+import { CHANGES_OFFSET } from '#chain/blocks/validator-changes.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { decodeSyncResponse, encodeSyncRequest } from '#chain/sync/sync.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import type { Peers } from './requests.ts';
 
 /** Changes per request. Persistence verifies their certificates between two commits. */

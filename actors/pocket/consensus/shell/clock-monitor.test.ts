@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
-import { recordLog } from '../../../../test/support/recorded-log.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import { recordLog } from '#test/support/recorded-log.ts';
 import { consensusMetrics } from '../metrics.ts';
 import { ClockMonitor } from './clock-monitor.ts';
 

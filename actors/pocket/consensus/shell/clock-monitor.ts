@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 import { type BlockTimestamp, ClockEstimator, type LocalTime } from '../core/clock-estimator.ts';
 import type { ConsensusMetrics } from '../metrics.ts';
 

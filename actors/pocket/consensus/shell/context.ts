@@ -1,4 +1,4 @@
-import type { Context } from '../../../../runtime/actor/actor.ts';
+import type { Context } from '#runtime/actor/actor.ts';
 import type { ConsensusStart } from '../config.ts';
 import type { consensusProtocol } from '../protocol.ts';
 

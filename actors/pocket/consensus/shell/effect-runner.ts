@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { encodeConsensusMessage } from '../../chain/consensus/consensus.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import type { NextLeader } from '../../utility/protocol.ts';
+import type { NextLeader } from '#actors/pocket/utility/protocol.ts';
+import { encodeConsensusMessage } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { certificatesToWitness } from '../core/commit/witness.ts';
 import type { CoreRequest, Effect } from '../core/effect.ts';
 import type { Input, TimerName } from '../core/input.ts';

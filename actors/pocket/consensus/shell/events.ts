@@ -1,4 +1,4 @@
-import { toHex } from '../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import type { CoreEvent } from '../core/effect.ts';
 import { STEP_SUBSCRIPTION_MS } from '../protocol.ts';
 import type { ConsensusContext } from './context.ts';

@@ -1,5 +1,5 @@
-import { isQuorumOf } from '../../chain/consensus/validators.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { isQuorumOf } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { describeHalt, describeWait } from '../core/halt.ts';
 import { isLeader, type State } from '../core/state.ts';
 import { findMissingBlock, type MissingBlock } from '../core/sync/pruned.ts';

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import type { Tracer } from '../../../../runtime/tracing/span.ts';
+import type { Clock } from '#runtime/clock.ts';
+import type { Tracer } from '#runtime/tracing/span.ts';
 import type { CoreEvent } from '../core/effect.ts';
 import { PHASES } from './reporter.ts';
 import { heightTraceId } from './requests.ts';

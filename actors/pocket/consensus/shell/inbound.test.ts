@@ -7,9 +7,9 @@ import {
   MESSAGE_VOTE,
   STEP_COMMIT,
   STEP_PREPARE,
-} from '../../chain/consensus/consensus.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { testMessage } from '../../chain/testing/fixtures.ts';
+} from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { testMessage } from '#chain/testing/fixtures.ts';
 import { enterHeight } from '../core/voting/pacemaker.ts';
 import {
   entered,

@@ -1,6 +1,6 @@
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { type ConsensusMessage, encodeConsensusMessage, STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
-import { MIN_REFERENCED_BYTES, type P2pProtocol } from '../../p2p/protocol.ts';
+import { MIN_REFERENCED_BYTES, type P2pProtocol } from '#actors/pocket/p2p/protocol.ts';
+import { type ConsensusMessage, encodeConsensusMessage, STEP_NEWROUND } from '#chain/consensus/consensus.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
 import type { Effect } from '../core/effect.ts';
 import type { State, View } from '../core/state.ts';
 import { upcomingLeaders } from '../core/voting/schedule.ts';

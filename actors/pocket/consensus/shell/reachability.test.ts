@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
-import { validatorSet } from '../../chain/consensus/validators.ts';
+import { validatorSet } from '#chain/consensus/validators.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { member } from '../testing/chain.ts';
 import { Reachability } from './reachability.ts';
 

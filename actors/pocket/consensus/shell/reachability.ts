@@ -1,6 +1,6 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import { isQuorumOf, type ValidatorSet } from '../../chain/consensus/validators.ts';
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
+import { isQuorumOf, type ValidatorSet } from '#chain/consensus/validators.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { Clock } from '#runtime/clock.ts';
 
 /** A live validator votes at every height, and broadcasts at least every 5 s while the block is overdue. */
 const SILENT_HEIGHTS = 3n;

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
-import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
-import type { HealthCause } from '../../api/health-reason.ts';
+import type { HealthCause } from '#api/health-reason.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { type ErrorRecord, toErrorRecord } from '#runtime/errors.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 import type { CoreEvent, SyncPhase } from '../core/effect.ts';
 import { CONSENSUS_ERRORS } from '../errors.ts';
 import type { ConsensusMetrics } from '../metrics.ts';

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { queryObjects } from 'node:v8';
 import { pino } from 'pino';
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
-import { encodeHeader } from '../../chain/blocks/block.ts';
-import { testHeader } from '../../chain/testing/fixtures.ts';
-import type { PersistenceProtocol } from '../../persistence/protocol.ts';
-import type { SignerProtocol } from '../../signer/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { SignerProtocol } from '#actors/pocket/signer/protocol.ts';
+import { encodeHeader } from '#chain/blocks/block.ts';
+import { testHeader } from '#chain/testing/fixtures.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { SignerUpdates } from './signer-updates.ts';
 
 interface Body {

@@ -1,14 +1,14 @@
 import type { Logger } from 'pino';
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
-import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
-import { changesValidators } from '../../chain/blocks/validator-changes.ts';
-import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
-import { decodeValidatorSet } from '../../chain/consensus/validators.ts';
-import type { PersistenceProtocol } from '../../persistence/protocol.ts';
-import type { ShownHeader, SignerProtocol } from '../../signer/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { ShownHeader, SignerProtocol } from '#actors/pocket/signer/protocol.ts';
+import { decodeHeader, type Header } from '#chain/blocks/block.ts';
+import { changesValidators } from '#chain/blocks/validator-changes.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
+import { decodeValidatorSet } from '#chain/consensus/validators.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import { retryWhileWanted, UNAVAILABLE_CODES } from './requests.ts';
 
 /**

@@ -1,16 +1,16 @@
 import type { Logger } from 'pino';
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { joinByteList } from '../../chain/encoding/byte-list.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { Genesis } from '../../chain/genesis/genesis.ts';
-import { integerParam } from '../../chain/state/param-value.ts';
-import type { Evidence } from '../../chain/transactions/evidence.ts';
-import { evidenceTransaction } from '../../chain/transactions/transaction.ts';
-import type { PersistenceProtocol } from '../../persistence/protocol.ts';
-import type { UtilityProtocol } from '../../utility/protocol.ts';
-import { submitResults } from '../../utility/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { UtilityProtocol } from '#actors/pocket/utility/protocol.ts';
+import { submitResults } from '#actors/pocket/utility/protocol.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { integerParam } from '#chain/state/param-value.ts';
+import type { Evidence } from '#chain/transactions/evidence.ts';
+import { evidenceTransaction } from '#chain/transactions/transaction.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { retryWhileWanted, UNAVAILABLE_CODES } from './requests.ts';
 
 export interface EvidenceContext {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import type { State } from '../core/state.ts';
 import { Harness, NOW_MS, replica } from '../testing/four-validators.ts';
 import { TransactionWait } from './transaction-wait.ts';

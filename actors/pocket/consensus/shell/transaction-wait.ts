@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { State } from '../core/state.ts';
 import { isBeforeGenesis } from '../core/voting/schedule.ts';
 

@@ -1,7 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { blockHash, bodyRoot, encodeBlock, encodeHeader, type Header } from '../../chain/blocks/block.ts';
-import { encodeQc, type QuorumCertificate, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
+import type { Tip } from '#actors/pocket/persistence/protocol.ts';
+import { blockHash, bodyRoot, encodeBlock, encodeHeader, type Header } from '#chain/blocks/block.ts';
+import { encodeQc, type QuorumCertificate, STEP_COMMIT } from '#chain/consensus/consensus.ts';
 import {
   encodeValidatorSet,
   isQuorumOf,
@@ -9,11 +8,12 @@ import {
   type ValidatorSet,
   validatorSet,
   validatorSetHash,
-} from '../../chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { encodeSnapshotChunk, encodeSnapshotManifest, type SnapshotChunk } from '../../chain/sync/snapshot.ts';
-import type { SyncedHeader } from '../../chain/sync/sync.ts';
-import type { Tip } from '../../persistence/protocol.ts';
+} from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { encodeSnapshotChunk, encodeSnapshotManifest, type SnapshotChunk } from '#chain/sync/snapshot.ts';
+import type { SyncedHeader } from '#chain/sync/sync.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 export const NETWORK = 'test';
 /** Block times count from here, one second apart. */

@@ -1,6 +1,6 @@
-import { invariant } from '../../../../runtime/errors.ts';
-import { STEP_COMMIT } from '../../chain/consensus/consensus.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
+import { STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { invariant } from '#runtime/errors.ts';
 import { hasPendingRequest, type State } from '../core/state.ts';
 import type { SnapshotSync } from '../core/sync/state.ts';
 

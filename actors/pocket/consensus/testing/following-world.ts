@@ -1,5 +1,5 @@
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import type { SyncedBlock } from '../../chain/sync/sync.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import type { SyncedBlock } from '#chain/sync/sync.ts';
 import { Chain, commitQcOf, member } from './chain.ts';
 import { SyncWorld } from './sync-world.ts';
 

@@ -1,6 +1,6 @@
-import { blockHash, decodeBlock, encodeBlock } from '../../chain/blocks/block.ts';
-import { decodeQc, encodeQc } from '../../chain/consensus/consensus.ts';
-import type { SyncedBlock } from '../../chain/sync/sync.ts';
+import { blockHash, decodeBlock, encodeBlock } from '#chain/blocks/block.ts';
+import { decodeQc, encodeQc } from '#chain/consensus/consensus.ts';
+import type { SyncedBlock } from '#chain/sync/sync.ts';
 
 /**
  * Forges future blocks, modelled on a real one. They cannot be refuted until their height is reached, because their

@@ -1,6 +1,6 @@
-import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { type Block, blockHash, bodyRoot, encodeBlock } from '../../chain/blocks/block.ts';
+import { UNSIGNED_STATE } from '#actors/pocket/signer/core/rules.ts';
+import type { SafetyRecord, SignRequest } from '#actors/pocket/signer/protocol.ts';
+import { type Block, blockHash, bodyRoot, encodeBlock } from '#chain/blocks/block.ts';
 import {
   type ConsensusMessage,
   consensusSignBytes,
@@ -9,13 +9,13 @@ import {
   MESSAGE_VOTE,
   STEP_NEWROUND,
   STEP_PREPARE,
-} from '../../chain/consensus/consensus.ts';
-import { encodeTimeoutCertificate } from '../../chain/consensus/timeout-certificate.ts';
-import { leaderOf, type Validator, validatorSet } from '../../chain/consensus/validators.ts';
-import { addressOf } from '../../chain/encoding/address.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { UNSIGNED_STATE } from '../../signer/core/rules.ts';
-import type { SafetyRecord, SignRequest } from '../../signer/protocol.ts';
+} from '#chain/consensus/consensus.ts';
+import { encodeTimeoutCertificate } from '#chain/consensus/timeout-certificate.ts';
+import { leaderOf, type Validator, validatorSet } from '#chain/consensus/validators.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { CoreEvent, CoreRequest, Effect } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import { hotpokt } from '../core/rules.ts';

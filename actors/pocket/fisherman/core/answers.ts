@@ -1,4 +1,4 @@
-import { isObject } from '../../relay/wire/json-text.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
 
 /** Reduces a servicer's response to what must be equal among honest backends. Nothing here throws. */
 

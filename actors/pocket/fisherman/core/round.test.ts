@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '../../../../runtime/random.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { fishermanConfigSchema } from '../config.ts';
 import { normalizeAnswer, readHeight } from './answers.ts';
 import { type Reply, runRound } from './round.ts';

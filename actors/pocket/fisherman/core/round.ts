@@ -1,5 +1,5 @@
-import type { Random } from '../../../../runtime/random.ts';
-import type { Sample } from '../../chain/transactions/report-proof.ts';
+import type { Sample } from '#chain/transactions/report-proof.ts';
+import type { Random } from '#runtime/random.ts';
 import { normalizeAnswer, readHeight } from './answers.ts';
 import { fillTemplate, type SampleRequest, type Sampler } from './samplers.ts';
 

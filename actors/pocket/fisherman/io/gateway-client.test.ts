@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { ThreeServicers } from '../../gateway/testing/three-servicers.ts';
-import { NodeApi } from '../../relay/chain/node-api.ts';
-import { fetchSession } from '../../relay/chain/session-api.ts';
+import { ThreeServicers } from '#actors/pocket/gateway/testing/three-servicers.ts';
+import { NodeApi } from '#actors/pocket/relay/chain/node-api.ts';
+import { fetchSession } from '#actors/pocket/relay/chain/session-api.ts';
+import { systemClock } from '#runtime/clock.ts';
 import { GatewayClient } from './gateway-client.ts';
 
 const API_KEY = 'k'.repeat(16);

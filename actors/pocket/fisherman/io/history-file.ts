@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as z from 'zod';
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
-import { parseJson } from '../../relay/wire/json-text.ts';
+import { parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { type History, historySchema, NO_HISTORY } from '../core/history.ts';
 import { FISHERMAN_ERRORS } from '../errors.ts';
 

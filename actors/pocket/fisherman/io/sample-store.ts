@@ -2,12 +2,12 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from 'pino';
 import * as z from 'zod';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
-import { listDirectory } from '../../../../runtime/util/list-directory.ts';
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
-import { hexSchema } from '../../chain/encoding/schemas.ts';
-import type { Sample } from '../../chain/transactions/report-proof.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { hexSchema } from '#chain/encoding/schemas.ts';
+import type { Sample } from '#chain/transactions/report-proof.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { syncDirectory, writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
 import { readJsonFile } from './history-file.ts';
 
 const SUFFIX = '.samples.json';

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { CodedError } from '../../../../runtime/errors.ts';
+import type { CodedError } from '#runtime/errors.ts';
 import type { Client, Resource } from '../core/settings.ts';
 import { gatewayError } from '../errors.ts';
 import type { Payer, Payment } from '../transport/types.ts';

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { MethodPolicy } from '../../relay/wire/method-policy.ts';
+import { MethodPolicy } from '#actors/pocket/relay/wire/method-policy.ts';
 import type { Client, Settings } from '../core/settings.ts';
 import { gatewayError } from '../errors.ts';
 import { Account } from './account.ts';

@@ -1,5 +1,5 @@
 import { Counter, type Registry } from 'prom-client';
-import { metricFactory } from '../../../../runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 import type { Account } from './account.ts';
 import { COUNTERS, type UsageCounter } from './core/usage.ts';
 

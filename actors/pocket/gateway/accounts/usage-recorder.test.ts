@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import { until } from '../../../../test/support/command.ts';
-import { recordLog } from '../../../../test/support/recorded-log.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { until } from '#test/support/command.ts';
+import { recordLog } from '#test/support/recorded-log.ts';
 import { UsageFiles } from './io/usage-files.ts';
 import { UsageRecorder } from './usage-recorder.ts';
 

@@ -1,5 +1,5 @@
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import type { RpcCall } from '../../relay/wire/json-rpc.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { isPoolLookup, mayReadPending } from '../core/affinity/request-traits.ts';
 import { isRead } from '../core/read-calls.ts';
 import { findMethod } from '../core/rpc/methods.ts';

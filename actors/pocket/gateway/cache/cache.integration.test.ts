@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HttpClient } from '../../../../runtime/io/http/client.ts';
-import { NO_VALKEY, ValkeyServer } from '../../../../runtime/io/valkey/testing/server.ts';
-import { until } from '../../../../test/support/command.ts';
+import { HttpClient } from '#runtime/io/http/client.ts';
+import { NO_VALKEY, ValkeyServer } from '#runtime/io/valkey/testing/server.ts';
+import { until } from '#test/support/command.ts';
 import { hex } from '../testing/forking-chain.ts';
 import { ThreeNodes } from '../testing/three-nodes.ts';
 import { callOf, post, type RpcReply } from '../testing/three-servicers.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import { defineScript, type Valkey } from '../../../../runtime/io/valkey/valkey.ts';
-import { parseJson } from '../../relay/wire/json-text.ts';
+import { parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { defineScript, type Valkey } from '#runtime/io/valkey/valkey.ts';
 import { type CacheEntry, hitsFor } from './core/cache-policy.ts';
 
 const GET = defineScript(`return {redis.call('PTTL', KEYS[1]), redis.call('GET', KEYS[1])}`, { runsWhenFull: true });

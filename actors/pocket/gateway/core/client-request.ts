@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { ensureRequestHead, type HttpHeader } from '../../chain/relays/relay.ts';
-import { findRequestProblem } from '../../relay/wire/http-policy.ts';
+import { findRequestProblem } from '#actors/pocket/relay/wire/http-policy.ts';
+import { ensureRequestHead, type HttpHeader } from '#chain/relays/relay.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { gatewayError } from '../errors.ts';
 import { forwardedHeaders } from './forwarded-headers.ts';
 import type { Settings } from './settings.ts';

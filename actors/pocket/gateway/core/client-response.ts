@@ -1,5 +1,5 @@
-import { decodeHttpResponse, type HttpResponse } from '../../chain/relays/relay.ts';
-import { filterResponseHeaders } from '../../relay/wire/http-policy.ts';
+import { filterResponseHeaders } from '#actors/pocket/relay/wire/http-policy.ts';
+import { decodeHttpResponse, type HttpResponse } from '#chain/relays/relay.ts';
 
 /** Node's HTTP clients fail on a response head of 16 KiB, and Python's on more than 100 headers. */
 const MAX_HEADER_BYTES = 15 * 1024;

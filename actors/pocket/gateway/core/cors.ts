@@ -1,4 +1,4 @@
-import { isOriginAllowed } from '../../api/origin-check.ts';
+import { isOriginAllowed } from '#api/origin-check.ts';
 import type { IncomingHead } from './client-request.ts';
 
 /** Browsers cap this at two hours or more. */

@@ -1,5 +1,5 @@
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import type { RpcBody } from '../../relay/wire/json-rpc.ts';
+import type { RpcBody } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { GATEWAY_ERRORS, type GatewayErrorCode, toGatewayHttpStatus } from '../errors.ts';
 
 /** Maps error codes of lower layers to the gateway's. */

@@ -1,6 +1,6 @@
-import type { HttpHeader } from '../../chain/relays/relay.ts';
-import { filterRequestHeaders, normalizeHeaderName } from '../../relay/wire/http-policy.ts';
-import { words } from '../../relay/wire/name-patterns.ts';
+import { filterRequestHeaders, normalizeHeaderName } from '#actors/pocket/relay/wire/http-policy.ts';
+import { words } from '#actors/pocket/relay/wire/name-patterns.ts';
+import type { HttpHeader } from '#chain/relays/relay.ts';
 
 /** Decides which of a client's headers a servicer sees. All names here are normalized. */
 

@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
-import type { ParsedRequest } from '../../relay/wire/json-rpc.ts';
+import type { ParsedRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 
 /** Beyond this, the oldest is forgotten. */
 const MAX_KNOWN = 10_000;

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 
 /** The latest samples of a method that are kept. */
 const WINDOW = 64;

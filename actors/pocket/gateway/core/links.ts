@@ -1,5 +1,5 @@
-import type { HttpHeader } from '../../chain/relays/relay.ts';
-import { LINK_HEADER, rewriteLinks } from '../../relay/wire/http-policy.ts';
+import { LINK_HEADER, rewriteLinks } from '#actors/pocket/relay/wire/http-policy.ts';
+import type { HttpHeader } from '#chain/relays/relay.ts';
 import type { ClientHead } from './client-request.ts';
 
 /** Links are resolved against this stand-in for the service's root. It is never contacted. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { parseJson } from '../../relay/wire/json-text.ts';
+import { parseJson } from '#actors/pocket/relay/wire/json-text.ts';
 import { shortenList } from './long-list.ts';
 
 const LOG = '{"topics":["0x1","0x2"],"none":[],"index":10,"removed":false,"to":null}';

@@ -1,4 +1,4 @@
-import { countComputeUnits, type Prices } from '../../chain/pricing/price.ts';
+import { countComputeUnits, type Prices } from '#chain/pricing/price.ts';
 import { gatewayError } from '../errors.ts';
 
 /**

@@ -1,6 +1,6 @@
-import type { ParsedRequest } from '../../relay/wire/json-rpc.ts';
-import { NamePatterns, words } from '../../relay/wire/name-patterns.ts';
-import { parseTarget } from '../../relay/wire/request-target.ts';
+import type { ParsedRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { NamePatterns, words } from '#actors/pocket/relay/wire/name-patterns.ts';
+import { parseTarget } from '#actors/pocket/relay/wire/request-target.ts';
 import { isBuiltInRead } from './rpc/methods.ts';
 
 /** REST APIs that only read by GET, whatever the query: the Cosmos SDK and Ethereum's beacon API. */

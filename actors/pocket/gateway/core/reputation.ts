@@ -1,5 +1,5 @@
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 
 const MAX_SCORE = 100;
 /** Below this score a servicer gets trial requests only, even if its last response was good. */

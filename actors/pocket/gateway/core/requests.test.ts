@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseRequest } from '../../relay/wire/json-rpc.ts';
-import { MethodPolicy } from '../../relay/wire/method-policy.ts';
-import { NamePatterns, words } from '../../relay/wire/name-patterns.ts';
+import { parseRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { MethodPolicy } from '#actors/pocket/relay/wire/method-policy.ts';
+import { NamePatterns, words } from '#actors/pocket/relay/wire/name-patterns.ts';
 import { gatewayError } from '../errors.ts';
 import { toErrorResponse } from './error-response.ts';
 import { rebaseLinks } from './links.ts';

@@ -1,6 +1,12 @@
-import type { HttpResponse } from '../../chain/relays/relay.ts';
-import type { RpcBody, RpcCall } from '../../relay/wire/json-rpc.ts';
-import { decodeText, hasTooManyValues, isObject, type JsonObject, parseJson } from '../../relay/wire/json-text.ts';
+import type { RpcBody, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import {
+  decodeText,
+  hasTooManyValues,
+  isObject,
+  type JsonObject,
+  parseJson,
+} from '#actors/pocket/relay/wire/json-text.ts';
+import type { HttpResponse } from '#chain/relays/relay.ts';
 import { shortenList } from './long-list.ts';
 import { classifyError, type ErrorKind, findError, isBackendError } from './rpc/error-kind.ts';
 

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import { Reputation } from './reputation.ts';
 import { BACKEND_ERRORS } from './rpc/error-kind.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '../../../../runtime/random.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { Latencies } from './latency.ts';
 import { Reputation } from './reputation.ts';
 import { blame } from './scoreboard.ts';

@@ -1,4 +1,4 @@
-import { isServiceUrl } from '../../chain/transactions/service-url.ts';
+import { isServiceUrl } from '#chain/transactions/service-url.ts';
 
 /**
  * Parses a staked service URL; null if it is unusable. The URL parser turns octal, hexadecimal and short IPv4 forms

@@ -1,6 +1,6 @@
-import type { Rate } from '../../../../runtime/util/rate-limiter.ts';
-import { MethodPolicy } from '../../relay/wire/method-policy.ts';
-import { NamePatterns } from '../../relay/wire/name-patterns.ts';
+import { MethodPolicy } from '#actors/pocket/relay/wire/method-policy.ts';
+import { NamePatterns } from '#actors/pocket/relay/wire/name-patterns.ts';
+import type { Rate } from '#runtime/util/rate-limiter.ts';
 import type { GatewayConfig } from '../config.ts';
 import { type ServiceConfig, serviceConfigSchema } from '../service-config.ts';
 

@@ -1,4 +1,4 @@
-import type { HttpHeader } from '../../chain/relays/relay.ts';
+import type { HttpHeader } from '#chain/relays/relay.ts';
 
 /** Headers that describe the client or its way here. Any other one may change the backend's answer. */
 const NEUTRAL_HEADER =

@@ -1,4 +1,4 @@
-import { isHostAllowed, isOriginAllowed } from '../../api/origin-check.ts';
+import { isHostAllowed, isOriginAllowed } from '#api/origin-check.ts';
 import { gatewayError } from '../errors.ts';
 import type { IncomingHead } from './client-request.ts';
 

@@ -1,5 +1,5 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import type { ParsedRequest, RpcCall } from '../../relay/wire/json-rpc.ts';
+import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { toErrorResponse } from '../core/error-response.ts';
 import { isRead } from '../core/read-calls.ts';
 import { joinResponses, withCalls } from '../core/rpc/rpc-exchange.ts';

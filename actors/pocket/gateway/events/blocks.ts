@@ -1,5 +1,5 @@
-import { type CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { parseJson } from '../../relay/wire/json-text.ts';
+import { parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { type CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { type BlockId, formatBlockNumber, parseBlockId } from '../core/rpc/block-number.ts';
 import { classifyError, isBackendError } from '../core/rpc/error-kind.ts';
 import { gatewayError } from '../errors.ts';

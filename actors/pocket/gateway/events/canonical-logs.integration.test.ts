@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { until } from '../../../../test/support/command.ts';
+import { until } from '#test/support/command.ts';
 import { hex, type TestBlock, type TestLog } from '../testing/forking-chain.ts';
 import { SEED, type ServiceClient, subscribe, ThreeNodes } from '../testing/three-nodes.ts';
 

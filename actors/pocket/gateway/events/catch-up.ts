@@ -1,6 +1,6 @@
-import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { max, min } from '../../chain/encoding/bigint.ts';
-import { type JsonObject, parseJson, splitJson } from '../../relay/wire/json-text.ts';
+import { type JsonObject, parseJson, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { max, min } from '#chain/encoding/bigint.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
 import { type BlockId, parseBlockId, parseBlockNumber } from '../core/rpc/block-number.ts';
 import { classifyError } from '../core/rpc/error-kind.ts';
 import { withMembers } from '../core/rpc/rpc-exchange.ts';

@@ -1,6 +1,6 @@
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { min } from '../../chain/encoding/bigint.ts';
-import type { JsonObject } from '../../relay/wire/json-text.ts';
+import type { JsonObject } from '#actors/pocket/relay/wire/json-text.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { formatBlockNumber, type MinBlock } from '../core/rpc/block-number.ts';
 import { classifyError, isBackendError } from '../core/rpc/error-kind.ts';
 import { gatewayError } from '../errors.ts';

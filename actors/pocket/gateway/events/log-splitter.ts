@@ -1,6 +1,6 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import type { RpcCall } from '../../relay/wire/json-rpc.ts';
-import type { JsonObject } from '../../relay/wire/json-text.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import type { JsonObject } from '#actors/pocket/relay/wire/json-text.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { findMethod, type Tag } from '../core/rpc/methods.ts';
 import { formatResult, joinResponses } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError } from '../errors.ts';

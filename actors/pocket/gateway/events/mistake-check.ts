@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { formatRpcCall, parseRequest, type RpcCall } from '../../relay/wire/json-rpc.ts';
-import type { JsonObject } from '../../relay/wire/json-text.ts';
+import { formatRpcCall, parseRequest, type RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import type { JsonObject } from '#actors/pocket/relay/wire/json-text.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { isTag, type NamedBlock, type Tag } from '../core/rpc/methods.ts';
 import type { Answer, CallContext, CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import { findSubject } from '../tracker/core/requirement.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ScriptedWorld } from '../../../../test/gateway-simulation/routing/scripted-world.ts';
+import { ScriptedWorld } from '#test/simulators/gateway/routing/scripted-world.ts';
 import { hex, word } from '../testing/forking-chain.ts';
 
 const { run } = ScriptedWorld;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, afterEach, before, type TestContext, test } from 'node:test';
-import { until } from '../../../../test/support/command.ts';
+import { until } from '#test/support/command.ts';
 import type { ChainNode } from '../testing/chain-node.ts';
 import { hex, type TestBlock } from '../testing/forking-chain.ts';
 import type { TestCall } from '../testing/log-chain.ts';

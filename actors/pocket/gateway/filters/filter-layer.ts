@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { formatRpcResponse, parseRequest, type RpcCall } from '../../relay/wire/json-rpc.ts';
-import { decodeText, splitJson } from '../../relay/wire/json-text.ts';
+import { formatRpcResponse, parseRequest, type RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { decodeText, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import type { Account } from '../accounts/account.ts';
 import { toErrorResponse } from '../core/error-response.ts';
 import { checkResponse } from '../core/response-check.ts';

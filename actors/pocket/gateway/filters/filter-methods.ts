@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { RpcCall } from '../../relay/wire/json-rpc.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { isShallow } from '../core/rpc/json-depth.ts';
 import { catchUp, isUnserved, startHistory, type Topic } from '../events/catch-up.ts';
 import { keptBytesFor } from '../events/core/event-history.ts';

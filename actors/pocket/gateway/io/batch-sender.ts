@@ -1,10 +1,10 @@
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
-import type { AddressGuard } from '../../../../runtime/io/http/connector.ts';
-import type { Random } from '../../../../runtime/random.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { encodeHttpRequest, type HttpRequest } from '../../chain/relays/relay.ts';
-import { STREAM_METHOD } from '../../relay/wire/frames.ts';
+import { STREAM_METHOD } from '#actors/pocket/relay/wire/frames.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { encodeHttpRequest, type HttpRequest } from '#chain/relays/relay.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { ByteBudget } from '#runtime/io/http/byte-budget.ts';
+import type { AddressGuard } from '#runtime/io/http/connector.ts';
+import type { Random } from '#runtime/random.ts';
 import type { GatewayConfig } from '../config.ts';
 import { readClientResponse } from '../core/client-response.ts';
 import { priceWithin } from '../core/price-limit.ts';

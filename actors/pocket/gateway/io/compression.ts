@@ -1,10 +1,10 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { decodeBody } from '../../../../runtime/io/http/content-coding.ts';
-import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
-import type { HttpHeader, HttpResponse } from '../../chain/relays/relay.ts';
-import { BYTE_HEADER } from '../../relay/wire/http-policy.ts';
+import { BYTE_HEADER } from '#actors/pocket/relay/wire/http-policy.ts';
+import type { HttpHeader, HttpResponse } from '#chain/relays/relay.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { decodeBody } from '#runtime/io/http/content-coding.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import { gatewayError } from '../errors.ts';
 import type { RelayOutcome } from '../transport/types.ts';
 

@@ -1,10 +1,10 @@
 /** What a local network tells its gateway about its servicers. It is not in config.json, which users edit. */
 import { existsSync } from 'node:fs';
 import * as z from 'zod';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { parseJson } from '../../../../runtime/formats/text.ts';
-import { readText } from '../../../../runtime/io/files/file.ts';
-import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 
 /** A service has at most 16 servicers. */
 const MAX_BYTES = 1_000_000;

@@ -1,6 +1,6 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import type { SharedRateLimiter } from '../../../../runtime/io/valkey/rate-limiter.ts';
-import { type Rate, RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
+import type { Clock } from '#runtime/clock.ts';
+import type { SharedRateLimiter } from '#runtime/io/valkey/rate-limiter.ts';
+import { type Rate, RateLimiter } from '#runtime/util/rate-limiter.ts';
 import type { GatewayMetrics } from '../metrics.ts';
 
 /** Buckets for each distinct rate. Only configured API keys have one. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { SessionCache } from './session-cache.ts';
 
 test('an outage lasts while lookups keep failing, and is forgotten after a pause', async () => {

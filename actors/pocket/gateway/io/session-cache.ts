@@ -1,13 +1,13 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { FailureCache } from '../../../../runtime/io/http/failure-cache.ts';
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
-import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
-import type { Session as SessionJson } from '../../api/routes/relays/relays.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { ChainView } from '../../relay/chain/chain-view.ts';
-import type { NodeApi } from '../../relay/chain/node-api.ts';
-import { fetchSession, type Session } from '../../relay/chain/session-api.ts';
+import type { ChainView } from '#actors/pocket/relay/chain/chain-view.ts';
+import type { NodeApi } from '#actors/pocket/relay/chain/node-api.ts';
+import { fetchSession, type Session } from '#actors/pocket/relay/chain/session-api.ts';
+import type { Session as SessionJson } from '#api/routes/relays/relays.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { FailureCache } from '#runtime/io/http/failure-cache.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 
 /** Cached sessions, one per application and service. When the cache is full, the oldest is dropped. */
 const MAX_SESSIONS = 20_000;

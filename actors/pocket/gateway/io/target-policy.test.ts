@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../../../runtime/clock.ts';
+import { systemClock } from '#runtime/clock.ts';
 import { TargetPolicy } from './target-policy.ts';
 
 // The policy only returns verdicts, and none of these names is resolved: no test in this file opens a connection.

@@ -1,7 +1,9 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Clock } from '../../../../runtime/clock.ts';
+import type { Caller } from '#actors/pocket/relay/chain/node-api.ts';
+import { listValidators } from '#api/routes/actors.ts';
+import type { Clock } from '#runtime/clock.ts';
 import {
   type AddressRule,
   isCoveredByRule,
@@ -9,9 +11,7 @@ import {
   isPublicAddress,
   mayBePublicHost,
   parseAddressRule,
-} from '../../../../runtime/formats/ip-address.ts';
-import { listValidators } from '../../api/routes/actors.ts';
-import type { Caller } from '../../relay/chain/node-api.ts';
+} from '#runtime/formats/ip-address.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
 
 /** The validators are read at most this often: at the start, and when a servicer has a non-public address. */

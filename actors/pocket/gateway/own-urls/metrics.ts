@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { plainMetricFactory } from '../../../../runtime/metrics/metric-factory.ts';
+import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
 import { formatChain } from './core/protocols.ts';
 import type { UrlReport, UrlsReport } from './core/url-report.ts';
 

@@ -1,7 +1,7 @@
-import { sleep } from '../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { isSameUrl } from '../../../../runtime/formats/url-text.ts';
-import type { BackendConfig } from '../../relay/backend/config.ts';
+import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
+import { sleep } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { isSameUrl } from '#runtime/formats/url-text.ts';
 import type { ServicerReport } from '../core/readiness-report.ts';
 import { isAllowed } from '../core/settings.ts';
 import type { CommonOptions, OwnUrlObserver } from '../options.ts';

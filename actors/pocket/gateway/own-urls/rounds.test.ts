@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sleep } from '../../../../runtime/clock.ts';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
+import { sleep } from '#runtime/clock.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { Rounds } from './rounds.ts';
 
 test('rounds repeat, and requests share one that begins after them, but never too soon', async () => {

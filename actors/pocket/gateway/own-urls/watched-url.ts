@@ -1,6 +1,6 @@
-import { sleep } from '../../../../runtime/clock.ts';
-import { BackendClient } from '../../relay/backend/backend-client.ts';
-import type { BackendConfig } from '../../relay/backend/config.ts';
+import { BackendClient } from '#actors/pocket/relay/backend/backend-client.ts';
+import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
+import { sleep } from '#runtime/clock.ts';
 import type { CommonOptions } from '../options.ts';
 import type { Check, Verdict } from './core/assessment.ts';
 import type { Protocol } from './core/protocols.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '../../relay/wire/json-text.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
 import { BACKEND_ERRORS, METHOD_NOT_FOUND } from '../core/rpc/error-kind.ts';
 import { isExactRead } from '../core/rpc/methods.ts';
 import { stateOf } from '../core/selection.ts';

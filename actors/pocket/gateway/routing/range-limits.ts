@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
-import { min } from '../../chain/encoding/bigint.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import type { Requirement } from '../tracker/core/requirement.ts';
 
 const MAX_CLIENTS = 1_024;

@@ -1,4 +1,4 @@
-import { sleep } from '../../../../runtime/clock.ts';
+import { sleep } from '#runtime/clock.ts';
 import { mayReadPending } from '../core/affinity/request-traits.ts';
 import type { Latencies } from '../core/latency.ts';
 import { Reputation, VERY_SLOW_MS } from '../core/reputation.ts';

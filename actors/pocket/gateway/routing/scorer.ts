@@ -1,5 +1,5 @@
-import { words } from '../../relay/wire/name-patterns.ts';
-import { findRestricted } from '../../relay/wire/restricted-requests.ts';
+import { words } from '#actors/pocket/relay/wire/name-patterns.ts';
+import { findRestricted } from '#actors/pocket/relay/wire/restricted-requests.ts';
 import { findSessionId } from '../core/affinity/request-traits.ts';
 import { KnownRequests } from '../core/known-requests.ts';
 import { classifyResponse, OUTAGES } from '../core/response-check.ts';

@@ -1,4 +1,4 @@
-import type { RpcCall } from '../../relay/wire/json-rpc.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { routeOf } from '../core/route-name.ts';
 import { findNamedBlock } from '../core/rpc/methods.ts';
 import type { Delivery } from '../delivery.ts';

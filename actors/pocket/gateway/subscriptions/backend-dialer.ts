@@ -1,6 +1,6 @@
-import { sleep } from '../../../../runtime/clock.ts';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
+import { sleep } from '#runtime/clock.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import type { Account } from '../accounts/account.ts';
 import type { ClientHead } from '../core/client-request.ts';
 import { sharingKey } from '../core/sharing-key.ts';

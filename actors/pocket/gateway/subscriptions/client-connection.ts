@@ -1,15 +1,15 @@
 import { isUtf8 } from 'node:buffer';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
 import {
   formatRpcResponse,
   type ParsedRequest,
   type RpcBody,
   type RpcCall,
   toRpcRequest,
-} from '../../relay/wire/json-rpc.ts';
-import { decodeText } from '../../relay/wire/json-text.ts';
-import type { SocketClose } from '../../relay/wire/socket-close.ts';
+} from '#actors/pocket/relay/wire/json-rpc.ts';
+import { decodeText } from '#actors/pocket/relay/wire/json-text.ts';
+import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import type { Account } from '../accounts/account.ts';
 import type { ClientHead } from '../core/client-request.ts';
 import { isRead } from '../core/read-calls.ts';

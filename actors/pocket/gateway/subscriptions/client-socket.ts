@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
-import { MAX_REASON_BYTES, NO_STATUS, type SocketClose } from '../../relay/wire/socket-close.ts';
+import { MAX_REASON_BYTES, NO_STATUS, type SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
 import type { SocketMessage } from '../transport/types.ts';
 
 /** A client with this many unanswered messages is not read until one is answered. */

@@ -1,6 +1,6 @@
-import { sleep } from '../../../../runtime/clock.ts';
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
+import { sleep } from '#runtime/clock.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import { gatewayError } from '../errors.ts';
 import { type Block, fetchBlock } from '../events/blocks.ts';
 import { catchUp, isTooDeep, isUnserved, startHistory, type Topic } from '../events/catch-up.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
-import { until } from '../../../../test/support/command.ts';
+import { until } from '#test/support/command.ts';
 import type { ChainNode } from '../testing/chain-node.ts';
 import { subscribe, ThreeNodes } from '../testing/three-nodes.ts';
 

@@ -1,6 +1,6 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { decodeText, isObject, parseJson } from '../../relay/wire/json-text.ts';
+import { decodeText, isObject, parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { isShallow } from '../core/rpc/json-depth.ts';
 import { memberText } from '../core/rpc/rpc-exchange.ts';
 import type { Seat } from '../route-picker.ts';

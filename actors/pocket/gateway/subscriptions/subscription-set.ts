@@ -1,6 +1,6 @@
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { RpcCall } from '../../relay/wire/json-rpc.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { gatewayError } from '../errors.ts';
 import { SERVICE_ERROR } from '../rpc-client.ts';
 import type { BackendDialer } from './backend-dialer.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { until } from '../../../../test/support/command.ts';
-import { RelayWorld, type TestServicer } from '../../../../test/support/relays/relay-world.ts';
+import { until } from '#test/support/command.ts';
+import { RelayWorld, type TestServicer } from '#test/support/relays/relay-world.ts';
 import { EthereumBackend, headerAt, logsAt } from '../testing/ethereum-backend.ts';
 
 const API_KEY = 'a-key-of-sixteen-characters';

@@ -1,4 +1,4 @@
-import type { SocketClose } from '../../relay/wire/socket-close.ts';
+import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
 import type { SocketEnd, SocketMessage } from '../transport/types.ts';
 import type { PaidSocket } from './backend-dialer.ts';
 

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import { BACKEND_ERRORS, classifyError, isBackendError } from '../core/rpc/error-kind.ts';
 import type { Seat } from '../route-picker.ts';
 import type { BackendDialer, DialOptions } from './backend-dialer.ts';

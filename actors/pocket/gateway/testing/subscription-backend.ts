@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { WebSocket } from 'ws';
-import type { Fixture } from '../../../../test/support/relays/fixture.ts';
-import { startSocketServer } from '../../../../test/support/relays/relay-transport.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
+import { startSocketServer } from '#test/support/relays/relay-transport.ts';
 import { hex } from './forking-chain.ts';
 
 /** A backend that keeps Ethereum subscriptions on its WebSockets. */

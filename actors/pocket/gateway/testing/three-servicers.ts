@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { RelayWorld, type TestServicer } from '../../../../test/support/relays/relay-world.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { RelayWorld, type TestServicer } from '#test/support/relays/relay-world.ts';
 import { LogChain, type TestCall } from './log-chain.ts';
 
 /** A request that has reached a backend. */

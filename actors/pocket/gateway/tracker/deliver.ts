@@ -1,4 +1,4 @@
-import { invariant } from '../../../../runtime/errors.ts';
+import { invariant } from '#runtime/errors.ts';
 import { formatBlockNumber } from '../core/rpc/block-number.ts';
 import { formatResult } from '../core/rpc/rpc-exchange.ts';
 import type { Answer } from '../relay-call.ts';

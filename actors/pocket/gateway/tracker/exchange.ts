@@ -1,4 +1,4 @@
-import type { ParsedRequest, RpcCall } from '../../relay/wire/json-rpc.ts';
+import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { PLAIN_ID } from '../core/response-check.ts';
 import { formatBlockNumber } from '../core/rpc/block-number.ts';
 import type { Tag } from '../core/rpc/methods.ts';

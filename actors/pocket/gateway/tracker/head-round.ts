@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import { type Clock, sleep } from '#runtime/clock.ts';
 import type { Tag } from '../core/rpc/methods.ts';
 import { type Backend, isSeat } from '../route-picker.ts';
 import type { ChainTracker } from './core/chain-tracker.ts';

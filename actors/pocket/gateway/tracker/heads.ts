@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import { isTag, type Tag } from '../core/rpc/methods.ts';
 import type { CommonOptions } from '../options.ts';
 import { type Backend, isSeat } from '../route-picker.ts';

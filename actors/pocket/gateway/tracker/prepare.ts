@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { Account } from '../accounts/account.ts';
 import type { Tag } from '../core/rpc/methods.ts';
 import type { Backend } from '../route-picker.ts';

@@ -1,4 +1,4 @@
-import { invariant, toErrorRecord } from '../../../../runtime/errors.ts';
+import { invariant, toErrorRecord } from '#runtime/errors.ts';
 import type { Account } from '../accounts/account.ts';
 import { type BlockId, formatBlockNumber, medianHeight, parseBlockId, parseHeight } from '../core/rpc/block-number.ts';
 import { classifyError, type ErrorKind } from '../core/rpc/error-kind.ts';

@@ -1,4 +1,4 @@
-import { invariant } from '../../../../runtime/errors.ts';
+import { invariant } from '#runtime/errors.ts';
 import { parseBlockId, parseQuantity } from '../core/rpc/block-number.ts';
 import { type CallResponse, withMembers } from '../core/rpc/rpc-exchange.ts';
 import type { Backend } from '../route-picker.ts';

@@ -1,4 +1,4 @@
-import type { HttpResponse } from '../../chain/relays/relay.ts';
+import type { HttpResponse } from '#chain/relays/relay.ts';
 import { OUTAGES } from '../core/response-check.ts';
 import { classifyError, describeError } from '../core/rpc/error-kind.ts';
 import { type CallResponse, matchResponses, readResponses } from '../core/rpc/rpc-exchange.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../../../../test/support/command.ts';
+import { until } from '#test/support/command.ts';
 import { hex, word } from '../testing/forking-chain.ts';
 import { ThreeNodes } from '../testing/three-nodes.ts';
 import { callOf, post } from '../testing/three-servicers.ts';

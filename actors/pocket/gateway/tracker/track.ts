@@ -1,4 +1,4 @@
-import type { RpcCall } from '../../relay/wire/json-rpc.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { isRead } from '../core/read-calls.ts';
 import { parseHash } from '../core/rpc/block-number.ts';
 import { withCalls } from '../core/rpc/rpc-exchange.ts';

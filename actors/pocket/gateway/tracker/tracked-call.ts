@@ -1,6 +1,6 @@
-import { invariant } from '../../../../runtime/errors.ts';
-import type { RpcCall } from '../../relay/wire/json-rpc.ts';
-import { isObject } from '../../relay/wire/json-text.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
+import { invariant } from '#runtime/errors.ts';
 import { describeError, METHOD_NOT_FOUND } from '../core/rpc/error-kind.ts';
 import type { Tag } from '../core/rpc/methods.ts';
 import type { RelayResult } from '../relay-call.ts';

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
-import type { HttpHeader } from '../../chain/relays/relay.ts';
-import { PART_BYTES, PART_FLAG, partCost, STREAM_METHOD } from '../../relay/wire/frames.ts';
-import type { SocketClose } from '../../relay/wire/socket-close.ts';
+import { PART_BYTES, PART_FLAG, partCost, STREAM_METHOD } from '#actors/pocket/relay/wire/frames.ts';
+import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
+import type { HttpHeader } from '#chain/relays/relay.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { LARGE_SHARE } from '#runtime/io/http/byte-budget.ts';
 import { INVALID_ANSWER, SESSION_CODES } from './failures.ts';
 import type { TransportOptions } from './options.ts';
 import type { RelayStream } from './pending-relay.ts';

@@ -1,15 +1,15 @@
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
-import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { type AddressGuard, openSocket } from '../../../../runtime/io/http/connector.ts';
-import { CHANNEL_OPTIONS } from '../../../../runtime/io/http/frame-channel.ts';
 import {
   CLOSE_REASONS_HEADER,
   MAX_ANSWER_HEADER,
   MAX_FRAME_BYTES,
   RELAYS_PATH,
   SUBPROTOCOL,
-} from '../../relay/wire/frames.ts';
+} from '#actors/pocket/relay/wire/frames.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { type AddressGuard, openSocket } from '#runtime/io/http/connector.ts';
+import { CHANNEL_OPTIONS } from '#runtime/io/http/frame-channel.ts';
 import type { TransportOptions } from './options.ts';
 
 /** A servicer or proxy that does not answer the upgrade within this time is reached with POST. */

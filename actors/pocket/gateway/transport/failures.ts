@@ -1,6 +1,6 @@
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { ANSWER } from '../../chain/relays/relay.ts';
-import { SERVICER_ERRORS } from '../../servicer/protocol.ts';
+import { SERVICER_ERRORS } from '#actors/pocket/servicer/protocol.ts';
+import { ANSWER } from '#chain/relays/relay.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import type { RelayFailure } from './types.ts';
 
 /** Codes of single relays that guarantee that the backend did not execute the request. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
-import { FRAME, type Frame, type FramedAnswer, PART_BYTES, partCost } from '../../relay/wire/frames.ts';
+import { FRAME, type Frame, type FramedAnswer, PART_BYTES, partCost } from '#actors/pocket/relay/wire/frames.ts';
+import { LARGE_SHARE } from '#runtime/io/http/byte-budget.ts';
 import { INVALID_ANSWER } from './failures.ts';
 import type { BodyPort } from './options.ts';
 import type { PendingRelay } from './pending-relay.ts';

@@ -1,8 +1,3 @@
-import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
-import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
-import { SIGNATURE_BYTES } from '../../chain/encoding/sizes.ts';
-import { verifyBatch } from '../../chain/relays/batch-signature.ts';
-import { encodeHttpRequest } from '../../chain/relays/relay.ts';
 import {
   FRAME,
   type Frame,
@@ -10,9 +5,19 @@ import {
   partCost,
   STREAM_METHOD,
   STREAM_WINDOW_BYTES,
-} from '../../relay/wire/frames.ts';
-import { decodeCloseReason, type SocketClose } from '../../relay/wire/socket-close.ts';
-import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../relay/wire/stream-intervals.ts';
+} from '#actors/pocket/relay/wire/frames.ts';
+import { decodeCloseReason, type SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
+import {
+  decodeStreamEnd,
+  INTERVAL_BYTES,
+  INTERVAL_MS,
+  StreamIntervals,
+} from '#actors/pocket/relay/wire/stream-intervals.ts';
+import { SIGNATURE_BYTES } from '#chain/encoding/sizes.ts';
+import { verifyBatch } from '#chain/relays/batch-signature.ts';
+import { encodeHttpRequest } from '#chain/relays/relay.ts';
+import { LARGE_SHARE } from '#runtime/io/http/byte-budget.ts';
+import { TICK_MS } from '#runtime/io/http/frame-channel.ts';
 import { INVALID_ANSWER } from './failures.ts';
 import type { BodyPort } from './options.ts';
 import type { PendingRelay, RelayStream, StreamSink } from './pending-relay.ts';

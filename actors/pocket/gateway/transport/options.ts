@@ -1,6 +1,6 @@
-import type { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
-import type { AddressGuard } from '../../../../runtime/io/http/connector.ts';
-import type { SocketClose } from '../../relay/wire/socket-close.ts';
+import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
+import type { ByteBudget } from '#runtime/io/http/byte-budget.ts';
+import type { AddressGuard } from '#runtime/io/http/connector.ts';
 import type { GatewayConfig } from '../config.ts';
 import type { PendingRelay } from './pending-relay.ts';
 import type { RelaySigner } from './relay-signer.ts';

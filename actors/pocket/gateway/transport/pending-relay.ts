@@ -1,4 +1,4 @@
-import type { SocketClose } from '../../relay/wire/socket-close.ts';
+import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
 import type { Payer, Payment, RelayFailure, Route, SendOptions, SocketEnd } from './types.ts';
 
 export interface StreamSink {

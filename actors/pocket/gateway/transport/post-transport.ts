@@ -1,11 +1,11 @@
 import type { Readable } from 'node:stream';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { BodyBuffer } from '../../../../runtime/io/http/body-buffer.ts';
-import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
-import { HttpClient } from '../../../../runtime/io/http/client.ts';
-import { ANSWER, decodeRelayAnswers, encodeRelayResult } from '../../chain/relays/relay.ts';
-import { sha256Each } from '../../chain/relays/relay-leaves.ts';
-import { MAX_ANSWER_HEADER, PART_BYTES, RELAYS_PATH } from '../../relay/wire/frames.ts';
+import { MAX_ANSWER_HEADER, PART_BYTES, RELAYS_PATH } from '#actors/pocket/relay/wire/frames.ts';
+import { ANSWER, decodeRelayAnswers, encodeRelayResult } from '#chain/relays/relay.ts';
+import { sha256Each } from '#chain/relays/relay-leaves.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { BodyBuffer } from '#runtime/io/http/body-buffer.ts';
+import { LARGE_SHARE } from '#runtime/io/http/byte-budget.ts';
+import { HttpClient } from '#runtime/io/http/client.ts';
 import { describeCause, failureOfCode, failureOfRefusal, INVALID_ANSWER } from './failures.ts';
 import type { TransportOptions } from './options.ts';
 import type { PendingRelay } from './pending-relay.ts';

@@ -1,9 +1,9 @@
-import type { Random } from '../../../../runtime/random.ts';
-import { SignatureBatcher } from '../../../../wasm/ed25519/signature-batcher.ts';
-import { leafSignature, type SignedBatch, signBatch, unverifiedBatch } from '../../chain/relays/batch-signature.ts';
-import { encodeCountedRelay } from '../../chain/relays/counted-relay.ts';
-import { encodeRelayBatch, NONCE_BYTES } from '../../chain/relays/relay.ts';
-import { encodeMetas, sha256Each } from '../../chain/relays/relay-leaves.ts';
+import { leafSignature, type SignedBatch, signBatch, unverifiedBatch } from '#chain/relays/batch-signature.ts';
+import { encodeCountedRelay } from '#chain/relays/counted-relay.ts';
+import { encodeRelayBatch, NONCE_BYTES } from '#chain/relays/relay.ts';
+import { encodeMetas, sha256Each } from '#chain/relays/relay-leaves.ts';
+import type { Random } from '#runtime/random.ts';
+import { SignatureBatcher } from '#wasm/ed25519/signature-batcher.ts';
 import type { PendingRelay } from './pending-relay.ts';
 
 /** Random bytes are drawn for this many nonces at a time, because each draw has a fixed cost of some microseconds. */

@@ -3,19 +3,6 @@ import { EventEmitter, once } from 'node:events';
 import { request as httpRequest, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
-import { testKey } from '../../../../test/support/relays/relay-node.ts';
-import {
-  FramePeer,
-  requestOf,
-  startSender,
-  startSocketServer,
-} from '../../../../test/support/relays/relay-transport.ts';
-import { RelayWorld } from '../../../../test/support/relays/relay-world.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { signBatch } from '../../chain/relays/batch-signature.ts';
-import { decodeRelayBatch, encodeHttpResponse, encodeRelayResult } from '../../chain/relays/relay.ts';
-import { encodeMetas } from '../../chain/relays/relay-leaves.ts';
 import {
   DRAINED_CLOSE_CODE,
   encodeAnswersFrame,
@@ -23,8 +10,16 @@ import {
   FORM,
   FRAME,
   PART_BYTES,
-} from '../../relay/wire/frames.ts';
-import { StreamIntervals } from '../../relay/wire/stream-intervals.ts';
+} from '#actors/pocket/relay/wire/frames.ts';
+import { StreamIntervals } from '#actors/pocket/relay/wire/stream-intervals.ts';
+import { signBatch } from '#chain/relays/batch-signature.ts';
+import { decodeRelayBatch, encodeHttpResponse, encodeRelayResult } from '#chain/relays/relay.ts';
+import { encodeMetas } from '#chain/relays/relay-leaves.ts';
+import { TICK_MS } from '#runtime/io/http/frame-channel.ts';
+import { testKey } from '#test/support/relays/relay-node.ts';
+import { FramePeer, requestOf, startSender, startSocketServer } from '#test/support/relays/relay-transport.ts';
+import { RelayWorld } from '#test/support/relays/relay-world.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { RelaySuccess } from './types.ts';
 
 const KEY = testKey(9);

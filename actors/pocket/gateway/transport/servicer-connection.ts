@@ -1,11 +1,5 @@
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { type ChannelEnd, FrameChannel, TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
-import { ensure } from '../../chain/encoding/canonical.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { ANSWER, encodeRelayResult, MAX_RELAYS } from '../../chain/relays/relay.ts';
-import { sha256Each } from '../../chain/relays/relay-leaves.ts';
 import {
   DRAINED_CLOSE_CODE,
   decodeAnswers,
@@ -17,8 +11,14 @@ import {
   type FramedAnswer,
   PART_BYTES,
   type SignedAnswers,
-} from '../../relay/wire/frames.ts';
-import type { SocketClose } from '../../relay/wire/socket-close.ts';
+} from '#actors/pocket/relay/wire/frames.ts';
+import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
+import { ensure } from '#chain/encoding/canonical.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { ANSWER, encodeRelayResult, MAX_RELAYS } from '#chain/relays/relay.ts';
+import { sha256Each } from '#chain/relays/relay-leaves.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { type ChannelEnd, FrameChannel, TICK_MS } from '#runtime/io/http/frame-channel.ts';
 import { failureOfCode, failureOfRefusal, INVALID_ANSWER } from './failures.ts';
 import { InboundAnswer } from './inbound-answer.ts';
 import { InboundStream } from './inbound-stream.ts';

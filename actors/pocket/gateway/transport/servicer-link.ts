@@ -1,5 +1,5 @@
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import type { SessionServicer } from '../../relay/chain/session-api.ts';
+import type { SessionServicer } from '#actors/pocket/relay/chain/session-api.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { dialServicer } from './dial.ts';
 import { describeCause } from './failures.ts';
 import type { TransportOptions } from './options.ts';

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { RelayStream } from './pending-relay.ts';
 
 /** Presents a stream as an HTTP response body. It fails unless the servicer signs that the backend completed it. */

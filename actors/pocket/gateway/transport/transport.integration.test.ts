@@ -8,9 +8,13 @@ import { createServer as createHttpsServer } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { createCertificate } from '../../../../test/support/certificate.ts';
-import { until } from '../../../../test/support/command.ts';
-import { listenLocally } from '../../../../test/support/http.ts';
+import { encodeFrame, FRAME, RELAYS_PATH, STREAM_METHOD, SUBPROTOCOL } from '#actors/pocket/relay/wire/frames.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { SIGNATURE_BYTES } from '#chain/encoding/sizes.ts';
+import { verifyRecord } from '#chain/relays/counted-relay.ts';
+import { createCertificate } from '#test/support/certificate.ts';
+import { until } from '#test/support/command.ts';
+import { listenLocally } from '#test/support/http.ts';
 import {
   countLoggedRelays,
   FramePeer,
@@ -19,12 +23,8 @@ import {
   signedBatchOf,
   startSender,
   startSocketServer,
-} from '../../../../test/support/relays/relay-transport.ts';
-import { RelayWorld } from '../../../../test/support/relays/relay-world.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { SIGNATURE_BYTES } from '../../chain/encoding/sizes.ts';
-import { verifyRecord } from '../../chain/relays/counted-relay.ts';
-import { encodeFrame, FRAME, RELAYS_PATH, STREAM_METHOD, SUBPROTOCOL } from '../../relay/wire/frames.ts';
+} from '#test/support/relays/relay-transport.ts';
+import { RelayWorld } from '#test/support/relays/relay-world.ts';
 import type { RelayFailure, RelayOutcome, RelaySuccess, SendOptions, SocketMessage } from './types.ts';
 
 const OPTIONS = { timeoutMs: 60_000 };

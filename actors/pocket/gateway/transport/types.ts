@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
-import type { HttpResponse } from '../../chain/relays/relay.ts';
-import type { Session, SessionServicer } from '../../relay/chain/session-api.ts';
+import type { Session, SessionServicer } from '#actors/pocket/relay/chain/session-api.ts';
+import type { HttpResponse } from '#chain/relays/relay.ts';
 
 /** The servicer that receives a relay, the session that pays for it, and the key that signs it. */
 export interface Route {

@@ -1,6 +1,6 @@
-import type { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
-import type { FrameSource } from '../../../../runtime/io/http/frame-channel.ts';
-import { encodeFrame, FRAME, PART_BYTES } from '../../relay/wire/frames.ts';
+import { encodeFrame, FRAME, PART_BYTES } from '#actors/pocket/relay/wire/frames.ts';
+import type { ByteBudget } from '#runtime/io/http/byte-budget.ts';
+import type { FrameSource } from '#runtime/io/http/frame-channel.ts';
 import type { PendingRelay } from './pending-relay.ts';
 
 /** Sends the batch of one large relay in parts, so that other relays can pass it. */

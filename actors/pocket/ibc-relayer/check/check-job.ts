@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { backoffMs } from '../../../../runtime/util/backoff.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { backoffMs } from '#runtime/util/backoff.ts';
 import type { CompleteLink } from '../config.ts';
 import { type Job, type JobOptions, type Outcome, reportFailure } from '../job.ts';
 import { describeFinding, type Finding, problemsOf } from './finding.ts';

@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { printable } from '../../api/client/node-error.ts';
+import { printable } from '#api/client/node-error.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type CompleteLink, hasAllIds, type Link } from '../config.ts';
 import type { Chains } from '../io/chains.ts';
 import { CosmosChain } from '../io/cosmos-chain.ts';

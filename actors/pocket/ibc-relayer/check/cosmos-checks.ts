@@ -1,11 +1,11 @@
 import { create, toBinary } from '@bufbuild/protobuf';
 import * as z from 'zod';
-import { orNull, toErrorRecord } from '../../../../runtime/errors.ts';
-import { printable } from '../../api/client/node-error.ts';
-import * as sdk from '../../chain/gen/cosmos/sdk_pb.ts';
-import { ConnectionEndSchema } from '../../chain/gen/ibc/connection_pb.ts';
-import { packIbcMessage } from '../../chain/ibc/messages.ts';
-import { CONNECTION_VERSION } from '../../chain/ibc/values.ts';
+import { printable } from '#api/client/node-error.ts';
+import * as sdk from '#chain/gen/cosmos/sdk_pb.ts';
+import { ConnectionEndSchema } from '#chain/gen/ibc/connection_pb.ts';
+import { packIbcMessage } from '#chain/ibc/messages.ts';
+import { CONNECTION_VERSION } from '#chain/ibc/values.ts';
+import { orNull, toErrorRecord } from '#runtime/errors.ts';
 import { ED25519_KEY, type NodeStatus } from '../core/cosmos/comet-json.ts';
 import { formatGasPrice, parseGasPrice, parseGasPrices } from '../core/cosmos/gas-price.ts';
 import { classifyRefusal } from '../core/cosmos/refusals.ts';

@@ -1,5 +1,5 @@
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { type CompleteLink, ID_FORMATS } from '../config.ts';
 import type { Funds, Head } from '../core/chain.ts';
 import { isOutage } from '../core/repeats.ts';

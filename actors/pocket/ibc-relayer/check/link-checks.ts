@@ -1,9 +1,9 @@
-import { orNull, toErrorRecord } from '../../../../runtime/errors.ts';
-import { printable } from '../../api/client/node-error.ts';
-import { ChannelSchema } from '../../chain/gen/ibc/channel_pb.ts';
-import { ConnectionEndSchema, State } from '../../chain/gen/ibc/connection_pb.ts';
-import { revisionOf } from '../../chain/ibc/tendermint/height.ts';
-import { NS_PER_SECOND, toNs } from '../../chain/ibc/tendermint/time.ts';
+import { printable } from '#api/client/node-error.ts';
+import { ChannelSchema } from '#chain/gen/ibc/channel_pb.ts';
+import { ConnectionEndSchema, State } from '#chain/gen/ibc/connection_pb.ts';
+import { revisionOf } from '#chain/ibc/tendermint/height.ts';
+import { NS_PER_SECOND, toNs } from '#chain/ibc/tendermint/time.ts';
+import { orNull, toErrorRecord } from '#runtime/errors.ts';
 import type { CompleteLink } from '../config.ts';
 import { type ClientView, clientStatus } from '../core/client.ts';
 import { endKey } from '../core/handshake.ts';

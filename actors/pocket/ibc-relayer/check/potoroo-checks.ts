@@ -1,8 +1,8 @@
-import { orNull } from '../../../../runtime/errors.ts';
-import { getGovernance } from '../../api/routes/governance/governance.ts';
-import { getHealth } from '../../api/routes/node.ts';
-import { DEFAULT_TOKEN } from '../../chain/encoding/token-name.ts';
-import { nativePath } from '../../chain/ibc/packet.ts';
+import { getGovernance } from '#api/routes/governance/governance.ts';
+import { getHealth } from '#api/routes/node.ts';
+import { DEFAULT_TOKEN } from '#chain/encoding/token-name.ts';
+import { nativePath } from '#chain/ibc/packet.ts';
+import { orNull } from '#runtime/errors.ts';
 import type { PotorooChain } from '../io/potoroo-chain.ts';
 import { type Checks, checkFunds, checkHead, type Purpose } from './finding.ts';
 

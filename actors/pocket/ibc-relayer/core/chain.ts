@@ -1,10 +1,10 @@
-import type { Packet } from '../../chain/gen/ibc/channel_pb.ts';
-import type { Header, SignedHeader, ValidatorSet } from '../../chain/gen/ibc/cometbft_pb.ts';
-import type { Header as ClientUpdate, ConsensusState } from '../../chain/gen/ibc/tendermint_pb.ts';
-import type { ProofSpecs } from '../../chain/ibc/ics23/specs.ts';
-import type { IbcMessage } from '../../chain/ibc/messages.ts';
-import type { IdKind } from '../../chain/ibc/paths.ts';
-import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
+import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
+import type { Header, SignedHeader, ValidatorSet } from '#chain/gen/ibc/cometbft_pb.ts';
+import type { Header as ClientUpdate, ConsensusState } from '#chain/gen/ibc/tendermint_pb.ts';
+import type { ProofSpecs } from '#chain/ibc/ics23/specs.ts';
+import type { IbcMessage } from '#chain/ibc/messages.ts';
+import type { IdKind } from '#chain/ibc/paths.ts';
+import type { IbcHeight } from '#chain/ibc/tendermint/height.ts';
 
 /** The latest block of a chain. */
 export interface Head {

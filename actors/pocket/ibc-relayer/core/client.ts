@@ -1,23 +1,23 @@
 /** Decisions about 07-tendermint clients. */
 
 import { create } from '@bufbuild/protobuf';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { min } from '../../chain/encoding/bigint.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { MsgCreateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
-import type { Header } from '../../chain/gen/ibc/cometbft_pb.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { MsgCreateClientSchema } from '#chain/gen/ibc/client_pb.ts';
+import type { Header } from '#chain/gen/ibc/cometbft_pb.ts';
 import {
   type ClientState,
   ClientStateSchema,
   type ConsensusState,
   ConsensusStateSchema,
-} from '../../chain/gen/ibc/tendermint_pb.ts';
-import type { ProofSpecs } from '../../chain/ibc/ics23/specs.ts';
-import { type IbcMessage, pack } from '../../chain/ibc/messages.ts';
-import { isExpired } from '../../chain/ibc/tendermint/client-state.ts';
-import { heightOf, isZeroHeight } from '../../chain/ibc/tendermint/height.ts';
-import { fromNs, NS_PER_SECOND, toNs } from '../../chain/ibc/tendermint/time.ts';
-import { consensusStateOf } from '../../chain/ibc/tendermint/verify-header.ts';
+} from '#chain/gen/ibc/tendermint_pb.ts';
+import type { ProofSpecs } from '#chain/ibc/ics23/specs.ts';
+import { type IbcMessage, pack } from '#chain/ibc/messages.ts';
+import { isExpired } from '#chain/ibc/tendermint/client-state.ts';
+import { heightOf, isZeroHeight } from '#chain/ibc/tendermint/height.ts';
+import { fromNs, NS_PER_SECOND, toNs } from '#chain/ibc/tendermint/time.ts';
+import { consensusStateOf } from '#chain/ibc/tendermint/verify-header.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { StoredState } from './chain.ts';
 
 const TRUST_LEVEL = { numerator: 1n, denominator: 3n };

@@ -1,9 +1,9 @@
 /** Turns a forged client update into a report. The forger may have arranged its bytes to hide the signers. */
 import { create } from '@bufbuild/protobuf';
-import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
-import { addressOf } from '../../chain/encoding/address.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { PUBLIC_KEY_BYTES } from '../../chain/encoding/sizes.ts';
+import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { PUBLIC_KEY_BYTES } from '#chain/encoding/sizes.ts';
 import {
   type Commit,
   type CommitSig,
@@ -11,10 +11,10 @@ import {
   type SignedHeader,
   SignedHeaderSchema,
   type Validator,
-} from '../../chain/gen/ibc/cometbft_pb.ts';
-import type { Header as ClientUpdate } from '../../chain/gen/ibc/tendermint_pb.ts';
-import { ZERO_TIME } from '../../chain/ibc/checkpoint.ts';
-import { findVoteProblem, verifyCheckpointVote, votesOfCommit } from '../../chain/ibc/checkpoint-vote.ts';
+} from '#chain/gen/ibc/cometbft_pb.ts';
+import type { Header as ClientUpdate } from '#chain/gen/ibc/tendermint_pb.ts';
+import { ZERO_TIME } from '#chain/ibc/checkpoint.ts';
+import { findVoteProblem, verifyCheckpointVote, votesOfCommit } from '#chain/ibc/checkpoint-vote.ts';
 
 /**
  * Keeps only the chain ID and the valid signatures, each under its signer's real address, so padding cannot make the

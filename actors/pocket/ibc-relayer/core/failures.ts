@@ -1,6 +1,6 @@
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
-import { MAX_IBC_MESSAGES } from '../../chain/transactions/rows/ibc.ts';
+import { MAX_IBC_MESSAGES } from '#chain/transactions/rows/ibc.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 
 /**
  * A transaction fails as a whole. Its packets are retried in ever smaller batches, by their number of failures, until

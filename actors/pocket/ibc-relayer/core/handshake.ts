@@ -7,7 +7,7 @@ import {
   MsgChannelOpenInitSchema,
   MsgChannelOpenTrySchema,
   Order,
-} from '../../chain/gen/ibc/channel_pb.ts';
+} from '#chain/gen/ibc/channel_pb.ts';
 import {
   ConnectionEndSchema,
   MsgConnectionOpenAckSchema,
@@ -15,12 +15,12 @@ import {
   MsgConnectionOpenInitSchema,
   MsgConnectionOpenTrySchema,
   State,
-} from '../../chain/gen/ibc/connection_pb.ts';
-import type { IbcMessage } from '../../chain/ibc/messages.ts';
-import { ICS20_VERSION } from '../../chain/ibc/packet.ts';
-import { COMMITMENT_PREFIX, channelKey, connectionKey, TRANSFER_PORT } from '../../chain/ibc/paths.ts';
-import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
-import { CONNECTION_VERSION } from '../../chain/ibc/values.ts';
+} from '#chain/gen/ibc/connection_pb.ts';
+import type { IbcMessage } from '#chain/ibc/messages.ts';
+import { ICS20_VERSION } from '#chain/ibc/packet.ts';
+import { COMMITMENT_PREFIX, channelKey, connectionKey, TRANSFER_PORT } from '#chain/ibc/paths.ts';
+import type { IbcHeight } from '#chain/ibc/tendermint/height.ts';
+import { CONNECTION_VERSION } from '#chain/ibc/values.ts';
 import type { LinkEnd } from '../config.ts';
 import { decodeResponse } from './untrusted.ts';
 

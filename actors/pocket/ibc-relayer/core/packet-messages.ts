@@ -1,12 +1,12 @@
 import { create } from '@bufbuild/protobuf';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { MsgAcknowledgementSchema, MsgRecvPacketSchema, MsgTimeoutSchema } from '../../chain/gen/ibc/channel_pb.ts';
-import type { Header } from '../../chain/gen/ibc/cometbft_pb.ts';
-import type { IbcMessage } from '../../chain/ibc/messages.ts';
-import { destinationOf, hasTimedOut, packetCommitment, sourceOf } from '../../chain/ibc/packet.ts';
-import { ackKey, commitmentKey, receiptKey } from '../../chain/ibc/paths.ts';
-import { heightOf } from '../../chain/ibc/tendermint/height.ts';
-import { toNs } from '../../chain/ibc/tendermint/time.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { MsgAcknowledgementSchema, MsgRecvPacketSchema, MsgTimeoutSchema } from '#chain/gen/ibc/channel_pb.ts';
+import type { Header } from '#chain/gen/ibc/cometbft_pb.ts';
+import type { IbcMessage } from '#chain/ibc/messages.ts';
+import { destinationOf, hasTimedOut, packetCommitment, sourceOf } from '#chain/ibc/packet.ts';
+import { ackKey, commitmentKey, receiptKey } from '#chain/ibc/paths.ts';
+import { heightOf } from '#chain/ibc/tendermint/height.ts';
+import { toNs } from '#chain/ibc/tendermint/time.ts';
 import type { ProvenValue } from './chain.ts';
 import type { Task } from './plan.ts';
 

@@ -1,10 +1,10 @@
 /** Decides what a round does with the open packets of one direction. */
 
-import { max } from '../../chain/encoding/bigint.ts';
-import type { Packet } from '../../chain/gen/ibc/channel_pb.ts';
-import { hasTimedOut } from '../../chain/ibc/packet.ts';
-import { heightOf } from '../../chain/ibc/tendermint/height.ts';
-import { NS_PER_SECOND } from '../../chain/ibc/tendermint/time.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
+import { hasTimedOut } from '#chain/ibc/packet.ts';
+import { heightOf } from '#chain/ibc/tendermint/height.ts';
+import { NS_PER_SECOND } from '#chain/ibc/tendermint/time.ts';
 import type { Head } from './chain.ts';
 import { batchLimit, type Failures } from './failures.ts';
 

@@ -1,10 +1,10 @@
 /** Converts a Potoroo node's responses. Each function throws if a value is malformed. */
-import type { Checkpoint } from '../../api/routes/checkpoints.ts';
-import type { CommittedTx } from '../../api/routes/transactions/transactions.ts';
-import { fromHex } from '../../chain/encoding/hex.ts';
-import { MAX_IBC_TRANSACTION_BYTES } from '../../chain/encoding/sizes.ts';
-import { SignedHeaderSchema } from '../../chain/gen/ibc/cometbft_pb.ts';
-import { IBC_KEY } from '../../chain/ibc/entries.ts';
+import type { Checkpoint } from '#api/routes/checkpoints.ts';
+import type { CommittedTx } from '#api/routes/transactions/transactions.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { MAX_IBC_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
+import { SignedHeaderSchema } from '#chain/gen/ibc/cometbft_pb.ts';
+import { IBC_KEY } from '#chain/ibc/entries.ts';
 import { ID_FORMATS } from '../config.ts';
 import type { CommittedHeader, CreatedIds } from './chain.ts';
 import { decodeResponse, invalidResponse, uint64 } from './untrusted.ts';

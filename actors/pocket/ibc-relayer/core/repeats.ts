@@ -1,7 +1,7 @@
 /** Decides which failed requests are repeated. Behind a load balancer, the next try may reach a better node. */
 
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import { mayBeTooLarge } from './transactions.ts';
 
 const FIRST_PAUSE_MS = 10;

@@ -1,4 +1,4 @@
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 
 /** A longer pause could let a client expire, so the endpoint is asked again after this time. */
 const LONGEST_PAUSE_MS = 3_600_000;

@@ -1,5 +1,5 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { type IbcMessage, packIbcMessage } from '../../chain/ibc/messages.ts';
+import { type IbcMessage, packIbcMessage } from '#chain/ibc/messages.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import type { TransactionLimits } from './chain.ts';
 
 /** A message's type URL, framing and signer. */

@@ -4,13 +4,13 @@ import { type DescMessage, fromBinary, type MessageShape } from '@bufbuild/proto
 import { AnySchema } from '@bufbuild/protobuf/wkt';
 import { hex } from '@scure/base';
 import * as z from 'zod';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { printable } from '../../api/client/node-error.ts';
-import { isUint64 } from '../../chain/encoding/canonical.ts';
-import { nullIfInvalid } from '../../chain/encoding/invalid-data.ts';
-import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
-import { type Header, HeaderSchema } from '../../chain/gen/ibc/tendermint_pb.ts';
-import type { Packed } from '../../chain/ibc/messages.ts';
+import { printable } from '#api/client/node-error.ts';
+import { isUint64 } from '#chain/encoding/canonical.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
+import { MsgUpdateClientSchema } from '#chain/gen/ibc/client_pb.ts';
+import { type Header, HeaderSchema } from '#chain/gen/ibc/tendermint_pb.ts';
+import type { Packed } from '#chain/ibc/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 export function invalidResponse(problem: string, data: Record<string, unknown> = {}): CodedError {
   return new CodedError('IBC_ENDPOINT_INVALID', `The endpoint's response is invalid: ${printable(problem)}`, data);

@@ -9,10 +9,10 @@ import { QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query
 import { QueryBalanceResponse } from 'cosmjs-types/cosmos/bank/v1beta1/query';
 import { SimulateRequest, SimulateResponse } from 'cosmjs-types/cosmos/tx/v1beta1/service';
 import { Tx } from 'cosmjs-types/cosmos/tx/v1beta1/tx';
-import { listenHttp } from '../../../../runtime/io/http/listen.ts';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import { QueryConsensusStatesResponseSchema } from '../../chain/gen/cosmos/sdk_pb.ts';
-import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
+import { QueryConsensusStatesResponseSchema } from '#chain/gen/cosmos/sdk_pb.ts';
+import { MsgUpdateClientSchema } from '#chain/gen/ibc/client_pb.ts';
+import { listenHttp } from '#runtime/io/http/listen.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { checkFunds } from '../check/finding.ts';
 import { type CosmosChainConfig, ibcRelayerConfigSchema } from '../config.ts';
 import { countFitting, mayBeTooLarge } from '../core/transactions.ts';

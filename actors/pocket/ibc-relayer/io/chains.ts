@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { loadKey, readPasswords } from '../../keys/keystore.ts';
+import { loadKey, readPasswords } from '#keys/keystore.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type ChainConfig, endpointsOf, type IbcRelayerConfig } from '../config.ts';
 import { CosmosChain } from './cosmos-chain.ts';
 import type { Warn } from './endpoints.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { type HttpCallResult, HttpClient } from '../../../../runtime/io/http/client.ts';
-import { printable } from '../../api/client/node-error.ts';
+import { printable } from '#api/client/node-error.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { type HttpCallResult, HttpClient } from '#runtime/io/http/client.ts';
 import type { EndpointConfig } from '../config.ts';
 import { MAY_PASS } from '../core/repeats.ts';
 import { MAY_BE_TOO_LARGE } from '../core/transactions.ts';

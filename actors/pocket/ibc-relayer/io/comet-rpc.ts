@@ -1,8 +1,8 @@
 import type * as z from 'zod';
-import { CodedError, orNull } from '../../../../runtime/errors.ts';
-import { printable } from '../../api/client/node-error.ts';
-import { max } from '../../chain/encoding/bigint.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { printable } from '#api/client/node-error.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { CodedError, orNull } from '#runtime/errors.ts';
 import type { EndpointConfig } from '../config.ts';
 import type { CommittedHeader } from '../core/chain.ts';
 import {

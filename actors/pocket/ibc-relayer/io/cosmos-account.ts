@@ -1,17 +1,17 @@
 import { create, toBinary } from '@bufbuild/protobuf';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
-import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { printable } from '../../api/client/node-error.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { printable } from '#api/client/node-error.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import {
   QueryAccountInfoRequestSchema,
   QueryAccountInfoResponseSchema,
   SimulateRequestSchema,
   SimulateResponseSchema,
-} from '../../chain/gen/cosmos/sdk_pb.ts';
-import type { Packed } from '../../chain/ibc/messages.ts';
+} from '#chain/gen/cosmos/sdk_pb.ts';
+import type { Packed } from '#chain/ibc/messages.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { CosmosChainConfig } from '../config.ts';
 import { cosmosAddress } from '../core/cosmos/address.ts';
 import { type AbciResponse, broadcastResult, type IndexedTransaction } from '../core/cosmos/comet-json.ts';

@@ -1,20 +1,20 @@
 import { create, type DescMessage, type MessageInitShape, type MessageShape, toBinary } from '@bufbuild/protobuf';
 import { EmptySchema } from '@bufbuild/protobuf/wkt';
-import { CodedError, hasCode, orNull, toErrorRecord } from '../../../../runtime/errors.ts';
-import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
-import * as sdk from '../../chain/gen/cosmos/sdk_pb.ts';
-import type { Packet } from '../../chain/gen/ibc/channel_pb.ts';
-import { type Validator, type ValidatorSet, ValidatorSetSchema } from '../../chain/gen/ibc/cometbft_pb.ts';
-import { MerkleProofSchema } from '../../chain/gen/ibc/commitment_pb.ts';
-import { CommitmentProofSchema } from '../../chain/gen/ibc/ics23_pb.ts';
-import { type Header as ClientUpdate, ConsensusStateSchema } from '../../chain/gen/ibc/tendermint_pb.ts';
-import { PROOF_SPECS } from '../../chain/ibc/ics23/specs.ts';
-import { type IbcMessage, packIbcMessage } from '../../chain/ibc/messages.ts';
-import { COMMITMENT_PREFIX, TRANSFER_PORT } from '../../chain/ibc/paths.ts';
-import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
-import { NS_PER_MS, toNs } from '../../chain/ibc/tendermint/time.ts';
-import { MAX_IBC_MESSAGES } from '../../chain/transactions/rows/ibc.ts';
+import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import * as sdk from '#chain/gen/cosmos/sdk_pb.ts';
+import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
+import { type Validator, type ValidatorSet, ValidatorSetSchema } from '#chain/gen/ibc/cometbft_pb.ts';
+import { MerkleProofSchema } from '#chain/gen/ibc/commitment_pb.ts';
+import { CommitmentProofSchema } from '#chain/gen/ibc/ics23_pb.ts';
+import { type Header as ClientUpdate, ConsensusStateSchema } from '#chain/gen/ibc/tendermint_pb.ts';
+import { PROOF_SPECS } from '#chain/ibc/ics23/specs.ts';
+import { type IbcMessage, packIbcMessage } from '#chain/ibc/messages.ts';
+import { COMMITMENT_PREFIX, TRANSFER_PORT } from '#chain/ibc/paths.ts';
+import type { IbcHeight } from '#chain/ibc/tendermint/height.ts';
+import { NS_PER_MS, toNs } from '#chain/ibc/tendermint/time.ts';
+import { MAX_IBC_MESSAGES } from '#chain/transactions/rows/ibc.ts';
+import { CodedError, hasCode, orNull, toErrorRecord } from '#runtime/errors.ts';
 import { type CosmosChainConfig, endpointsOf } from '../config.ts';
 import type {
   Chain,

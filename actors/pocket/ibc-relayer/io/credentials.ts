@@ -1,7 +1,7 @@
-import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { findSecrets } from '../../../../runtime/io/http/upstream/backend-secrets.ts';
-import { HIDDEN } from '../../../../runtime/logging/secrets.ts';
-import { readSecretText } from '../../keys/secret-file.ts';
+import { readSecretText } from '#keys/secret-file.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { findSecrets } from '#runtime/io/http/upstream/backend-secrets.ts';
+import { HIDDEN } from '#runtime/logging/secrets.ts';
 import type { EndpointConfig } from '../config.ts';
 
 /** Servers accept about this much for all headers. */

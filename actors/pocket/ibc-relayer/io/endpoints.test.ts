@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { Repeats } from '../core/repeats.ts';
 import { rateLimitPauseMs } from '../core/retry-after.ts';
 import { Endpoints } from './endpoints.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import type { Head } from '../core/chain.ts';
 import { isOutage, Repeats } from '../core/repeats.ts';
 import { rateLimitPauseMs } from '../core/retry-after.ts';

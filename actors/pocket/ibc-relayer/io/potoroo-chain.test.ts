@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
-import { LaggingBalancer } from '../../../../test/support/relays/lagging-balancer.ts';
-import { StandInNode } from '../../../../test/support/relays/relay-node.ts';
-import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
-import { HeaderSchema } from '../../chain/gen/ibc/tendermint_pb.ts';
-import { pack } from '../../chain/ibc/messages.ts';
+import { MsgUpdateClientSchema } from '#chain/gen/ibc/client_pb.ts';
+import { HeaderSchema } from '#chain/gen/ibc/tendermint_pb.ts';
+import { pack } from '#chain/ibc/messages.ts';
+import { LaggingBalancer } from '#test/support/relays/lagging-balancer.ts';
+import { StandInNode } from '#test/support/relays/relay-node.ts';
 import { mayBeTooLarge } from '../core/transactions.ts';
 import { PotorooChain } from './potoroo-chain.ts';
 

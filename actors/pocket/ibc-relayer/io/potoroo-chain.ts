@@ -1,29 +1,29 @@
 import { randomBytes } from 'node:crypto';
 import { toBinary } from '@bufbuild/protobuf';
-import { CodedError, hasCode, orNull, toErrorRecord } from '../../../../runtime/errors.ts';
-import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
-import type { CallOptions } from '../../api/client/connection.ts';
-import { commitWaitMs, durationMs, type NetworkTiming, timingOf, withinWindow } from '../../api/client/lifetime.ts';
-import { printable } from '../../api/client/node-error.ts';
-import { followCursor } from '../../api/client/paging.ts';
-import { type Block, getBlock, listBlocks } from '../../api/routes/blocks.ts';
-import { getCheckpoint, getCheckpointValidators, submitEvidence } from '../../api/routes/checkpoints.ts';
-import { getParam } from '../../api/routes/governance/governance.ts';
-import { listIbcEntries, proveIbcKeys } from '../../api/routes/ibc.ts';
-import { getGenesis, getHealth } from '../../api/routes/node.ts';
-import type { RequestOf, ResponseOf, ResponseSchema, Route } from '../../api/routes/route.ts';
-import { type CommittedTx, getTx } from '../../api/routes/transactions/transactions.ts';
-import { addressOf } from '../../chain/encoding/address.ts';
-import { min } from '../../chain/encoding/bigint.ts';
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
-import { MAX_IBC_TRANSACTION_BYTES } from '../../chain/encoding/sizes.ts';
-import { type Packet, PacketSchema } from '../../chain/gen/ibc/channel_pb.ts';
-import { SignedHeaderSchema, type ValidatorSet, ValidatorSetSchema } from '../../chain/gen/ibc/cometbft_pb.ts';
-import { type Header as ClientUpdate, ConsensusStateSchema } from '../../chain/gen/ibc/tendermint_pb.ts';
-import type { IbcTree } from '../../chain/ibc/entries.ts';
-import { PROOF_SPECS } from '../../chain/ibc/ics23/specs.ts';
-import { type IbcMessage, packIbcMessage } from '../../chain/ibc/messages.ts';
-import { ACK_ERRORS, encodeAck, NATIVE_DENOM } from '../../chain/ibc/packet.ts';
+import { type Caller, convertAnswer, NodeApi, PINNED } from '#actors/pocket/relay/chain/node-api.ts';
+import { type SignedSubmission, Submitter } from '#actors/pocket/relay/chain/submitter.ts';
+import type { CallOptions } from '#api/client/connection.ts';
+import { commitWaitMs, durationMs, type NetworkTiming, timingOf, withinWindow } from '#api/client/lifetime.ts';
+import { printable } from '#api/client/node-error.ts';
+import { followCursor } from '#api/client/paging.ts';
+import { type Block, getBlock, listBlocks } from '#api/routes/blocks.ts';
+import { getCheckpoint, getCheckpointValidators, submitEvidence } from '#api/routes/checkpoints.ts';
+import { getParam } from '#api/routes/governance/governance.ts';
+import { listIbcEntries, proveIbcKeys } from '#api/routes/ibc.ts';
+import { getGenesis, getHealth } from '#api/routes/node.ts';
+import type { RequestOf, ResponseOf, ResponseSchema, Route } from '#api/routes/route.ts';
+import { type CommittedTx, getTx } from '#api/routes/transactions/transactions.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { MAX_IBC_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
+import { type Packet, PacketSchema } from '#chain/gen/ibc/channel_pb.ts';
+import { SignedHeaderSchema, type ValidatorSet, ValidatorSetSchema } from '#chain/gen/ibc/cometbft_pb.ts';
+import { type Header as ClientUpdate, ConsensusStateSchema } from '#chain/gen/ibc/tendermint_pb.ts';
+import type { IbcTree } from '#chain/ibc/entries.ts';
+import { PROOF_SPECS } from '#chain/ibc/ics23/specs.ts';
+import { type IbcMessage, packIbcMessage } from '#chain/ibc/messages.ts';
+import { ACK_ERRORS, encodeAck, NATIVE_DENOM } from '#chain/ibc/packet.ts';
 import {
   clientStateKey,
   commitmentKey,
@@ -33,14 +33,14 @@ import {
   receiptKey,
   substituteKey,
   TRANSFER_PORT,
-} from '../../chain/ibc/paths.ts';
-import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
-import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
-import { MAX_IBC_MESSAGES } from '../../chain/transactions/rows/ibc.ts';
-import { decodeTransaction } from '../../chain/transactions/transaction.ts';
-import { type Caller, convertAnswer, NodeApi, PINNED } from '../../relay/chain/node-api.ts';
-import { type SignedSubmission, Submitter } from '../../relay/chain/submitter.ts';
+} from '#chain/ibc/paths.ts';
+import type { IbcHeight } from '#chain/ibc/tendermint/height.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { MAX_IBC_MESSAGES } from '#chain/transactions/rows/ibc.ts';
+import { decodeTransaction } from '#chain/transactions/transaction.ts';
+import { CodedError, hasCode, orNull, toErrorRecord } from '#runtime/errors.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import { ID_FORMATS, type PotorooChainConfig } from '../config.ts';
 import type {
   Chain,

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** A height that no node has shown again for this long was false, or was rolled back. */
 const LIFETIME_MS = 300_000;

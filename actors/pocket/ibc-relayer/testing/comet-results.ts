@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '../../../../test/support/pages.ts';
+import { ROOT } from '#test/support/pages.ts';
 
 /**
  * Results by RPC method, recorded from CometBFT 0.38.27 with ibc-go 10.7 after a transfer of 5 uatom on channel-0. The

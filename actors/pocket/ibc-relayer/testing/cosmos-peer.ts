@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { QueryBalanceRequest, QueryBalanceResponse } from 'cosmjs-types/cosmos/bank/v1beta1/query';
 import { MsgTransfer } from 'cosmjs-types/ibc/applications/transfer/v1/tx';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { type CosmosChainConfig, ibcRelayerConfigSchema } from '../config.ts';
 import { cosmosAddress } from '../core/cosmos/address.ts';
 import { CosmosChain } from '../io/cosmos-chain.ts';

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { type Clock, systemClock } from '../../../../runtime/clock.ts';
-import { voucherDenom } from '../../chain/ibc/packet.ts';
-import { escrowKey } from '../../chain/ibc/paths.ts';
-import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
-import type { MessageTransfer } from '../../chain/transactions/messages.ts';
-import { ALICE, BOB } from '../../utility/testing/ibc/ibc-chain.ts';
+import { ALICE, BOB } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { voucherDenom } from '#chain/ibc/packet.ts';
+import { escrowKey } from '#chain/ibc/paths.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import type { MessageTransfer } from '#chain/transactions/messages.ts';
+import { type Clock, systemClock } from '#runtime/clock.ts';
 import type { Link } from '../config.ts';
 import { LightClient } from '../light-client.ts';
 import { completeLink } from '../linker.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { RelayLogId } from '../../relay/wire/log-name.ts';
+import type { RelayLogId } from '#actors/pocket/relay/wire/log-name.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 
 /** The number of settled sessions that stay in the list. The totals include all of them. */
 const MAX_SETTLED = 500;

@@ -1,17 +1,17 @@
-import { orNull } from '../../../../runtime/errors.ts';
-import type { CallOptions, Connection } from '../../api/client/connection.ts';
-import { readAllPages } from '../../api/client/paging.ts';
-import { getServicer } from '../../api/routes/actors.ts';
-import { type Claim, listClaims, MAX_SERVICERS } from '../../api/routes/relays/relays.ts';
-import { listReportCards } from '../../api/routes/relays/services.ts';
-import type { RequestOf } from '../../api/routes/route.ts';
-import { parseAmount } from '../../chain/encoding/amounts.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { FULL_SCORE } from '../../chain/state/relays/report-cards.ts';
-import { convertAnswer, PINNED } from '../../relay/chain/node-api.ts';
-import { fetchSession } from '../../relay/chain/session-api.ts';
-import { Submitter } from '../../relay/chain/submitter.ts';
-import type { RelayLogId } from '../../relay/wire/log-name.ts';
+import { convertAnswer, PINNED } from '#actors/pocket/relay/chain/node-api.ts';
+import { fetchSession } from '#actors/pocket/relay/chain/session-api.ts';
+import { Submitter } from '#actors/pocket/relay/chain/submitter.ts';
+import type { RelayLogId } from '#actors/pocket/relay/wire/log-name.ts';
+import type { CallOptions, Connection } from '#api/client/connection.ts';
+import { readAllPages } from '#api/client/paging.ts';
+import { getServicer } from '#api/routes/actors.ts';
+import { type Claim, listClaims, MAX_SERVICERS } from '#api/routes/relays/relays.ts';
+import { listReportCards } from '#api/routes/relays/services.ts';
+import type { RequestOf } from '#api/routes/route.ts';
+import { parseAmount } from '#chain/encoding/amounts.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { FULL_SCORE } from '#chain/state/relays/report-cards.ts';
+import { orNull } from '#runtime/errors.ts';
 
 /** An unsettled claim, as the node reports it. */
 export type OpenClaim = Omit<Claim, 'amount'> & { readonly amount: bigint };

@@ -1,10 +1,10 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { SparseMerkleTrie, TrieKernel } from '../../../../wasm/trie/trie.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { decodeCountedRelay, relayDigest } from '../../chain/relays/counted-relay.ts';
-import { CLAIM_TRIE, type ClaimedRelay, relayAt } from '../../chain/relays/relay-path.ts';
-import type { MessageProof } from '../../chain/transactions/messages.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { decodeCountedRelay, relayDigest } from '#chain/relays/counted-relay.ts';
+import { CLAIM_TRIE, type ClaimedRelay, relayAt } from '#chain/relays/relay-path.ts';
+import type { MessageProof } from '#chain/transactions/messages.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { SparseMerkleTrie, TrieKernel } from '#wasm/trie/trie.ts';
 import { type RelayLog, unitsOfRecord } from './relay-log.ts';
 
 interface LoggedRelay extends ClaimedRelay {

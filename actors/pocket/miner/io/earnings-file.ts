@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import type { Logger } from 'pino';
-import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
+import { hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import { type Earnings, earningsSchema, NO_EARNINGS } from '../core/earnings.ts';
 
 /**

@@ -2,11 +2,11 @@ import { closeSync, fdatasync, openSync, truncateSync, writeSync } from 'node:fs
 import { open, rename, rm, unlink } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { decodeCountedRelay, MAX_RECORD_BYTES } from '../../chain/relays/counted-relay.ts';
-import { decodeRelayMeta } from '../../chain/relays/relay.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { decodeCountedRelay, MAX_RECORD_BYTES } from '#chain/relays/counted-relay.ts';
+import { decodeRelayMeta } from '#chain/relays/relay.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { MINER_ERRORS } from '../errors.ts';
 
 /** Each record is preceded by its length and its CRC-32, which the runtime computes natively. */

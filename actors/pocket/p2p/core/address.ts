@@ -1,7 +1,7 @@
 import { CODE_P2P, type Component, type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import { base58btc } from 'multiformats/bases/base58';
 import * as Digest from 'multiformats/hashes/digest';
-import { attempt } from '../../../../runtime/util/attempt.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 
 /** Minimum digest length of a peer id. */
 const HASH_BYTES = 32;

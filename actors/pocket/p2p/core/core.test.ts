@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../../../runtime/errors.ts';
-import { FRAME_HEADER_BYTES, FrameReader } from '../../../../runtime/formats/frame.ts';
-import { joinByteList, LENGTH_BYTES } from '../../chain/encoding/byte-list.ts';
+import { joinByteList, LENGTH_BYTES } from '#chain/encoding/byte-list.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { FRAME_HEADER_BYTES, FrameReader } from '#runtime/formats/frame.ts';
 import { findAddressProblem } from './address.ts';
 import { chooseConnection, type KnownConnection } from './duplicates.ts';
 import { MessageReassembler } from './fragmentation.ts';

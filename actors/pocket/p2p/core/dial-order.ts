@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 /**
  * Sorts addresses along a ring of their hashes, starting after this node's own. Nodes that share a list and start

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 
 /** Handshakes share one thread, so starting more at once only makes each of them slower. */
 export const MAX_ACTIVE_DIALS = 4;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { p2pConfigSchema } from '../config.ts';
 import { connectionLimit, observerLimit } from './connection-limit.ts';
 import { inDialOrder } from './dial-order.ts';

@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/formats/frame.ts';
-import { concatBytes } from '../../../../wasm/slices.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { FRAME_HEADER_BYTES, writeFrameHeader } from '#runtime/formats/frame.ts';
+import { concatBytes } from '#wasm/slices.ts';
 import { FRAME_BODY, FRAME_PART } from './frame-kinds.ts';
 
 /** A fragment frame is as large as a full frame of small messages. */

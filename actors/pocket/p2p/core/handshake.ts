@@ -1,8 +1,8 @@
-import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { concatBytes } from '../../../../wasm/slices.ts';
-import { decodeCertificate, verifyCertificate } from '../../chain/consensus/certificate.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
+import { decodeCertificate, verifyCertificate } from '#chain/consensus/certificate.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { concatBytes } from '#wasm/slices.ts';
 import type { Violation } from './score.ts';
 import type { Credentials } from './sentries/roles.ts';
 

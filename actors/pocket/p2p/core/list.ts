@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { toArrays } from '../../../../wasm/slices.ts';
-import { LENGTH_BYTES, splitByteList } from '../../chain/encoding/byte-list.ts';
+import { LENGTH_BYTES, splitByteList } from '#chain/encoding/byte-list.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { toArrays } from '#wasm/slices.ts';
 
 /** Limits of a peer's `ByteList`. Fixed-width lengths and the ban on empty entries make its encoding canonical. */
 export interface ListLimits {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { testProposal, testTransactions } from '../testing/proposals.ts';
 import { decodeOffer, encodeOffer, MIN_OFFERED_BYTES, Offers } from './offers.ts';
 

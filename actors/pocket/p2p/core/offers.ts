@@ -1,9 +1,9 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
-import { readCanonical } from '../../chain/encoding/wire-reader.ts';
-import { HotstuffMessageSchema } from '../../chain/gen/consensus_pb.ts';
+import { equalBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
+import { readCanonical } from '#chain/encoding/wire-reader.ts';
+import { HotstuffMessageSchema } from '#chain/gen/consensus_pb.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { stepMsFor } from './tree/timing.ts';
 
 /** A shorter message is always sent in full: it takes less time than the round trip of a pull. */

@@ -1,7 +1,7 @@
 import { multiaddr } from '@multiformats/multiaddr';
 import * as z from 'zod';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { normalizeHex } from '../../chain/encoding/hex.ts';
+import { normalizeHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { findAddressProblem, isPeerId } from './address.ts';
 
 /** Entries in each list: as many as `p2p.peers` can have. */

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 
 /** The weight at which a violation leads to a ban if it is repeated within one half-life. */
 const TWICE = 67;

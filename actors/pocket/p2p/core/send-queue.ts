@@ -1,8 +1,8 @@
-import { invariant } from '../../../../runtime/errors.ts';
-import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/formats/frame.ts';
-import { MAX_QC_BYTES } from '../../chain/consensus/consensus.ts';
-import { LENGTH_BYTES, listBytes, writeList } from '../../chain/encoding/byte-list.ts';
-import { MAX_TIMEOUT_CERTIFICATE_BYTES } from '../../chain/encoding/sizes.ts';
+import { MAX_QC_BYTES } from '#chain/consensus/consensus.ts';
+import { LENGTH_BYTES, listBytes, writeList } from '#chain/encoding/byte-list.ts';
+import { MAX_TIMEOUT_CERTIFICATE_BYTES } from '#chain/encoding/sizes.ts';
+import { invariant } from '#runtime/errors.ts';
+import { FRAME_HEADER_BYTES, writeFrameHeader } from '#runtime/formats/frame.ts';
 import { encodeFragment } from './fragmentation.ts';
 import { FRAME_MESSAGES } from './frame-kinds.ts';
 

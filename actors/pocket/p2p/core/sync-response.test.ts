@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeSyncRequest, encodeSyncResponse, type SyncedBlock } from '../../chain/sync/sync.ts';
+import { encodeSyncRequest, encodeSyncResponse, type SyncedBlock } from '#chain/sync/sync.ts';
 import { decodeBlockReply, decodeSyncReply, encodeSyncReply } from './sync-response.ts';
 
 const synced = { block: Uint8Array.of(1), commitQc: Uint8Array.of(2) };

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { concatBytes } from '../../../../wasm/slices.ts';
-import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
-import { decodeSyncRequest, decodeSyncResponse, type SyncedBlock, type SyncResponse } from '../../chain/sync/sync.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
+import { decodeSyncRequest, decodeSyncResponse, type SyncedBlock, type SyncResponse } from '#chain/sync/sync.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { concatBytes } from '#wasm/slices.ts';
 
 /** First byte of a reply. */
 const ANSWER_OK = 0;

@@ -1,8 +1,8 @@
 import type { Stream } from '@libp2p/interface';
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import type { HealthCause } from '../../api/health-reason.ts';
-import { fromHex } from '../../chain/encoding/hex.ts';
-import type { SignerProtocol } from '../../signer/protocol.ts';
+import type { SignerProtocol } from '#actors/pocket/signer/protocol.ts';
+import type { HealthCause } from '#api/health-reason.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
 import { maxMessageBytesFor } from '../core/send-queue.ts';
 import type { PersistentPeer } from './connections/dialer.ts';
 import type { Session } from './connections/session.ts';

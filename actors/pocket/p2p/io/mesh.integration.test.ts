@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
-import { joinByteList, LENGTH_BYTES } from '../../chain/encoding/byte-list.ts';
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
-import { genesisValidators } from '../../chain/genesis/genesis.ts';
+import { joinByteList, LENGTH_BYTES } from '#chain/encoding/byte-list.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { genesisValidators } from '#chain/genesis/genesis.ts';
+import { refusingPort } from '#runtime/testing/refusing-port.ts';
 import {
   addressOfValidator,
   hexOf,

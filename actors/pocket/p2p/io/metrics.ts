@@ -1,5 +1,5 @@
 import { Counter, type Registry } from 'prom-client';
-import { metricFactory } from '../../../../runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 import { treeMetrics } from './tree-metrics.ts';
 
 /** Values that are read at scrape time. */

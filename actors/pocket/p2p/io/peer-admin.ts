@@ -1,7 +1,7 @@
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { findAddressProblem, isPeerId, peerIdOf } from '../core/address.ts';
 import type { PeerChange, PeerChangeResult, PeerList, PeerStatus } from '../core/peer-control.ts';
 import {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { slowLine } from '../../../../test/support/faults/slow-line.ts';
-import { joinByteList } from '../../chain/encoding/byte-list.ts';
-import { encodeSyncRequest } from '../../chain/sync/sync.ts';
-import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { encodeSyncRequest } from '#chain/sync/sync.ts';
+import { slowLine } from '#test/support/faults/slow-line.ts';
 import { addressOfValidator, GENESIS, startNode, stubPeer, testTip, until } from '../testing/network.ts';
 
 /** 2 Mbit/s. */

@@ -1,5 +1,5 @@
 import type { Counter, Registry } from 'prom-client';
-import { metricFactory } from '../../../../runtime/metrics/metric-factory.ts';
+import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 import type { TreeEvent } from '../core/tree/host.ts';
 import type { BodySource } from '../protocol.ts';
 

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import { MAX_TRACKED_PEERS, PeerScores, type Violation } from '../core/score.ts';
 import type { RuleBook } from './connections/rule-book.ts';
 import type { P2pMetrics } from './metrics.ts';

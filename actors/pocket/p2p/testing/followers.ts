@@ -1,7 +1,7 @@
-import { systemClock } from '../../../../runtime/clock.ts';
-import { DelayedLink } from '../../../../test/generations/link.ts';
-import type { Announcement } from '../../chain/sync/announcement.ts';
-import type { SyncedBlock } from '../../chain/sync/sync.ts';
+import type { Announcement } from '#chain/sync/announcement.ts';
+import type { SyncedBlock } from '#chain/sync/sync.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { DelayedLink } from '#test/scenarios/node-turnover/link.ts';
 import {
   addressOfValidator,
   GENESIS,

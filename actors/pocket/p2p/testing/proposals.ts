@@ -1,6 +1,6 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { encodeBody, joinBlock } from '../../chain/blocks/body.ts';
-import { encodeConsensusMessage, MESSAGE_PROPOSE, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
+import { encodeBody, joinBlock } from '#chain/blocks/body.ts';
+import { encodeConsensusMessage, MESSAGE_PROPOSE, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 export const BLOCK_HASH = new Uint8Array(32).fill(7);
 

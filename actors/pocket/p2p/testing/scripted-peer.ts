@@ -1,8 +1,8 @@
 import type { TestContext } from 'node:test';
 import type { Libp2p } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
-import { encodeFrame } from '../../../../runtime/formats/frame.ts';
-import { startUnknownPeer } from '../../../../test/support/faults/unknown-peer.ts';
+import { encodeFrame } from '#runtime/formats/frame.ts';
+import { startUnknownPeer } from '#test/support/faults/unknown-peer.ts';
 import { FRAME_HELLO, FRAME_VERDICT } from '../core/frame-kinds.ts';
 import { encodeHello, type Hello, P2P_VERSION } from '../core/handshake.ts';
 import { CONSENSUS_PROTOCOL } from '../io/connections/outbound-stream.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { viewOf } from '../../../../wasm/slices.ts';
-import { packAmounts } from '../../chain/state/balance-list.ts';
+import { packAmounts } from '#chain/state/balance-list.ts';
+import { viewOf } from '#wasm/slices.ts';
 import { AmountSum } from './amount-sum.ts';
 
 test('the total of millions of large amounts is exact', () => {

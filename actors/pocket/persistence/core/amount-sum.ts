@@ -1,4 +1,4 @@
-import { AMOUNT_BYTES } from '../../chain/state/balance-list.ts';
+import { AMOUNT_BYTES } from '#chain/state/balance-list.ts';
 
 const WORDS = AMOUNT_BYTES / 4;
 /** A sum of this many differences of 32-bit words is still exact as a number. */

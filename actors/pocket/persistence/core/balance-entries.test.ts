@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import fc from 'fast-check';
-import { MAX_AMOUNT } from '../../chain/encoding/amounts.ts';
-import { encodeAccount } from '../../chain/state/account.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { encodeAccount } from '#chain/state/account.ts';
 import { accountEntries } from './entries.ts';
 
 const powers = (base: bigint, count: number) => Array.from({ length: count }, (_, power) => base ** BigInt(power));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { packAmounts, packBalances } from '../../chain/state/balance-list.ts';
+import { packAmounts, packBalances } from '#chain/state/balance-list.ts';
 import { BalanceTable } from './balance-table.ts';
 import { withHeight } from './history/balance-pages.ts';
 

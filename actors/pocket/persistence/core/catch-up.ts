@@ -1,5 +1,5 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import { FURTHER_GAIN_MS, JITTER_MS, SYNC_PAUSE_MS } from '../../chain/sync/age-trend.ts';
+import { FURTHER_GAIN_MS, JITTER_MS, SYNC_PAUSE_MS } from '#chain/sync/age-trend.ts';
+import type { Clock } from '#runtime/clock.ts';
 
 /** A block is recent for this long, or for three intervals of empty blocks if that is longer. */
 const MIN_RECENT_MS = 10_000;

@@ -1,10 +1,10 @@
-import { sha3_256 } from '../../../../wasm/hash/hash.ts';
-import type { TrieEntry } from '../../../../wasm/trie/trie.ts';
-import { type IbcChange, ibcTrieKey } from '../../chain/ibc/entries.ts';
-import { encodeActor } from '../../chain/state/actor.ts';
-import { packBalances } from '../../chain/state/balance-list.ts';
-import { encodeParam } from '../../chain/state/params.ts';
-import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
+import { type IbcChange, ibcTrieKey } from '#chain/ibc/entries.ts';
+import { encodeActor } from '#chain/state/actor.ts';
+import { packBalances } from '#chain/state/balance-list.ts';
+import { encodeParam } from '#chain/state/params.ts';
+import { ACTOR_KINDS } from '#chain/state/state-values.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
+import type { TrieEntry } from '#wasm/trie/trie.ts';
 import type { AccountRow, ChangeSet } from '../protocol.ts';
 import { BalanceEntries } from './balance-entries.ts';
 import type { TreeName } from './tries.ts';

@@ -1,5 +1,5 @@
-import { recipientOf, signerOf } from '../../chain/transactions/message-codecs.ts';
-import { decodeTransaction, replayKey, transactionHash } from '../../chain/transactions/transaction.ts';
+import { recipientOf, signerOf } from '#chain/transactions/message-codecs.ts';
+import { decodeTransaction, replayKey, transactionHash } from '#chain/transactions/transaction.ts';
 import type { ReceiptRow } from '../protocol.ts';
 
 /** The fields that a transaction is indexed by: its receipt without the execution result. */

@@ -1,6 +1,6 @@
-import { CodedError, invariant } from '../../../../runtime/errors.ts';
-import type { Header } from '../../chain/blocks/block.ts';
-import type { ValidatorSet } from '../../chain/consensus/validators.ts';
+import type { Header } from '#chain/blocks/block.ts';
+import type { ValidatorSet } from '#chain/consensus/validators.ts';
+import { CodedError, invariant } from '#runtime/errors.ts';
 import type { StateTries } from './tries.ts';
 
 /** The parts of a committed state that a proof needs. */

@@ -1,15 +1,15 @@
-import { concatBytes, copyBytes, equalWords, type Slices, viewOf } from '../../../../wasm/slices.ts';
-import type { EntrySource, TrieEntry } from '../../../../wasm/trie/trie.ts';
-import { type Body, encodeBody, splitBody } from '../../chain/blocks/body.ts';
-import { type HashList, joinHashes } from '../../chain/encoding/hash-list.ts';
-import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
+import { type Body, encodeBody, splitBody } from '#chain/blocks/body.ts';
+import { type HashList, joinHashes } from '#chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
 import {
   decodeReplayGroup,
   decodeReplayGroupKey,
   encodeReplayGroup,
   MAX_GROUP_KEYS,
-} from '../../chain/state/replay-group.ts';
-import { HEIGHT_BYTES, type PackedReceipts } from '../../chain/transactions/receipts.ts';
+} from '#chain/state/replay-group.ts';
+import { HEIGHT_BYTES, type PackedReceipts } from '#chain/transactions/receipts.ts';
+import { concatBytes, copyBytes, equalWords, type Slices, viewOf } from '#wasm/slices.ts';
+import type { EntrySource, TrieEntry } from '#wasm/trie/trie.ts';
 import { withReplayKey } from './history/transaction-pages.ts';
 import { replayRow, type ValueRow } from './relays/value-rows.ts';
 import type { ExpiredLeaves, KeyGroup, WindowEntry } from './replay-window.ts';

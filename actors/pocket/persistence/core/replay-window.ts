@@ -1,6 +1,6 @@
-import { ExpiringHashSet } from '../../../../wasm/expiring-hash-set.ts';
-import type { HashList } from '../../chain/encoding/hash-list.ts';
-import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
+import type { HashList } from '#chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { ExpiringHashSet } from '#wasm/expiring-hash-set.ts';
 
 /** A transaction in the trie `transactions`, which holds those committed before protocol version 3. */
 export interface WindowEntry {

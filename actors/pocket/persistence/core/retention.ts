@@ -1,4 +1,4 @@
-import { max, min } from '../../chain/encoding/bigint.ts';
+import { max, min } from '#chain/encoding/bigint.ts';
 
 /** At startup the signer checks this many certificates for its own votes. Clients also lag by a few blocks. */
 export const MIN_KEEP_BLOCKS = 16n;

@@ -1,9 +1,9 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { decodeHeader } from '../../chain/blocks/block.ts';
-import { changesValidators, decodeNextValidators } from '../../chain/blocks/validator-changes.ts';
-import { decodeQc } from '../../chain/consensus/consensus.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../chain/encoding/invalid-data.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { changesValidators, decodeNextValidators } from '#chain/blocks/validator-changes.ts';
+import { decodeQc } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 /** A stored header, before it is checked. */
 export interface HeaderRow {

@@ -1,16 +1,10 @@
-import { viewOf } from '../../../../wasm/slices.ts';
-import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
-import type { GenesisLists } from '../../chain/genesis/genesis.ts';
-import type { IbcChange } from '../../chain/ibc/entries.ts';
-import type { Actor } from '../../chain/state/actor.ts';
-import { RECORD_TREES, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
-import {
-  actorBytes,
-  ENTRY_BYTES,
-  encodedDelegatorBytes,
-  ibcEntryBytes,
-  recordBytes,
-} from '../../chain/state/state-size.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import type { GenesisLists } from '#chain/genesis/genesis.ts';
+import type { IbcChange } from '#chain/ibc/entries.ts';
+import type { Actor } from '#chain/state/actor.ts';
+import { RECORD_TREES, type RecordTree, type RecordTypes } from '#chain/state/records.ts';
+import { actorBytes, ENTRY_BYTES, encodedDelegatorBytes, ibcEntryBytes, recordBytes } from '#chain/state/state-size.ts';
+import { viewOf } from '#wasm/slices.ts';
 import type { ActorKey, ChangeSet } from '../protocol.ts';
 import { type LeafRows, ROW_HEAD_BYTES, valueBytesAt } from './leaves/leaf-rows.ts';
 import type { RecordStores, RelayLayer } from './relays/layer.ts';

@@ -1,9 +1,9 @@
-import { beaconOf, continuesBeacon } from '../../chain/blocks/beacon.ts';
-import { blockHash, bodyRoot, decodeHeader, type Header } from '../../chain/blocks/block.ts';
-import { decodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../chain/encoding/invalid-data.ts';
-import type { ReceiptRow } from '../../chain/transactions/receipts.ts';
+import { beaconOf, continuesBeacon } from '#chain/blocks/beacon.ts';
+import { blockHash, bodyRoot, decodeHeader, type Header } from '#chain/blocks/block.ts';
+import { decodeQc, STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
+import type { ReceiptRow } from '#chain/transactions/receipts.ts';
 import { indexEntry } from './index-entry.ts';
 
 /** A row of the `block` table. */

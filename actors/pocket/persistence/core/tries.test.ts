@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { stateHashOf } from '../../chain/state/state-root.ts';
-import { OPTIONAL_TREES } from '../../chain/state/state-values.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { stateHashOf } from '#chain/state/state-root.ts';
+import { OPTIONAL_TREES } from '#chain/state/state-values.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { StateTries, TREE_NAMES } from './tries.ts';
 
 const entry = { key: Buffer.from('foo'), value: Buffer.from('bar') };

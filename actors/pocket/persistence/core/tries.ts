@@ -1,8 +1,8 @@
-import { type CompactProof, SparseMerkleTrie, type TrieChanges, type TrieKernel } from '../../../../wasm/trie/trie.ts';
-import { type KeyTrace, traceKey } from '../../chain/ibc/ics23/prove.ts';
-import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-root.ts';
-import { OPTIONAL_TREES } from '../../chain/state/state-values.ts';
-import { SNAPSHOT_TREES } from '../../chain/sync/snapshot.ts';
+import { type KeyTrace, traceKey } from '#chain/ibc/ics23/prove.ts';
+import { rootEntries, rootKey, type TreeHash } from '#chain/state/state-root.ts';
+import { OPTIONAL_TREES } from '#chain/state/state-values.ts';
+import { SNAPSHOT_TREES } from '#chain/sync/snapshot.ts';
+import { type CompactProof, SparseMerkleTrie, type TrieChanges, type TrieKernel } from '#wasm/trie/trie.ts';
 
 /** The state tries (docs/protocol/state.md), sorted by name as in a header. */
 export const TREE_NAMES = [...SNAPSHOT_TREES, 'flags' as const].sort();

@@ -4,13 +4,13 @@ import {
   type VoteWeight,
   validatorSet,
   validatorSetHash,
-} from '../../chain/consensus/validators.ts';
-import { voteWeightInForce } from '../../chain/consensus/voting-rules.ts';
-import { compareBytes, toHex } from '../../chain/encoding/hex.ts';
-import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
-import type { Params } from '../../chain/governance/protocol-state.ts';
-import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
-import { decodeEpoch, type Epoch } from '../../chain/state/epoch.ts';
+} from '#chain/consensus/validators.ts';
+import { voteWeightInForce } from '#chain/consensus/voting-rules.ts';
+import { compareBytes, toHex } from '#chain/encoding/hex.ts';
+import { type Genesis, maxValidators } from '#chain/genesis/genesis.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { ACTOR_VALIDATOR, type Actor } from '#chain/state/actor.ts';
+import { decodeEpoch, type Epoch } from '#chain/state/epoch.ts';
 import type { ChangeSet, ValueChange } from '../protocol.ts';
 
 /** The network's rules for selecting the active validator set. */

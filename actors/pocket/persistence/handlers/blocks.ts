@@ -1,4 +1,4 @@
-import type { Envelope } from '../../../../runtime/actor/actor.ts';
+import type { Envelope } from '#runtime/actor/actor.ts';
 import { readBlocks } from '../io/serving/blocks.ts';
 import type { Reply, Request, Store } from '../store.ts';
 

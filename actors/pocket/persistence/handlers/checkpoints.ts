@@ -1,7 +1,7 @@
-import type { Behaviour } from '../../../../runtime/actor/actor.ts';
-import { encodeHeader } from '../../chain/blocks/block.ts';
-import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
-import { isIbcEnabled } from '../../chain/ibc/ibc-feature.ts';
+import { encodeHeader } from '#chain/blocks/block.ts';
+import { encodeValidatorSet } from '#chain/consensus/validators.ts';
+import { isIbcEnabled } from '#chain/ibc/ibc-feature.ts';
+import type { Behaviour } from '#runtime/actor/actor.ts';
 import type { CHECKPOINT_REQUESTS } from '../checkpoint-protocol.ts';
 import {
   readCheckpointSet,

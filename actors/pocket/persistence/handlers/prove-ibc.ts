@@ -1,9 +1,9 @@
-import type { Envelope } from '../../../../runtime/actor/actor.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { ibcTrieKey } from '../../chain/ibc/entries.ts';
-import { type Entry, encodeProof, tracedKeyHashes } from '../../chain/ibc/ics23/prove.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { ibcTrieKey } from '#chain/ibc/entries.ts';
+import { type Entry, encodeProof, tracedKeyHashes } from '#chain/ibc/ics23/prove.ts';
+import type { Envelope } from '#runtime/actor/actor.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { readIbcEntriesByHash } from '../io/ibc/ibc-rows.ts';
 import type { Reply, Request, Store } from '../store.ts';
 import { requireStillStored } from './prove.ts';

@@ -1,8 +1,8 @@
-import { beaconOf } from '../../chain/blocks/beacon.ts';
-import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
-import { checkpointOf, checkpointSet } from '../../chain/ibc/checkpoint.ts';
-import { checkpointDigest } from '../../chain/ibc/checkpoint-vote.ts';
-import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '../../chain/state/actor.ts';
+import { beaconOf } from '#chain/blocks/beacon.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { checkpointOf, checkpointSet } from '#chain/ibc/checkpoint.ts';
+import { checkpointDigest } from '#chain/ibc/checkpoint-vote.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '#chain/state/actor.ts';
 import type { ChainState, StateView } from '../core/chain-state.ts';
 import { actorTree } from '../core/entries.ts';
 import type { RecordReply, RecordRequest, RelayRequest, RelayStateReply } from '../protocol.ts';

@@ -1,8 +1,8 @@
-import { paramsAt } from '../../chain/activation/activation.ts';
-import { beaconOf } from '../../chain/blocks/beacon.ts';
-import { protocolVersion } from '../../chain/governance/protocol-state.ts';
-import { hasRule } from '../../chain/governance/versions.ts';
-import { readRelayRules } from '../../chain/relays/relay-rules.ts';
+import { paramsAt } from '#chain/activation/activation.ts';
+import { beaconOf } from '#chain/blocks/beacon.ts';
+import { protocolVersion } from '#chain/governance/protocol-state.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { readRelayRules } from '#chain/relays/relay-rules.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
 export function getParams({ chain }: Store, { at }: Request<'params'>): Reply<'params'> {

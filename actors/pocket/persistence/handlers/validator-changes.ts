@@ -1,6 +1,6 @@
-import type { Envelope } from '../../../../runtime/actor/actor.ts';
-import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
-import { genesisValidators } from '../../chain/genesis/genesis.ts';
+import { encodeValidatorSet } from '#chain/consensus/validators.ts';
+import { genesisValidators } from '#chain/genesis/genesis.ts';
+import type { Envelope } from '#runtime/actor/actor.ts';
 import { readValidatorSetChanges } from '../io/read-chain.ts';
 import { extendChanges, findGap } from '../io/validator-changes/gaps.ts';
 import { readSetBefore } from '../io/validator-changes/read.ts';

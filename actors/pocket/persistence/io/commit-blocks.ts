@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { errorCode } from '../../../../runtime/io/postgres/errors.ts';
-import { valueBytes } from '../../chain/blocks/value-parts.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { valueBytes } from '#chain/blocks/value-parts.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { errorCode } from '#runtime/io/postgres/errors.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { Database, Transaction } from './database.ts';
 import { queuesAddresses } from './history/account-history.ts';

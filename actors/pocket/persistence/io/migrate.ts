@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { QUERY_CANCELED } from '../../../../runtime/io/postgres/errors.ts';
-import { version as softwareVersion } from '../../../../runtime/io/process/version.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { QUERY_CANCELED } from '#runtime/io/postgres/errors.ts';
+import { version as softwareVersion } from '#runtime/io/process/version.ts';
 import type { Database, Transaction } from './database.ts';
 import { transactionWithLockRetries } from './migration-locks.ts';
 import { MIGRATIONS } from './migrations/index.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { until } from '../../../../test/support/command.ts';
-import { recordLog } from '../../../../test/support/recorded-log.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { until } from '#test/support/command.ts';
+import { recordLog } from '#test/support/recorded-log.ts';
 import { silent } from '../testing/harness.ts';
 import { suiteServer } from '../testing/suite.ts';
 import { Database } from './database.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { backoffMs } from '../../../../runtime/util/backoff.ts';
+import { backoffMs } from '#runtime/util/backoff.ts';
 import type { Database, Transaction } from './database.ts';
 import { isLockTimeout } from './server/database-errors.ts';
 

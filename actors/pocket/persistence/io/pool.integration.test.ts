@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
-import { until } from '../../../../test/support/command.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import { until } from '#test/support/command.ts';
 import { suiteServer } from '../testing/suite.ts';
 import { createPool, type Sql } from './pool.ts';
 

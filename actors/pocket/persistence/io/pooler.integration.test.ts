@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { chmodSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { findFreePort } from '../../../../runtime/testing/free-port.ts';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import { until } from '../../../../test/support/command.ts';
-import { RunningProcess } from '../../../../test/support/running-command.ts';
+import { findFreePort } from '#runtime/testing/free-port.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { until } from '#test/support/command.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 import { advance, startActor, type TestServer, testServer } from '../testing/harness.ts';
 import { queryValue } from '../testing/replica.ts';
 

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { systemClock } from '../../../../runtime/clock.ts';
+import { systemClock } from '#runtime/clock.ts';
 
 const INTERVAL_MS = 10_000;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Packr } from 'msgpackr/pack';
-import { decodeHeader } from '../../chain/blocks/block.ts';
-import { joinBlock } from '../../chain/blocks/body.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { joinBlock } from '#chain/blocks/body.ts';
 import { address, draft } from '../testing/harness.ts';
 import { packStage } from '../testing/rows.ts';
 import { decodeProposal } from './proposals.ts';

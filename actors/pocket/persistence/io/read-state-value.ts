@@ -1,9 +1,9 @@
-import { toHex } from '../../chain/encoding/hex.ts';
-import { encodeAccount } from '../../chain/state/account.ts';
-import { encodeActor } from '../../chain/state/actor.ts';
-import { encodeParam } from '../../chain/state/params.ts';
-import { isRecordTree } from '../../chain/state/records.ts';
-import { ACTOR_KINDS, type ProvableTree } from '../../chain/state/state-values.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { encodeAccount } from '#chain/state/account.ts';
+import { encodeActor } from '#chain/state/actor.ts';
+import { encodeParam } from '#chain/state/params.ts';
+import { isRecordTree } from '#chain/state/records.ts';
+import { ACTOR_KINDS, type ProvableTree } from '#chain/state/state-values.ts';
 import { ACTOR_COLUMNS, type ActorRow, decodeActorRow } from './load-state.ts';
 import type { Sql } from './pool.ts';
 

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { until } from '../../../../test/support/command.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
-import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import { decodeReplayGroup, encodeReplayGroup, type ReplayGroup } from '../../chain/state/replay-group.ts';
+import { decodeHeader, encodeHeader } from '#chain/blocks/block.ts';
+import { encodeValidatorSet } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { decodeReplayGroup, encodeReplayGroup, type ReplayGroup } from '#chain/state/replay-group.ts';
 import {
   decodeSnapshotChunk,
   decodeSnapshotManifest,
   encodeSnapshotChunk,
   encodeSnapshotManifest,
-} from '../../chain/sync/snapshot.ts';
+} from '#chain/sync/snapshot.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { until } from '#test/support/command.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { untilSnapshot } from '../testing/fixtures.ts';
 import { address, advance, draft, qcOf, silent, type TestActor, testGenesis } from '../testing/harness.ts';
 import { suiteDatabases } from '../testing/suite.ts';

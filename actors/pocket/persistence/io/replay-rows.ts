@@ -1,7 +1,7 @@
-import { max } from '../../chain/encoding/bigint.ts';
-import { PROTOCOL_VERSION } from '../../chain/governance/protocol-state.ts';
-import { RULES_SINCE } from '../../chain/governance/versions.ts';
-import { HEIGHT_BYTES } from '../../chain/transactions/receipts.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { PROTOCOL_VERSION } from '#chain/governance/protocol-state.ts';
+import { RULES_SINCE } from '#chain/governance/versions.ts';
+import { HEIGHT_BYTES } from '#chain/transactions/receipts.ts';
 import type { StoredTransaction } from '../core/history/transaction-pages.ts';
 import type { ValueRow } from '../core/relays/value-rows.ts';
 import { deriveReplayValue } from '../core/replay-changes.ts';

@@ -1,4 +1,4 @@
-import type { IbcChange } from '../../chain/ibc/entries.ts';
+import type { IbcChange } from '#chain/ibc/entries.ts';
 import {
   accountEntries,
   actorEntries,

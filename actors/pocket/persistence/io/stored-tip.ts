@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Sql } from './pool.ts';
 
 export interface BlockId {

@@ -1,6 +1,6 @@
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
-import type { Term } from '../../chain/state/actor.ts';
-import { type ActorOptionsJson, actorOptionsJson, parseActorOptionsJson } from '../../chain/state/actor-options.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { Term } from '#chain/state/actor.ts';
+import { type ActorOptionsJson, actorOptionsJson, parseActorOptionsJson } from '#chain/state/actor-options.ts';
 
 interface TermText extends ActorOptionsJson {
   until: string;

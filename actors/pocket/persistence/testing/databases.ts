@@ -1,4 +1,4 @@
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { migrateSchema } from './earlier-rows.ts';
 import { testServer } from './harness.ts';
 import { queryValue } from './replica.ts';

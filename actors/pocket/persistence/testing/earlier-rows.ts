@@ -1,5 +1,5 @@
 import { pino } from 'pino';
-import { systemClock } from '../../../../runtime/clock.ts';
+import { systemClock } from '#runtime/clock.ts';
 import { Database } from '../io/database.ts';
 import { migrate } from '../io/migrate.ts';
 import { MIGRATIONS } from '../io/migrations/index.ts';

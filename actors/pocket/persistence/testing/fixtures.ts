@@ -1,7 +1,7 @@
-import { until } from '../../../../test/support/command.ts';
-import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../chain/state/actor.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '#chain/state/actor.ts';
+import { until } from '#test/support/command.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import type { Tip } from '../protocol.ts';
 import { address, type Payment, qcOf, seedOf, type TestActor } from './harness.ts';
 

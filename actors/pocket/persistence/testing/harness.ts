@@ -5,14 +5,7 @@ import { join } from 'node:path';
 import { type Logger, pino } from 'pino';
 import postgres from 'postgres';
 import { Registry } from 'prom-client';
-import type { Behaviour, Context, Envelope } from '../../../../runtime/actor/actor.ts';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { keptText } from '../../../../runtime/io/files/testing/kept-text.ts';
-import { type EmbeddedDatabase, startEmbedded } from '../../../../runtime/io/postgres/embedded/embedded.ts';
-import { testContext } from '../../../../runtime/testing/context.ts';
-import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
-import { sha3_256 } from '../../../../wasm/hash/hash.ts';
-import type { UpgradeV2 } from '../../chain/activation/activation.ts';
+import type { UpgradeV2 } from '#chain/activation/activation.ts';
 import {
   BEACON_BLOCK_VERSION,
   type BeaconProof,
@@ -20,14 +13,21 @@ import {
   bodyRoot,
   encodeHeader,
   type Header,
-} from '../../chain/blocks/block.ts';
-import { encodeQc, STEP_COMMIT, voteSignBytes } from '../../chain/consensus/consensus.ts';
-import { addressOf } from '../../chain/encoding/address.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import type { Actor } from '../../chain/state/actor.ts';
-import { POOL_DAO } from '../../chain/state/pools.ts';
-import { decodeTransaction, replayKey, signTransaction } from '../../chain/transactions/transaction.ts';
+} from '#chain/blocks/block.ts';
+import { encodeQc, STEP_COMMIT, voteSignBytes } from '#chain/consensus/consensus.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import type { Actor } from '#chain/state/actor.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { decodeTransaction, replayKey, signTransaction } from '#chain/transactions/transaction.ts';
+import type { Behaviour, Context, Envelope } from '#runtime/actor/actor.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { keptText } from '#runtime/io/files/testing/kept-text.ts';
+import { type EmbeddedDatabase, startEmbedded } from '#runtime/io/postgres/embedded/embedded.ts';
+import { testContext } from '#runtime/testing/context.ts';
+import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 import type { PersistenceStart } from '../config.ts';
 import persistence from '../index.ts';
 import type { ActorKey, ChangeSet, PersistenceProtocol, ReceiptRow, Tip } from '../protocol.ts';

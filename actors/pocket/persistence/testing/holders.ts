@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
-import { MAX_AMOUNT } from '../../chain/encoding/amounts.ts';
-import { encodeDelegator, MAX_ENTRIES, MAX_POSITIONS } from '../../chain/state/delegation/delegator.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { encodeDelegator, MAX_ENTRIES, MAX_POSITIONS } from '#chain/state/delegation/delegator.ts';
 
 /** An address that is quicker to derive than one with a key. */
 export function holder(index: number): Uint8Array {

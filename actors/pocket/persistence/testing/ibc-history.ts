@@ -1,16 +1,16 @@
 import { create } from '@bufbuild/protobuf';
-import { toBech32 } from '../../chain/encoding/address-text.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { PacketSchema } from '../../chain/gen/ibc/channel_pb.ts';
-import { ClientStateSchema, ConsensusStateSchema } from '../../chain/gen/ibc/tendermint_pb.ts';
-import { type IbcChange, ibcTrieKey } from '../../chain/ibc/entries.ts';
-import { PROOF_SPECS } from '../../chain/ibc/ics23/specs.ts';
-import { verifyMembership, verifyNonMembership } from '../../chain/ibc/ics23/verify.ts';
-import { encodeTransferData, voucherDenom } from '../../chain/ibc/packet.ts';
-import * as paths from '../../chain/ibc/paths.ts';
-import { encodeRateLimit } from '../../chain/ibc/rate-limit.ts';
-import * as values from '../../chain/ibc/values.ts';
-import { POOL_IBC_ESCROW } from '../../chain/state/pools.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { PacketSchema } from '#chain/gen/ibc/channel_pb.ts';
+import { ClientStateSchema, ConsensusStateSchema } from '#chain/gen/ibc/tendermint_pb.ts';
+import { type IbcChange, ibcTrieKey } from '#chain/ibc/entries.ts';
+import { PROOF_SPECS } from '#chain/ibc/ics23/specs.ts';
+import { verifyMembership, verifyNonMembership } from '#chain/ibc/ics23/verify.ts';
+import { encodeTransferData, voucherDenom } from '#chain/ibc/packet.ts';
+import * as paths from '#chain/ibc/paths.ts';
+import { encodeRateLimit } from '#chain/ibc/rate-limit.ts';
+import * as values from '#chain/ibc/values.ts';
+import { POOL_IBC_ESCROW } from '#chain/state/pools.ts';
 import type { AccountRow } from '../protocol.ts';
 import { address } from './harness.ts';
 

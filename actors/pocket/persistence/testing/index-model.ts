@@ -1,8 +1,8 @@
-import type { Random } from '../../../../runtime/random.ts';
-import { encodeBody, splitBody } from '../../chain/blocks/body.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { packBalances } from '../../chain/state/balance-list.ts';
-import { packReceipts, payeeId, type ReceiptRow } from '../../chain/transactions/receipts.ts';
+import { encodeBody, splitBody } from '#chain/blocks/body.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { packBalances } from '#chain/state/balance-list.ts';
+import { packReceipts, payeeId, type ReceiptRow } from '#chain/transactions/receipts.ts';
+import type { Random } from '#runtime/random.ts';
 import type { BlockContent } from '../io/history/write-pages.ts';
 
 export interface ModelBlock extends BlockContent {

@@ -1,6 +1,6 @@
-import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import { relayRulesOf } from '../../chain/relays/relay-rules.ts';
-import type { RecordTree, RecordTypes } from '../../chain/state/records.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { relayRulesOf } from '#chain/relays/relay-rules.ts';
+import type { RecordTree, RecordTypes } from '#chain/state/records.ts';
 import { genesisRecords, listedActors } from '../core/genesis/genesis-state.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startEmbedded } from '../../../../runtime/io/postgres/embedded/embedded.ts';
-import { findDataDirectory } from '../../../../runtime/io/postgres/embedded/location.ts';
-import { findFreePort } from '../../../../runtime/testing/free-port.ts';
+import { startEmbedded } from '#runtime/io/postgres/embedded/embedded.ts';
+import { findDataDirectory } from '#runtime/io/postgres/embedded/location.ts';
+import { findFreePort } from '#runtime/testing/free-port.ts';
 import { connect, silent, testServer } from './harness.ts';
 
 /** A primary and a streaming standby on 127.0.0.1. */

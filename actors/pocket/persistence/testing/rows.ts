@@ -1,8 +1,8 @@
-import { viewOf } from '../../../../wasm/slices.ts';
-import { encodeBody } from '../../chain/blocks/body.ts';
-import { hashAt } from '../../chain/encoding/hash-list.ts';
-import { AMOUNT_BYTES, amountAt, packBalances } from '../../chain/state/balance-list.ts';
-import { packReceipts } from '../../chain/transactions/receipts.ts';
+import { encodeBody } from '#chain/blocks/body.ts';
+import { hashAt } from '#chain/encoding/hash-list.ts';
+import { AMOUNT_BYTES, amountAt, packBalances } from '#chain/state/balance-list.ts';
+import { packReceipts } from '#chain/transactions/receipts.ts';
+import { viewOf } from '#wasm/slices.ts';
 import type { AccountRow, ChangeSet, ReceiptRow } from '../protocol.ts';
 import type { Reply, Request } from '../store.ts';
 

@@ -1,4 +1,4 @@
-import type { CancelSignal } from '../../../../runtime/io/http/cancellation.ts';
+import type { CancelSignal } from '#runtime/io/http/cancellation.ts';
 
 /** Limits concurrent requests. The others wait in order of arrival; the caller bounds their number. */
 export class RequestSlots {

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { WebSocket } from 'ws';
-import type { HttpCallResult } from '../../../../runtime/io/http/client.ts';
+import type { HttpCallResult } from '#runtime/io/http/client.ts';
 
 /** With its headers, a refusal must fit into one part of a frame. */
 const MAX_REFUSAL_BYTES = 8 * 1024;

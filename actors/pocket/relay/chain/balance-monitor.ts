@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { submissionFees } from '../../chain/transactions/fees.ts';
+import { submissionFees } from '#chain/transactions/fees.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { ChainView } from './chain-view.ts';
 import { fetchBalance } from './fee-budget.ts';
 import type { Caller } from './node-api.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findOversizedTerms } from '../../chain/activation/conditions.ts';
-import { hashParams } from '../../chain/governance/params-hash.ts';
-import { readRelayRules } from '../../chain/relays/relay-rules.ts';
-import { V2_PARAMS } from '../../chain/state/params.ts';
+import { findOversizedTerms } from '#chain/activation/conditions.ts';
+import { hashParams } from '#chain/governance/params-hash.ts';
+import { readRelayRules } from '#chain/relays/relay-rules.ts';
+import { V2_PARAMS } from '#chain/state/params.ts';
 import { ChainRules } from './chain-rules.ts';
 
 test('parameters follow the hash in health, and each session keeps its own rules', async () => {

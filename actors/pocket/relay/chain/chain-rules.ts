@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
-import { listParams, listSessions } from '../../api/routes/governance/governance.ts';
-import { hashParams } from '../../chain/governance/params-hash.ts';
-import type { Params } from '../../chain/governance/protocol-state.ts';
-import { hasRule } from '../../chain/governance/versions.ts';
-import { type RelayRules, readRelayRules } from '../../chain/relays/relay-rules.ts';
+import { listParams, listSessions } from '#api/routes/governance/governance.ts';
+import { hashParams } from '#chain/governance/params-hash.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { type RelayRules, readRelayRules } from '#chain/relays/relay-rules.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import type { Caller } from './node-api.ts';
 
 /** A network that predates relays has this parameter only from the height at which relays begin. */

@@ -4,8 +4,8 @@ import { it } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import pino from 'pino';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
-import { RELAY_PARAMS } from '../../chain/state/params.ts';
+import { RELAY_PARAMS } from '#chain/state/params.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { ChainView } from './chain-view.ts';
 
 const BLOCK_MS = 250;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { type CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { getHealth } from '../../api/routes/node.ts';
-import { setTokenName } from '../../api/text/amounts.ts';
-import { NETWORK_ID } from '../../chain/encoding/canonical.ts';
-import type { RelayRules } from '../../chain/relays/relay-rules.ts';
+import { getHealth } from '#api/routes/node.ts';
+import { setTokenName } from '#api/text/amounts.ts';
+import { NETWORK_ID } from '#chain/encoding/canonical.ts';
+import type { RelayRules } from '#chain/relays/relay-rules.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { type CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { ChainRules } from './chain-rules.ts';
 import { networkChangedError } from './network-directory.ts';
 import { type Caller, convertAnswer } from './node-api.ts';

@@ -1,7 +1,7 @@
-import { getBalance } from '../../api/routes/holders/accounts.ts';
-import { tokenName } from '../../api/text/amounts.ts';
-import type { Params } from '../../chain/governance/protocol-state.ts';
-import { submissionFees } from '../../chain/transactions/fees.ts';
+import { getBalance } from '#api/routes/holders/accounts.ts';
+import { tokenName } from '#api/text/amounts.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { submissionFees } from '#chain/transactions/fees.ts';
 import { type Caller, PINNED } from './node-api.ts';
 
 /**

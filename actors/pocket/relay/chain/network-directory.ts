@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { parseJson } from '../wire/json-text.ts';
 
 const MARKER = 'network.json';

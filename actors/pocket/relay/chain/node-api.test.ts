@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { closeHttp, listenHttp } from '../../../../runtime/io/http/listen.ts';
-import { StandInNode } from '../../../../test/support/relays/relay-node.ts';
-import { getHeight } from '../../api/routes/height.ts';
-import { getSession } from '../../api/routes/relays/relays.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { getHeight } from '#api/routes/height.ts';
+import { getSession } from '#api/routes/relays/relays.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { closeHttp, listenHttp } from '#runtime/io/http/listen.ts';
+import { StandInNode } from '#test/support/relays/relay-node.ts';
 import { nodeUrlSchema } from './config.ts';
 import { NodeApi } from './node-api.ts';
 import { fetchSession } from './session-api.ts';

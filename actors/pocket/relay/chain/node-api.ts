@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { HttpClient } from '../../../../runtime/io/http/client.ts';
-import { Connection } from '../../api/client/connection.ts';
-import type { PageOptions } from '../../api/client/paging.ts';
-import type { Transport } from '../../api/client/transport.ts';
+import { Connection } from '#api/client/connection.ts';
+import type { PageOptions } from '#api/client/paging.ts';
+import type { Transport } from '#api/client/transport.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { HttpClient } from '#runtime/io/http/client.ts';
 
 /** Large enough for a session with a thousand servicers or a page of claims. */
 const MAX_ANSWER_BYTES = 16 * 2 ** 20;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { hasCode } from '../../../../runtime/errors.ts';
-import type { CallOptions } from '../../api/client/connection.ts';
-import type { StakedActor } from '../../api/routes/actors.ts';
-import { getSession, type Session as SessionJson } from '../../api/routes/relays/relays.ts';
-import { parseAmount } from '../../chain/encoding/amounts.ts';
-import { fromHex } from '../../chain/encoding/hex.ts';
-import { findPricesProblem } from '../../chain/pricing/price.ts';
-import { parsePricesJson } from '../../chain/state/record-json.ts';
+import type { CallOptions } from '#api/client/connection.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
+import { getSession, type Session as SessionJson } from '#api/routes/relays/relays.ts';
+import { parseAmount } from '#chain/encoding/amounts.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { findPricesProblem } from '#chain/pricing/price.ts';
+import { parsePricesJson } from '#chain/state/record-json.ts';
+import { hasCode } from '#runtime/errors.ts';
 import { type Caller, convertAnswer, PINNED } from './node-api.ts';
 
 /**

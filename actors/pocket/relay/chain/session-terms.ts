@@ -1,5 +1,5 @@
-import { type RelayRules, readRelayRules } from '../../chain/relays/relay-rules.ts';
-import { type SessionWindows, sessionWindows } from '../../chain/relays/windows.ts';
+import { type RelayRules, readRelayRules } from '#chain/relays/relay-rules.ts';
+import { type SessionWindows, sessionWindows } from '#chain/relays/windows.ts';
 
 /** The chain's current height and parameters. */
 export interface ChainTip {

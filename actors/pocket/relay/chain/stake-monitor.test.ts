@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
-import { recordLog } from '../../../../test/support/recorded-log.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import { recordLog } from '#test/support/recorded-log.ts';
 import { OutputMonitor } from './output-monitor.ts';
 import { StakeMonitor } from './stake-monitor.ts';
 

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { orNull } from '../../../../runtime/errors.ts';
-import { ACTOR_ROUTES } from '../../api/routes/actors.ts';
+import { ACTOR_ROUTES } from '#api/routes/actors.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { orNull } from '#runtime/errors.ts';
 import type { Caller } from './node-api.ts';
 import type { OutputMonitor } from './output-monitor.ts';
 

@@ -3,14 +3,9 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { RelayOperator } from '../../../../test/support/relays/relay-operator.ts';
-import { hashParams } from '../../chain/governance/params-hash.ts';
-import { hasRule, LATEST_VERSION } from '../../chain/governance/versions.ts';
-import type { SessionWindows } from '../../chain/relays/windows.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
-import type { SessionRequest } from '../../persistence/protocol.ts';
-import { healthyPeers, startNode } from '../../rpc/testing/node.ts';
-import { testDatabase } from '../../utility/testing/database.ts';
+import type { SessionRequest } from '#actors/pocket/persistence/protocol.ts';
+import { healthyPeers, startNode } from '#actors/pocket/rpc/testing/node.ts';
+import { testDatabase } from '#actors/pocket/utility/testing/database.ts';
 import {
   changeOf,
   genesisText,
@@ -20,9 +15,14 @@ import {
   type TestKey,
   testKey,
   upgradeOf,
-} from '../../utility/testing/fixtures.ts';
-import { APP, FISHERMAN, GOVERNOR, STAKE } from '../../utility/testing/service-network.ts';
-import { submitReply, submitted } from '../../utility/testing/submit.ts';
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { APP, FISHERMAN, GOVERNOR, STAKE } from '#actors/pocket/utility/testing/service-network.ts';
+import { submitReply, submitted } from '#actors/pocket/utility/testing/submit.ts';
+import { hashParams } from '#chain/governance/params-hash.ts';
+import { hasRule, LATEST_VERSION } from '#chain/governance/versions.ts';
+import type { SessionWindows } from '#chain/relays/windows.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { RelayOperator } from '#test/support/relays/relay-operator.ts';
 import { ChainRules } from './chain-rules.ts';
 import { NodeApi } from './node-api.ts';
 import { type ChainTip, termsFinder } from './session-terms.ts';

@@ -1,5 +1,5 @@
-import { defineScript } from '../../../../runtime/io/valkey/valkey.ts';
-import { ANSWER } from '../../chain/relays/relay.ts';
+import { ANSWER } from '#chain/relays/relay.ts';
+import { defineScript } from '#runtime/io/valkey/valkey.ts';
 
 /** The Lua scripts of the shared logs. README.md describes the keys. Only ADMIT is refused when memory is full. */
 

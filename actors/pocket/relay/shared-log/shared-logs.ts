@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { Valkey } from '../../../../runtime/io/valkey/valkey.ts';
-import { toBuffer } from '../../../../runtime/util/buffer.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { Valkey } from '#runtime/io/valkey/valkey.ts';
+import { toBuffer } from '#runtime/util/buffer.ts';
 import { logName, parseLogName, type RelayLogId } from '../wire/log-name.ts';
 import * as scripts from './scripts.ts';
 

@@ -3,9 +3,9 @@ import { readFile } from 'node:fs/promises';
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { lockHolder } from '../../../../runtime/io/files/file-lock.ts';
-import type { HomeLayout } from '../../../home-layout.ts';
-import type { RelayStatus, Role } from '../../api/routes/relays/relay-status.ts';
+import type { RelayStatus, Role } from '#api/routes/relays/relay-status.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import { lockHolder } from '#runtime/io/files/file-lock.ts';
 import { buildFishermanStatus, buildGatewayStatus, buildServicerStatus, type RoleProbe } from './core/report.ts';
 
 /** The roles answer from memory, except that a gateway may have to ask its node for a session. */

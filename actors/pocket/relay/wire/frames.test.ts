@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { MAX_RELAYS } from '../../chain/relays/relay.ts';
+import { MAX_RELAYS } from '#chain/relays/relay.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import {
   decodeAnswers,
   decodeFrame,

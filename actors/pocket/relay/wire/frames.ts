@@ -1,6 +1,6 @@
-import { ensure } from '../../chain/encoding/canonical.ts';
-import { HASH_BYTES, SIGNATURE_BYTES } from '../../chain/encoding/sizes.ts';
-import { MAX_RELAYS } from '../../chain/relays/relay.ts';
+import { ensure } from '#chain/encoding/canonical.ts';
+import { HASH_BYTES, SIGNATURE_BYTES } from '#chain/encoding/sizes.ts';
+import { MAX_RELAYS } from '#chain/relays/relay.ts';
 
 /** The frames of the WebSocket between a gateway and a servicer. docs/protocol/relay-transport.md specifies them. */
 

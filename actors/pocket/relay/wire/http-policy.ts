@@ -1,4 +1,4 @@
-import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
+import type { HttpHeader, HttpRequest } from '#chain/relays/relay.ts';
 
 /**
  * The HTTP requests and headers that gateways and servicers forward. This is local policy, not a consensus rule: a

@@ -1,4 +1,4 @@
-import type { HttpRequest } from '../../chain/relays/relay.ts';
+import type { HttpRequest } from '#chain/relays/relay.ts';
 import { decodeText, isObject, parseJson, splitJson } from './json-text.ts';
 
 /** The most calls in a batch that can be configured. A longer batch is not parsed. */

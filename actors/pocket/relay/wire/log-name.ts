@@ -1,4 +1,4 @@
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
 
 /** Identifies a relay log and its claim: one servicer, application, service and session. */
 export interface RelayLogId {

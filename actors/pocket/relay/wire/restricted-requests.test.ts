@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { DIAGNOSTIC_EVENTS, subscribeEvents } from '../../api/routes/events.ts';
+import { DIAGNOSTIC_EVENTS, subscribeEvents } from '#api/routes/events.ts';
 import { parseRpcBody } from './json-rpc.ts';
 import { MethodPolicy } from './method-policy.ts';
 import { words } from './name-patterns.ts';

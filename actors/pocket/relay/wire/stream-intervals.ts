@@ -1,5 +1,5 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { ANSWER, encodeRelayResult } from '../../chain/relays/relay.ts';
+import { ANSWER, encodeRelayResult } from '#chain/relays/relay.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { partCost } from './frames.ts';
 
 /** An interval of a stream is sealed once its parts have cost this much credit, or this long after its first part. */

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 
 /**
  * Caches a value briefly. Concurrent callers share one fetch, so clients cannot make another actor work more than

@@ -1,5 +1,5 @@
-import type { ChainIdentity } from '../../api/chain-identity.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import type { ChainIdentity } from '#api/chain-identity.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 
 /** How the web page presents its chain. Everything here comes from the operator, and stays text or a bitmap. */
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../../../runtime/errors.ts';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { cached } from './cached.ts';
 import { toJson } from './json.ts';
 import { Limiter } from './limiter.ts';

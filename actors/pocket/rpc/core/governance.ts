@@ -1,5 +1,5 @@
-import type { Governance } from '../../api/routes/governance/governance.ts';
-import { PARAM_SPECS } from '../../chain/governance/parameters.ts';
+import type { Governance } from '#api/routes/governance/governance.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
 import {
   findUnsupported,
   isProtocolState,
@@ -7,10 +7,10 @@ import {
   type Params,
   pendingUpgrade,
   protocolVersion,
-} from '../../chain/governance/protocol-state.ts';
-import { FEATURES, LATEST_VERSION } from '../../chain/governance/versions.ts';
-import { DEFAULT_OWNER, isOwnerParam, ownerOf } from '../../chain/state/params.ts';
-import type { Param } from '../../chain/state/state-values.ts';
+} from '#chain/governance/protocol-state.ts';
+import { FEATURES, LATEST_VERSION } from '#chain/governance/versions.ts';
+import { DEFAULT_OWNER, isOwnerParam, ownerOf } from '#chain/state/params.ts';
+import type { Param } from '#chain/state/state-values.ts';
 import type { Serializable } from './json.ts';
 import { renderStateSize } from './state-size.ts';
 

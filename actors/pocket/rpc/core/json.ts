@@ -1,4 +1,4 @@
-import type { ResponseOf, Route } from '../../api/routes/route.ts';
+import type { ResponseOf, Route } from '#api/routes/route.ts';
 
 /** A value that `toJson` turns into the JSON of type T: any number may be a bigint. */
 export type Serializable<T> = T extends number

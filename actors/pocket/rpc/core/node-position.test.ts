@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { PARAMS_HEADER } from '../../api/routes/route.ts';
-import { SharedTip } from '../../persistence/shared-tip.ts';
+import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { PARAMS_HEADER } from '#api/routes/route.ts';
+import { systemClock } from '#runtime/clock.ts';
 import { NodePosition } from './node-position.ts';
 
 test('responses name the latest block that changed a parameter', () => {

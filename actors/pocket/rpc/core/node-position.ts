@@ -1,6 +1,6 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import { HEIGHT_HEADER, NETWORK_HEADER, PARAMS_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
-import type { SharedTip } from '../../persistence/shared-tip.ts';
+import type { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { HEIGHT_HEADER, NETWORK_HEADER, PARAMS_HEADER, SYNCING_HEADER } from '#api/routes/route.ts';
+import type { Clock } from '#runtime/clock.ts';
 
 /** Requests make the node check its sync state at most this often. None waits for the result. */
 const SYNC_CHECK_MS = 1_000;

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** No list is longer than this, and a larger offset would not be a valid SQL integer. */
 const MAX_OFFSET = 2 ** 31 - 1;

@@ -1,7 +1,7 @@
 import type * as z from 'zod';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { NOT_AN_ADDRESS } from '../../api/routes/fields.ts';
-import { convertIfBech32 } from '../../chain/encoding/address-text.ts';
+import { NOT_AN_ADDRESS } from '#api/routes/fields.ts';
+import { convertIfBech32 } from '#chain/encoding/address-text.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /**
  * Validates a body or a query string. Schemas are the same on every network, so Bech32 is converted here, in `value`

@@ -1,12 +1,12 @@
-import type { Cost } from '../../api/routes/transactions/cost.ts';
-import type { Payment } from '../../api/routes/transactions/payments.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { NATIVE_DENOM } from '../../chain/ibc/packet.ts';
-import { POOL_DAO } from '../../chain/state/pools.ts';
-import type { Charges } from '../../chain/transactions/charges.ts';
-import { amountOf, messagesRunBy, paidRecipientOf, signerOf } from '../../chain/transactions/message-codecs.ts';
-import { isMemberMessage } from '../../chain/transactions/message-kinds.ts';
-import { type Message, voucherOf } from '../../chain/transactions/messages.ts';
+import type { Cost } from '#api/routes/transactions/cost.ts';
+import type { Payment } from '#api/routes/transactions/payments.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { NATIVE_DENOM } from '#chain/ibc/packet.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import type { Charges } from '#chain/transactions/charges.ts';
+import { amountOf, messagesRunBy, paidRecipientOf, signerOf } from '#chain/transactions/message-codecs.ts';
+import { isMemberMessage } from '#chain/transactions/message-kinds.ts';
+import { type Message, voucherOf } from '#chain/transactions/messages.ts';
 
 interface Receipt {
   readonly code: number;

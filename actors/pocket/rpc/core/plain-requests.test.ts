@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { getAccount, getBalance } from '../../api/routes/holders/accounts.ts';
-import { broadcastTxCommit } from '../../api/routes/transactions/broadcast.ts';
-import { getTx } from '../../api/routes/transactions/transactions.ts';
-import { toBech32 } from '../../chain/encoding/address-text.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { getAccount, getBalance } from '#api/routes/holders/accounts.ts';
+import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
+import { getTx } from '#api/routes/transactions/transactions.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { toJson } from './json.ts';
 import { parseRequest } from './parse-request.ts';
 import { parsePlainAddress, parsePlainHash, parsePlainTransaction } from './plain-requests.ts';

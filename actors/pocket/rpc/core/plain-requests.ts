@@ -1,4 +1,4 @@
-import { fromBech32 } from '../../chain/encoding/address-text.ts';
+import { fromBech32 } from '#chain/encoding/address-text.ts';
 
 /** Readers for the usual JSON of the most frequent requests. Each gives what its route's schema would, or null. */
 

@@ -1,5 +1,5 @@
-import { afterAwake, type Clock } from '../../../../runtime/clock.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { afterAwake, type Clock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 export interface LanesOptions {
   readonly connections: number;

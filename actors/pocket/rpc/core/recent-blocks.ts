@@ -1,9 +1,9 @@
-import type { MessageOf } from '../../../../runtime/messaging/protocol.ts';
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
-import { hexHashes } from '../../chain/encoding/hash-list.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { PersistenceProtocol } from '../../persistence/protocol.ts';
-import type { SharedTip } from '../../persistence/shared-tip.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { hexHashes } from '#chain/encoding/hash-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { MessageOf } from '#runtime/messaging/protocol.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import { toJson } from './json.ts';
 
 type Committed = Pick<

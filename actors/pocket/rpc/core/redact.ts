@@ -1,4 +1,4 @@
-import { HIDDEN, withoutPassword } from '../../../../runtime/logging/secrets.ts';
+import { HIDDEN, withoutPassword } from '#runtime/logging/secrets.ts';
 
 /** Leading digits of a hash or key that are kept: enough to find a block. */
 const SHOWN_DIGITS = 8;

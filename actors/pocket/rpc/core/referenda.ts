@@ -1,11 +1,11 @@
-import { invariant } from '../../../../runtime/errors.ts';
-import type { Referendum } from '../../api/routes/governance/referenda.ts';
-import { fromHex } from '../../chain/encoding/hex.ts';
-import { mapOptions } from '../../chain/state/delegation/vote-option.ts';
-import { decodeReferendumRecord } from '../../chain/state/referenda/referendum.ts';
-import { referendumJson, type TallyJson } from '../../chain/state/referenda/referendum-json.ts';
-import { tallyOutcome } from '../../chain/state/referenda/tally.ts';
-import { decodeMessage, messageJson } from '../../chain/transactions/message-codecs.ts';
+import type { Referendum } from '#api/routes/governance/referenda.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { mapOptions } from '#chain/state/delegation/vote-option.ts';
+import { decodeReferendumRecord } from '#chain/state/referenda/referendum.ts';
+import { referendumJson, type TallyJson } from '#chain/state/referenda/referendum-json.ts';
+import { tallyOutcome } from '#chain/state/referenda/tally.ts';
+import { decodeMessage, messageJson } from '#chain/transactions/message-codecs.ts';
+import { invariant } from '#runtime/errors.ts';
 
 /** A referendum as read from the database, with its running or final tally. */
 export interface ReferendumRow extends TallyJson {

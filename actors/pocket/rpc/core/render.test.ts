@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
-import { knownMessage } from '../../api/routes/transactions/messages.ts';
-import { getTx } from '../../api/routes/transactions/transactions.ts';
-import { MESSAGE_PROPOSE, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
-import { MsgTimeoutSchema } from '../../chain/gen/ibc/channel_pb.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
-import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
+import { knownMessage } from '#api/routes/transactions/messages.ts';
+import { getTx } from '#api/routes/transactions/transactions.ts';
+import { MESSAGE_PROPOSE, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import { MsgTimeoutSchema } from '#chain/gen/ibc/channel_pb.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { evidenceTransaction, signTransaction } from '#chain/transactions/transaction.ts';
 import { toJson } from './json.ts';
 import { renderIndexed } from './render.ts';
 

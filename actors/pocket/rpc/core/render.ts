@@ -1,15 +1,15 @@
-import type { Block, QuorumCert } from '../../api/routes/blocks.ts';
-import type { CommittedTx, DecodedTx } from '../../api/routes/transactions/transactions.ts';
-import { beaconOf } from '../../chain/blocks/beacon.ts';
-import { blockHash, type Header } from '../../chain/blocks/block.ts';
-import { decodeQc } from '../../chain/consensus/consensus.ts';
-import { stepName } from '../../chain/consensus/step-name.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { Charges } from '../../chain/transactions/charges.ts';
-import { transactionFee } from '../../chain/transactions/fees.ts';
-import { messageJson } from '../../chain/transactions/message-codecs.ts';
-import { upokt } from '../../chain/transactions/rows/row.ts';
-import { decodeTransaction } from '../../chain/transactions/transaction.ts';
+import type { Block, QuorumCert } from '#api/routes/blocks.ts';
+import type { CommittedTx, DecodedTx } from '#api/routes/transactions/transactions.ts';
+import { beaconOf } from '#chain/blocks/beacon.ts';
+import { blockHash, type Header } from '#chain/blocks/block.ts';
+import { decodeQc } from '#chain/consensus/consensus.ts';
+import { stepName } from '#chain/consensus/step-name.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Charges } from '#chain/transactions/charges.ts';
+import { transactionFee } from '#chain/transactions/fees.ts';
+import { messageJson } from '#chain/transactions/message-codecs.ts';
+import { upokt } from '#chain/transactions/rows/row.ts';
+import { decodeTransaction } from '#chain/transactions/transaction.ts';
 import type { Serializable } from './json.ts';
 import { renderCost, renderPayments } from './payments.ts';
 

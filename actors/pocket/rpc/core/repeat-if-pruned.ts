@@ -1,4 +1,4 @@
-import { hasCode } from '../../../../runtime/errors.ts';
+import { hasCode } from '#runtime/errors.ts';
 
 /**
  * Pruning or a snapshot restore can remove the heights that an answer chose before its last statement has run. The

@@ -1,8 +1,8 @@
-import type { BlockSummary } from '../../api/routes/blocks.ts';
-import type { HeaderCertificates } from '../../chain/blocks/header-certificates.ts';
-import { presentValidators } from '../../chain/blocks/late-votes.ts';
-import { decodeQc } from '../../chain/consensus/consensus.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import type { BlockSummary } from '#api/routes/blocks.ts';
+import type { HeaderCertificates } from '#chain/blocks/header-certificates.ts';
+import { presentValidators } from '#chain/blocks/late-votes.ts';
+import { decodeQc } from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import type { Serializable } from './json.ts';
 
 /**

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { stateSize } from '../../api/routes/fields.ts';
+import { stateSize } from '#api/routes/fields.ts';
 import { renderStateSize } from './state-size.ts';
 
 test('a response has the size, limit and price of the state from protocol version 4 on', () => {

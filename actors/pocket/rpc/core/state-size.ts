@@ -1,6 +1,6 @@
-import type { StateSize } from '../../api/routes/fields.ts';
-import type { Params } from '../../chain/governance/protocol-state.ts';
-import { stateSpaceOf } from '../../chain/state/state-size.ts';
+import type { StateSize } from '#api/routes/fields.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { stateSpaceOf } from '#chain/state/state-size.ts';
 
 /** The field `state_size` of a response, or no field. */
 export function renderStateSize(params: Params | null, bytes: number | undefined): { state_size?: StateSize } {

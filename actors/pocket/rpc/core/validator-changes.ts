@@ -1,8 +1,8 @@
-import type { ValidatorChange } from '../../api/routes/proofs.ts';
-import { decodeHeader } from '../../chain/blocks/block.ts';
-import { decodeValidatorSet } from '../../chain/consensus/validators.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { StoredHeader } from '../../persistence/protocol.ts';
+import type { StoredHeader } from '#actors/pocket/persistence/protocol.ts';
+import type { ValidatorChange } from '#api/routes/proofs.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { decodeValidatorSet } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import type { Serializable } from './json.ts';
 
 export function renderValidatorChange({ header, commitQc, validators }: StoredHeader): Serializable<ValidatorChange> {

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import cors from '@fastify/cors';
 import type { FastifyInstance } from 'fastify';
-import { HEIGHT_HEADER, NETWORK_HEADER, PARAMS_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
+import { HEIGHT_HEADER, NETWORK_HEADER, PARAMS_HEADER, SYNCING_HEADER } from '#api/routes/route.ts';
 
 const EXPOSED_HEADERS = [NETWORK_HEADER, HEIGHT_HEADER, SYNCING_HEADER, PARAMS_HEADER, 'retry-after'].join(', ');
 /** By default, a browser repeats its preflight request after 5 s. */

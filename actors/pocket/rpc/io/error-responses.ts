@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
-import { INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
-import { renameToken } from '../../chain/encoding/token-name.ts';
+import { renameToken } from '#chain/encoding/token-name.ts';
+import { INTERNAL_ERROR, toErrorRecord } from '#runtime/errors.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
 import { getHttpStatus, RPC_ERRORS } from '../errors.ts';

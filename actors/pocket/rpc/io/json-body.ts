@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { findExcess, MAX_DEPTH } from '../../../../runtime/formats/json-limits.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { findExcess, MAX_DEPTH } from '#runtime/formats/json-limits.ts';
 
 /** Far more than any route takes, so that a list that is somewhat too long gets the error of its own field. */
 const MAX_VALUES = 50_000;

@@ -1,10 +1,10 @@
-import { DEFAULT_TIMING } from '../../api/client/lifetime.ts';
-import { renderReason } from '../../api/health-reason.ts';
-import type { Health } from '../../api/routes/node.ts';
-import { DEFAULT_TOKEN, renameToken } from '../../chain/encoding/token-name.ts';
-import type { ConsensusState } from '../../consensus/protocol.ts';
-import { isForeignOutput } from '../../relay/chain/output-monitor.ts';
-import type { DeliveryStatus } from '../../utility/protocol.ts';
+import type { ConsensusState } from '#actors/pocket/consensus/protocol.ts';
+import { isForeignOutput } from '#actors/pocket/relay/chain/output-monitor.ts';
+import type { DeliveryStatus } from '#actors/pocket/utility/protocol.ts';
+import { DEFAULT_TIMING } from '#api/client/lifetime.ts';
+import { renderReason } from '#api/health-reason.ts';
+import type { Health } from '#api/routes/node.ts';
+import { DEFAULT_TOKEN, renameToken } from '#chain/encoding/token-name.ts';
 import { cached } from '../core/cached.ts';
 import { canServeQueries, computeHealth, type NodeHealth } from '../core/health/health.ts';
 import { probe, toProbeResult } from '../core/health/probe.ts';

@@ -1,9 +1,9 @@
 import type { Registry } from 'prom-client';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { orNull } from '../../../../runtime/errors.ts';
-import { missedBlocksLimit as effectiveLimit } from '../../chain/governance/downtime.ts';
-import { protocolVersion } from '../../chain/governance/protocol-state.ts';
-import { integerParam } from '../../chain/state/param-value.ts';
+import { missedBlocksLimit as effectiveLimit } from '#chain/governance/downtime.ts';
+import { protocolVersion } from '#chain/governance/protocol-state.ts';
+import { integerParam } from '#chain/state/param-value.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { orNull } from '#runtime/errors.ts';
 import { cached } from '../core/cached.ts';
 import {
   type OwnValidator,

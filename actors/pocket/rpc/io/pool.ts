@@ -1,5 +1,5 @@
 import postgres from 'postgres';
-import type { Pool } from '../../../../runtime/io/postgres/pool.ts';
+import type { Pool } from '#runtime/io/postgres/pool.ts';
 
 /** Above every block: the largest bigint of SQL. */
 export const ANY_HEIGHT = 2n ** 63n - 1n;

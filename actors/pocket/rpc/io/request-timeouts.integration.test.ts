@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { broadcastTxSync } from '../../api/routes/transactions/broadcast.ts';
+import { broadcastTxSync } from '#api/routes/transactions/broadcast.ts';
 import { healthyPeers, nodesOfEachTest } from '../testing/node.ts';
 
 const TIMEOUT_MS = 2_000;

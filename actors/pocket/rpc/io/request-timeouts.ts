@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { afterIo } from '../../../../runtime/clock.ts';
+import { afterIo } from '#runtime/clock.ts';
 import { sendMalformedHttpError } from './error-responses.ts';
 
 const LATEST = Symbol('latest request');

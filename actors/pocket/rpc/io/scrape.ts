@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 import { cached } from '../core/cached.ts';
 
 /** About one block. */

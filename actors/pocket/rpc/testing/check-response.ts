@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
-import { ACTOR_ROUTES } from '../../api/routes/actors.ts';
-import { errorResponse } from '../../api/routes/fields.ts';
-import type { Route } from '../../api/routes/route.ts';
+import { ACTOR_ROUTES } from '#api/routes/actors.ts';
+import { errorResponse } from '#api/routes/fields.ts';
+import type { Route } from '#api/routes/route.ts';
 
-const DIRECTORY = new URL('../../api/routes/', import.meta.url);
+const DIRECTORY = new URL('../../../../api/routes/', import.meta.url);
 
 const files = readdirSync(DIRECTORY, { recursive: true, encoding: 'utf8' }).filter((name) =>
   /^[\w/-]+\.js$/.test(name),

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import { checkAndRollBack, RealLedger } from '../../../../test/support/real-ledger.ts';
-import { sign } from '../../../../wasm/ed25519/ed25519.ts';
-import { decodeQc, encodeQc, voteSignBytes } from '../../chain/consensus/consensus.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
-import { signTransaction, transactionHash } from '../../chain/transactions/transaction.ts';
-import type { ProofRequest } from '../../persistence/protocol.ts';
-import { testDatabases } from '../../persistence/testing/databases.ts';
-import { NETWORK, type TestKey, testKey } from '../../utility/testing/fixtures.ts';
-import { submitReply, submitted } from '../../utility/testing/submit.ts';
+import type { ProofRequest } from '#actors/pocket/persistence/protocol.ts';
+import { testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
+import { NETWORK, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { submitReply, submitted } from '#actors/pocket/utility/testing/submit.ts';
+import { decodeQc, encodeQc, voteSignBytes } from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { signTransaction, transactionHash } from '#chain/transactions/transaction.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { checkAndRollBack, RealLedger } from '#test/support/real-ledger.ts';
+import { sign } from '#wasm/ed25519/ed25519.ts';
 import { announceCommit, healthyPeers, startNode } from './node.ts';
 
 const KEYS = Array.from({ length: 16 }, (_, n) => testKey(n));

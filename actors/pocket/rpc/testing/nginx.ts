@@ -2,10 +2,10 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { findFreePort } from '../../../../runtime/testing/free-port.ts';
-import { until } from '../../../../test/support/command.ts';
-import { codeBlocks } from '../../../../test/support/pages.ts';
-import { RunningProcess } from '../../../../test/support/running-command.ts';
+import { findFreePort } from '#runtime/testing/free-port.ts';
+import { until } from '#test/support/command.ts';
+import { codeBlocks } from '#test/support/pages.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 
 const PROGRAM = '/usr/sbin/nginx';
 

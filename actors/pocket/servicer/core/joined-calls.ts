@@ -1,6 +1,6 @@
-import { toByteText } from '../../../../runtime/util/buffer.ts';
-import { parseJson, splitJson } from '../../relay/wire/json-text.ts';
-import { words } from '../../relay/wire/name-patterns.ts';
+import { parseJson, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { words } from '#actors/pocket/relay/wire/name-patterns.ts';
+import { toByteText } from '#runtime/util/buffer.ts';
 
 /**
  * Reads that a node answers from one lookup. They are safe to repeat, and quick enough that none holds up the others in

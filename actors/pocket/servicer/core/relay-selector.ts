@@ -1,5 +1,5 @@
-import { relayDifficulty } from '../../../../wasm/relay/difficulty.ts';
-import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { relayDifficulty } from '#wasm/relay/difficulty.ts';
 
 /** For each request hash, whether its `relayDigest` is below the target. The kernel checks all in one batch. */
 export function selectBelowTarget(secret: Uint8Array, target: Uint8Array, hashes: readonly Uint8Array[]): boolean[] {

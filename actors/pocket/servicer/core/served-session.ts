@@ -1,12 +1,12 @@
-import { addressOf } from '../../chain/encoding/address.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import type { Prices } from '../../chain/pricing/price.ts';
-import { decodeTarget, estimatedComputeUnits } from '../../chain/pricing/relay-mining.ts';
-import { claimCap, priceOfUnits } from '../../chain/relays/payment.ts';
-import type { RelayRules } from '../../chain/relays/relay-rules.ts';
-import { proveRelaySecret } from '../../chain/relays/relay-secret.ts';
-import { sessionWindows } from '../../chain/relays/windows.ts';
-import type { RelayLogId } from '../../miner/protocol.ts';
+import type { RelayLogId } from '#actors/pocket/miner/protocol.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { Prices } from '#chain/pricing/price.ts';
+import { decodeTarget, estimatedComputeUnits } from '#chain/pricing/relay-mining.ts';
+import { claimCap, priceOfUnits } from '#chain/relays/payment.ts';
+import type { RelayRules } from '#chain/relays/relay-rules.ts';
+import { proveRelaySecret } from '#chain/relays/relay-secret.ts';
+import { sessionWindows } from '#chain/relays/windows.ts';
 import { createServicerError } from '../errors.ts';
 import { selectBelowTarget } from './relay-selector.ts';
 

@@ -1,8 +1,8 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
-import { readAllPages } from '../../api/client/paging.ts';
-import { listApplications } from '../../api/routes/actors.ts';
-import { type NodeApi, PINNED } from '../../relay/chain/node-api.ts';
+import { type NodeApi, PINNED } from '#actors/pocket/relay/chain/node-api.ts';
+import { readAllPages } from '#api/client/paging.ts';
+import { listApplications } from '#api/routes/actors.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 
 /** Session lookups that are allowed without knowing that the application exists. */
 const UNCHECKED_RATE = { perSecond: 20, burst: 50 };

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import type { BackendClient } from '../../relay/backend/backend-client.ts';
-import type { BackendConfig } from '../../relay/backend/config.ts';
-import { getBackendAdvice } from '../../relay/status/core/backend-advice.ts';
+import type { BackendClient } from '#actors/pocket/relay/backend/backend-client.ts';
+import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
+import { getBackendAdvice } from '#actors/pocket/relay/status/core/backend-advice.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { BackendHealth } from '../core/backend-health.ts';
 import type { ResponseFilter } from './response-filter.ts';
 

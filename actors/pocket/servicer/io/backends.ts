@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
-import type { BackendConfig } from '../../relay/backend/config.ts';
+import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
 import type { ServicerMetrics } from '../metrics.ts';
 import { Backend } from './backend.ts';
 

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import type { HttpCallResult } from '../../../../runtime/io/http/client.ts';
-import type { BackendClient, BackendRequest } from '../../relay/backend/backend-client.ts';
-import type { BackendConfig } from '../../relay/backend/config.ts';
+import type { BackendClient, BackendRequest } from '#actors/pocket/relay/backend/backend-client.ts';
+import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
+import type { HttpCallResult } from '#runtime/io/http/client.ts';
 import { type JoinableCall, joinCalls, splitResponses, toJoinableCall } from '../core/joined-calls.ts';
 
 /** Cheap reads take milliseconds. After this part of `timeout_ms`, one is delaying the rest, so all are sent singly. */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { LIMIT_MS } from '../../../../test/support/command.ts';
-import { recordLog } from '../../../../test/support/recorded-log.ts';
-import { StandInNode, testKey } from '../../../../test/support/relays/relay-node.ts';
-import { ChainView } from '../../relay/chain/chain-view.ts';
-import { NodeApi } from '../../relay/chain/node-api.ts';
+import { ChainView } from '#actors/pocket/relay/chain/chain-view.ts';
+import { NodeApi } from '#actors/pocket/relay/chain/node-api.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { LIMIT_MS } from '#test/support/command.ts';
+import { recordLog } from '#test/support/recorded-log.ts';
+import { StandInNode, testKey } from '#test/support/relays/relay-node.ts';
 import { SessionCache, type SessionCacheOptions } from './session-cache.ts';
 
 test('an ended session is forgotten, but not while it has batches in progress', async (t) => {

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import { hasCode } from '../../../../runtime/errors.ts';
-import type { Valkey } from '../../../../runtime/io/valkey/valkey.ts';
-import { SharedLogs } from '../../relay/shared-log/shared-logs.ts';
+import { SharedLogs } from '#actors/pocket/relay/shared-log/shared-logs.ts';
+import { hasCode } from '#runtime/errors.ts';
+import type { Valkey } from '#runtime/io/valkey/valkey.ts';
 import type { ServedSession } from '../core/served-session.ts';
 import { createServicerError } from '../errors.ts';
 import { type PricedRelay, type RelayStore, throwNotRecorded } from '../relay-store.ts';

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { MAX_ANSWER_HEADER } from '../../relay/wire/frames.ts';
+import { MAX_ANSWER_HEADER } from '#actors/pocket/relay/wire/frames.ts';
 
 /** Gateways that do not state a limit accept 64 MiB by default, including up to 4 KiB of framing. */
 const DEFAULT_BYTES = 64 * 2 ** 20 - 4_096;

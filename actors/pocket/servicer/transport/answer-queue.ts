@@ -1,7 +1,7 @@
-import type { FrameChannel } from '../../../../runtime/io/http/frame-channel.ts';
-import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
-import { MAX_RELAYS } from '../../chain/relays/relay.ts';
-import { encodeAnswersFrame, FORM, MAX_INLINE_BYTES } from '../../relay/wire/frames.ts';
+import { encodeAnswersFrame, FORM, MAX_INLINE_BYTES } from '#actors/pocket/relay/wire/frames.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { MAX_RELAYS } from '#chain/relays/relay.ts';
+import type { FrameChannel } from '#runtime/io/http/frame-channel.ts';
 import type { AnswerSigner, RelayAnswer } from '../answer-signer.ts';
 import type { ServedSession } from '../core/served-session.ts';
 

@@ -1,15 +1,15 @@
 import { finished, type Readable } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
-import { ANSWER } from '../../chain/relays/relay.ts';
-import { PART_FLAG, STREAM_METHOD } from '../../relay/wire/frames.ts';
+import { PART_FLAG, STREAM_METHOD } from '#actors/pocket/relay/wire/frames.ts';
 import {
   ABNORMAL_CLOSURE,
   decodeCloseReason,
   isCloseCode,
   NO_STATUS,
   type SocketClose,
-} from '../../relay/wire/socket-close.ts';
+} from '#actors/pocket/relay/wire/socket-close.ts';
+import { ANSWER } from '#chain/relays/relay.ts';
+import { TICK_MS } from '#runtime/io/http/frame-channel.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import type { Backend } from '../io/backend.ts';
 import type { OutboundStream, StreamInput } from './outbound-stream.ts';

@@ -1,11 +1,11 @@
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
-import { type ChannelEnd, FrameChannel, TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
-import { ensure } from '../../chain/encoding/canonical.ts';
-import { decodeRelayBatch, MAX_RELAYS } from '../../chain/relays/relay.ts';
-import { DRAINED_CLOSE_CODE, decodeFrame, encodeFrame, FRAME, type Frame } from '../../relay/wire/frames.ts';
-import { decodeCloseReason } from '../../relay/wire/socket-close.ts';
+import { DRAINED_CLOSE_CODE, decodeFrame, encodeFrame, FRAME, type Frame } from '#actors/pocket/relay/wire/frames.ts';
+import { decodeCloseReason } from '#actors/pocket/relay/wire/socket-close.ts';
+import { ensure } from '#chain/encoding/canonical.ts';
+import { decodeRelayBatch, MAX_RELAYS } from '#chain/relays/relay.ts';
+import { LARGE_SHARE } from '#runtime/io/http/byte-budget.ts';
+import { type ChannelEnd, FrameChannel, TICK_MS } from '#runtime/io/http/frame-channel.ts';
 import { createServicerError } from '../errors.ts';
 import type { TransportOptions } from './options.ts';
 import { RelayTasks } from './relay-tasks.ts';

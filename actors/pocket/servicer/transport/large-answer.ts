@@ -1,5 +1,5 @@
-import { type FrameChannel, type FrameSource, TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
-import { ANSWER_WINDOW_BYTES, encodeFrame, FRAME, PART_BYTES, partCost } from '../../relay/wire/frames.ts';
+import { ANSWER_WINDOW_BYTES, encodeFrame, FRAME, PART_BYTES, partCost } from '#actors/pocket/relay/wire/frames.ts';
+import { type FrameChannel, type FrameSource, TICK_MS } from '#runtime/io/http/frame-channel.ts';
 
 /** A gateway grants credit for a large answer as the parts arrive. If it stops for this long, the rest is dropped. */
 const STALL_TICKS = 30_000 / TICK_MS;

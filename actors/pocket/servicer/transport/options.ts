@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
+import type { ByteBudget } from '#runtime/io/http/byte-budget.ts';
 import type { AnswerSigner } from '../answer-signer.ts';
 import type { BatchHandler } from '../batch-handler.ts';
 import type { ServicerMetrics } from '../metrics.ts';

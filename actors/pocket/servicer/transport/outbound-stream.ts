@@ -1,10 +1,22 @@
-import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
-import { type FrameChannel, type FrameSource, TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { signBatch } from '../../chain/relays/batch-signature.ts';
-import type { RelayLogId } from '../../miner/protocol.ts';
-import { encodeFrame, FRAME, PART_BYTES, PART_FLAG, partCost, STREAM_WINDOW_BYTES } from '../../relay/wire/frames.ts';
-import { encodeStreamEnd, INTERVAL_MS, type StreamEnd, StreamIntervals } from '../../relay/wire/stream-intervals.ts';
+import type { RelayLogId } from '#actors/pocket/miner/protocol.ts';
+import {
+  encodeFrame,
+  FRAME,
+  PART_BYTES,
+  PART_FLAG,
+  partCost,
+  STREAM_WINDOW_BYTES,
+} from '#actors/pocket/relay/wire/frames.ts';
+import {
+  encodeStreamEnd,
+  INTERVAL_MS,
+  type StreamEnd,
+  StreamIntervals,
+} from '#actors/pocket/relay/wire/stream-intervals.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { signBatch } from '#chain/relays/batch-signature.ts';
+import { LARGE_SHARE } from '#runtime/io/http/byte-budget.ts';
+import { type FrameChannel, type FrameSource, TICK_MS } from '#runtime/io/http/frame-channel.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import type { ServedSession } from '../core/served-session.ts';
 import { StreamAccount } from '../core/stream-account.ts';

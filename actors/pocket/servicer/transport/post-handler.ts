@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import type { IncomingMessage } from 'node:http';
-import type { Exchange, Handler, ServerReply } from '../../../../runtime/io/http/server.ts';
-import { ANSWER, decodeRelayBatch, encodeRelayAnswers, MAX_RELAYS } from '../../chain/relays/relay.ts';
-import { RELAYS_PATH } from '../../relay/wire/frames.ts';
+import { RELAYS_PATH } from '#actors/pocket/relay/wire/frames.ts';
+import { ANSWER, decodeRelayBatch, encodeRelayAnswers, MAX_RELAYS } from '#chain/relays/relay.ts';
+import type { Exchange, Handler, ServerReply } from '#runtime/io/http/server.ts';
 import type { RelayAnswer } from '../answer-signer.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import { createServicerError } from '../errors.ts';

@@ -1,8 +1,8 @@
-import { Cancellation } from '../../../../runtime/io/http/cancellation.ts';
-import type { FrameChannel } from '../../../../runtime/io/http/frame-channel.ts';
-import { ANSWER } from '../../chain/relays/relay.ts';
-import { encodeFrame, FORM, FRAME, PART_BYTES, STREAM_METHOD } from '../../relay/wire/frames.ts';
-import type { SocketClose } from '../../relay/wire/socket-close.ts';
+import { encodeFrame, FORM, FRAME, PART_BYTES, STREAM_METHOD } from '#actors/pocket/relay/wire/frames.ts';
+import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
+import { ANSWER } from '#chain/relays/relay.ts';
+import { Cancellation } from '#runtime/io/http/cancellation.ts';
+import type { FrameChannel } from '#runtime/io/http/frame-channel.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import type { CallOptions } from '../io/backend.ts';
 import { AnswerQueue } from './answer-queue.ts';

@@ -3,16 +3,6 @@ import { EventEmitter, once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
-import { until } from '../../../../test/support/command.ts';
-import {
-  batchOfPaths,
-  countLoggedRelays,
-  FramePeer,
-  postBatch,
-} from '../../../../test/support/relays/relay-transport.ts';
-import { RelayWorld } from '../../../../test/support/relays/relay-world.ts';
-import { ANSWER } from '../../chain/relays/relay.ts';
 import {
   decodeAnswers,
   encodeFrame,
@@ -21,8 +11,13 @@ import {
   PART_BYTES,
   RELAYS_PATH,
   SUBPROTOCOL,
-} from '../../relay/wire/frames.ts';
-import { decodeStreamEnd } from '../../relay/wire/stream-intervals.ts';
+} from '#actors/pocket/relay/wire/frames.ts';
+import { decodeStreamEnd } from '#actors/pocket/relay/wire/stream-intervals.ts';
+import { ANSWER } from '#chain/relays/relay.ts';
+import { TICK_MS } from '#runtime/io/http/frame-channel.ts';
+import { until } from '#test/support/command.ts';
+import { batchOfPaths, countLoggedRelays, FramePeer, postBatch } from '#test/support/relays/relay-transport.ts';
+import { RelayWorld } from '#test/support/relays/relay-world.ts';
 
 const MIB = 2 ** 20;
 

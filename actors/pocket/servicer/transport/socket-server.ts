@@ -1,9 +1,9 @@
 import type { IncomingMessage, Server } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
-import { CHANNEL_OPTIONS } from '../../../../runtime/io/http/frame-channel.ts';
-import { isWebSocketHandshake, onUpgrade } from '../../../../runtime/io/http/upgrades.ts';
-import { CLOSE_REASONS_HEADER, MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '../../relay/wire/frames.ts';
+import { CLOSE_REASONS_HEADER, MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '#actors/pocket/relay/wire/frames.ts';
+import { CHANNEL_OPTIONS } from '#runtime/io/http/frame-channel.ts';
+import { isWebSocketHandshake, onUpgrade } from '#runtime/io/http/upgrades.ts';
 import { readAnswerLimit } from './answer-limit.ts';
 import { GatewayConnection } from './gateway-connection.ts';
 import type { TransportOptions } from './options.ts';

@@ -1,7 +1,7 @@
-import type { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
-import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
-import { ensure } from '../../chain/encoding/canonical.ts';
-import { PART_BYTES } from '../../relay/wire/frames.ts';
+import { PART_BYTES } from '#actors/pocket/relay/wire/frames.ts';
+import { ensure } from '#chain/encoding/canonical.ts';
+import type { ByteBudget } from '#runtime/io/http/byte-budget.ts';
+import { TICK_MS } from '#runtime/io/http/frame-channel.ts';
 import { createServicerError } from '../errors.ts';
 
 /** The same time as for the body of a POST request. */

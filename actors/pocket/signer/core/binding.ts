@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 /** The location of a record. A copy of the file has a different one. */
 export interface Binding {

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** The longest lifetime of a stream certificate, 30 days. It limits how long a stolen node key is useful. */
 const MAX_LIFE_MS = 30 * 24 * 3_600_000;

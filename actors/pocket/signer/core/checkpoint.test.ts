@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { STEP_PRECOMMIT } from '../../chain/consensus/consensus.ts';
-import { shownHeader, testCheckpoint } from '../../chain/ibc/testing/checkpoints.ts';
-import { TEST_NETWORK, testHeaders, testValidators } from '../../chain/testing/fixtures.ts';
+import { STEP_PRECOMMIT } from '#chain/consensus/consensus.ts';
+import { shownHeader, testCheckpoint } from '#chain/ibc/testing/checkpoints.ts';
+import { TEST_NETWORK, testHeaders, testValidators } from '#chain/testing/fixtures.ts';
 import type { ShownHeader } from '../protocol.ts';
 import { decidedCheckpoint } from './checkpoint.ts';
 import { applyValidatorChange, genesisVoters } from './voters.ts';

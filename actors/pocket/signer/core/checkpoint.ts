@@ -1,8 +1,8 @@
-import { decodeHeader } from '../../chain/blocks/block.ts';
-import { verifyCommitted } from '../../chain/blocks/light-client.ts';
-import { validatorSetHash } from '../../chain/consensus/validators.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { type Checkpoint, checkpointOf, checkpointSet } from '../../chain/ibc/checkpoint.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { verifyCommitted } from '#chain/blocks/light-client.ts';
+import { validatorSetHash } from '#chain/consensus/validators.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { type Checkpoint, checkpointOf, checkpointSet } from '#chain/ibc/checkpoint.ts';
 import type { ShownHeader } from '../protocol.ts';
 import { nextSet, type Voters, votersOf } from './voters.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { MESSAGE_PROPOSE, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
+import { MESSAGE_PROPOSE, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import {
   acceptAtHeight,
   acceptUnsignedFrom,

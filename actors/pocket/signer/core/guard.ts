@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { max } from '../../chain/encoding/bigint.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { compareViews, type SafetyState } from './rules.ts';
 
 /** A view in which a signature by this key was observed. */

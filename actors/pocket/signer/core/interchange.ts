@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { parseJson } from '../../../../runtime/formats/text.ts';
-import { decodeQc, MESSAGE_PROPOSE, MESSAGE_VOTE } from '../../chain/consensus/consensus.ts';
-import { fromHex, normalizeHex, toHex } from '../../chain/encoding/hex.ts';
+import { decodeQc, MESSAGE_PROPOSE, MESSAGE_VOTE } from '#chain/consensus/consensus.ts';
+import { fromHex, normalizeHex, toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
 import type { RecordContent, RecordOwner } from './record.ts';
 
 /** A record for transfer to another machine. It holds everything that the key has committed to, but not the key. */

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
 import {
   consensusSignBytes,
   decodeQc,
@@ -12,7 +10,9 @@ import {
   STEP_COMMIT,
   STEP_NEWROUND,
   STEP_PRECOMMIT,
-} from '../../chain/consensus/consensus.ts';
+} from '#chain/consensus/consensus.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { SignRequest } from '../protocol.ts';
 import { COMPLETE } from './guard.ts';
 import { formatExport, parseExport } from './interchange.ts';

@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { decodeQc } from '../../chain/consensus/consensus.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
+import { decodeQc } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { mergeGuards } from './guard.ts';
 import type { RecordContent } from './record.ts';
 import { compareViews, type SafetyState, type SignedMessage } from './rules.ts';

@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { Binding } from './binding.ts';
 import { COMPLETE, type Guard, type Hold } from './guard.ts';
 import type { SafetyState, SignedMessage } from './rules.ts';

@@ -1,9 +1,9 @@
 import { Packr } from 'msgpackr/pack';
 import * as z from 'zod';
-import { CodedError, type ErrorRecord } from '../../../../runtime/errors.ts';
-import type { ReplyOf, RequestOf } from '../../../../runtime/messaging/protocol.ts';
-import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
-import { MAX_QC_BYTES } from '../../chain/encoding/sizes.ts';
+import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
+import { MAX_QC_BYTES } from '#chain/encoding/sizes.ts';
+import { CodedError, type ErrorRecord } from '#runtime/errors.ts';
+import type { ReplyOf, RequestOf } from '#runtime/messaging/protocol.ts';
 import type { SignerProtocol } from '../protocol.ts';
 
 /**

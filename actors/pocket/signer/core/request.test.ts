@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
-import { MESSAGE_PROPOSE, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
+import { MESSAGE_PROPOSE, STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import { checkRequest } from './request.ts';
 
 test('a field of the wrong type or beyond its range is refused', () => {

@@ -1,4 +1,3 @@
-import { CodedError } from '../../../../runtime/errors.ts';
 import {
   decodeQc,
   MESSAGE_PROPOSE,
@@ -6,8 +5,9 @@ import {
   type QuorumCertificate,
   STEP_DECIDE,
   STEP_NEWROUND,
-} from '../../chain/consensus/consensus.ts';
-import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
+} from '#chain/consensus/consensus.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { SignRequest } from '../protocol.ts';
 
 /** Widths of the fields on the wire: uint64 and uint32. */

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
 import {
   consensusSignBytes,
   decodeQc,
@@ -13,8 +12,9 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+} from '#chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { SignRequest } from '../protocol.ts';
 import { checkedDecide } from '../testing/checked-decide.ts';
 import { COMPLETE } from './guard.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
-import { validatorSet, validatorSetHash } from '../../chain/consensus/validators.ts';
-import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
+import { decodeHeader, encodeHeader } from '#chain/blocks/block.ts';
+import { validatorSet, validatorSetHash } from '#chain/consensus/validators.ts';
+import { equalBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
 import type { Voters } from './voters.ts';
 
 const VERSION = 1;

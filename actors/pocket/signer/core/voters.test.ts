@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Header } from '../../chain/blocks/block.ts';
-import { shownHeader } from '../../chain/ibc/testing/checkpoints.ts';
-import { TEST_NETWORK, testHeaders, testValidators } from '../../chain/testing/fixtures.ts';
+import type { Header } from '#chain/blocks/block.ts';
+import { shownHeader } from '#chain/ibc/testing/checkpoints.ts';
+import { TEST_NETWORK, testHeaders, testValidators } from '#chain/testing/fixtures.ts';
 import { applyValidatorChange, genesisVoters, knownFrom, type Voters, votersOf } from './voters.ts';
 import { formatVoters, parseVoters } from './voters-format.ts';
 

@@ -1,8 +1,8 @@
-import { CodedError, invariant } from '../../../../runtime/errors.ts';
-import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
-import { type TrustedHeader, trustHeader, verifyHeader } from '../../chain/blocks/light-client.ts';
-import { type Validator, type ValidatorSet, validatorSet, validatorSetHash } from '../../chain/consensus/validators.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
+import { decodeHeader, type Header } from '#chain/blocks/block.ts';
+import { type TrustedHeader, trustHeader, verifyHeader } from '#chain/blocks/light-client.ts';
+import { type Validator, type ValidatorSet, validatorSet, validatorSetHash } from '#chain/consensus/validators.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { CodedError, invariant } from '#runtime/errors.ts';
 import type { ShownHeader, Voter } from '../protocol.ts';
 
 /** A validator set and the first height that it decides. */

@@ -1,9 +1,9 @@
-import '../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
 import { createLibp2p } from 'libp2p';
-import { createEncrypter } from '../../../../runtime/io/libp2p/encrypter.ts';
-import { createMuxer } from '../../../../runtime/io/libp2p/muxer.ts';
+import { createEncrypter } from '#runtime/io/libp2p/encrypter.ts';
+import { createMuxer } from '#runtime/io/libp2p/muxer.ts';
 
 /** The timeout for dialing, the Noise handshake and stream negotiation. It far exceeds a slow round trip. */
 export const LINK_TIMEOUT_MS = 5_000;

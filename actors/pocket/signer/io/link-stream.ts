@@ -1,9 +1,9 @@
-import '../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { encodeFrame, type Frame } from '../../../../runtime/formats/frame.ts';
-import { FramedStream } from '../../../../runtime/io/libp2p/framed-stream.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { encodeFrame, type Frame } from '#runtime/formats/frame.ts';
+import { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';
 import { MAX_REMOTE_BYTES } from '../core/remote-wire.ts';
 
 /** The most frames in the send queue. A peer that reads none of them is treated as disconnected. */

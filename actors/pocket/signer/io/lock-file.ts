@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { takeFileLock } from '../../../../runtime/io/files/file-lock.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { takeFileLock } from '#runtime/io/files/file-lock.ts';
 
 /** Locks a safety record and returns a function that releases the lock. @throws CodedError SIGNER_RECORD_LOCKED */
 export function takeLock(path: string): () => void {

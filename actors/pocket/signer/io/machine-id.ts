@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { attempt } from '../../../../runtime/util/attempt.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 import { machineDigest } from '../core/binding.ts';
 
 const MACHINE_ID = '/etc/machine-id';

@@ -4,9 +4,9 @@ import fs, { copyFileSync, mkdirSync, readFileSync, renameSync, statSync, writeF
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import { RunningProcess } from '../../../../test/support/running-command.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { detectCopy, machineDigest } from '../core/binding.ts';
 import { COMPLETE } from '../core/guard.ts';
 import { SLOT_BYTES } from '../core/record.ts';

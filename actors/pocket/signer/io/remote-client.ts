@@ -1,13 +1,13 @@
-import '../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { Libp2p, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import { afterAwake, type Clock } from '../../../../runtime/clock.ts';
-import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import type { Frame } from '../../../../runtime/formats/frame.ts';
-import type { Random } from '../../../../runtime/random.ts';
-import { backoffMs } from '../../../../runtime/util/backoff.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { afterAwake, type Clock } from '#runtime/clock.ts';
+import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import type { Frame } from '#runtime/formats/frame.ts';
+import type { Random } from '#runtime/random.ts';
+import { backoffMs } from '#runtime/util/backoff.ts';
 import {
   decodeResponse,
   encodeRequest,

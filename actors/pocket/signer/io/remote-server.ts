@@ -1,11 +1,11 @@
-import '../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection, ConnectionGater, Libp2p, PeerId, PrivateKey, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
-import type { Frame } from '../../../../runtime/formats/frame.ts';
-import { listenError } from '../../../../runtime/io/libp2p/listen-error.ts';
-import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError, INTERNAL_ERROR, toErrorRecord } from '#runtime/errors.ts';
+import type { Frame } from '#runtime/formats/frame.ts';
+import { listenError } from '#runtime/io/libp2p/listen-error.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 import {
   decodeRequest,
   encodeResponse,

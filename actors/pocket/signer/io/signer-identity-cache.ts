@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
 import * as z from 'zod';
-import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
-import { decodeCertificate } from '../../chain/consensus/certificate.ts';
-import { addressOf } from '../../chain/encoding/address.ts';
-import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
+import { decodeCertificate } from '#chain/consensus/certificate.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { equalBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
+import { hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import type { Identity } from '../core/remote-wire.ts';
 
 const schema = z.strictObject({

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
-import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
-import type { Validator } from '../../chain/consensus/validators.ts';
+import type { Validator } from '#chain/consensus/validators.ts';
+import { hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import { genesisVoters, type Voters } from '../core/voters.ts';
 import { formatVoters, parseVoters } from '../core/voters-format.ts';
 

@@ -1,21 +1,21 @@
-import { viewOf } from '../../../../wasm/slices.ts';
-import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { BalanceCause } from '../../chain/state/balance-changes.ts';
-import { AMOUNT_BYTES, setAmount } from '../../chain/state/balance-list.ts';
-import { requireKeyProof, stakesNeedingProof } from '../../chain/transactions/key-proof.ts';
-import { parseCreated } from '../../chain/transactions/receipts.ts';
-import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
-import { decodeSignBytes, encodeWithBlankSignature } from '../../chain/transactions/transaction.ts';
+import { joinByteList, splitByteList } from '#chain/encoding/byte-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { BalanceCause } from '#chain/state/balance-changes.ts';
+import { AMOUNT_BYTES, setAmount } from '#chain/state/balance-list.ts';
+import { requireKeyProof, stakesNeedingProof } from '#chain/transactions/key-proof.ts';
+import { parseCreated } from '#chain/transactions/receipts.ts';
+import { RESULT_OK } from '#chain/transactions/submission-codes.ts';
+import { decodeSignBytes, encodeWithBlankSignature } from '#chain/transactions/transaction.ts';
+import { viewOf } from '#wasm/slices.ts';
 import type { DryRunReply } from '../protocol.ts';
-import { TransactionBatch } from './batch/transaction-batch.ts';
-import { beginBlock, forecastEach } from './forecast/forecast.ts';
-import { forecastExecution } from './forecast/referendum.ts';
+import { TransactionBatch } from './ledger/batch/transaction-batch.ts';
+import { beginBlock, forecastEach } from './ledger/forecast/forecast.ts';
+import { forecastExecution } from './ledger/forecast/referendum.ts';
+import { toResult } from './ledger/result-codes.ts';
+import { feeOf } from './ledger/rules.ts';
 import { Admission, type TipView } from './mempool/admission.ts';
 import type { Mempool } from './mempool/mempool.ts';
 import { type TrialBlock, tipRecords } from './reads/views.ts';
-import { toResult } from './result-codes.ts';
-import { feeOf } from './rules.ts';
 
 /** A batch of one transaction, as if its payer had signed it. @throws TX_* */
 export function assumeSigned(signBytes: Uint8Array, networkId: string): TransactionBatch {

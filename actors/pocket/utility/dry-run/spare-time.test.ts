@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { sleep } from '../../../../runtime/clock.ts';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
+import { sleep } from '#runtime/clock.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { SpareTime } from './spare-time.ts';
 
 test('tasks get a tenth of the time, even if they fail, and one slow task pauses the queue only briefly', async () => {

@@ -1,6 +1,6 @@
-import { type Clock, sleep } from '../../../../runtime/clock.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
+import { type Clock, sleep } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 
 /** After a task, the queue pauses this many times as long as the task took. So tasks get a tenth of the time. */
 const PAUSE_FACTOR = 9;

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
-import type { Steps } from '../../../../runtime/util/steps.ts';
-import type { ByteList } from '../../chain/encoding/byte-list.ts';
-import type { HashList } from '../../chain/encoding/hash-list.ts';
+import type { ByteList } from '#chain/encoding/byte-list.ts';
+import type { HashList } from '#chain/encoding/hash-list.ts';
+import type { Steps } from '#runtime/util/steps.ts';
 
 /**
  * The layout of the mempool journal. Integers are big-endian.

@@ -1,10 +1,10 @@
-import type { Steps } from '../../../../runtime/util/steps.ts';
-import { ABSENT, KeyTable } from '../../../../wasm/key-table.ts';
-import { toArrays } from '../../../../wasm/slices.ts';
-import { type ByteList, joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
-import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
-import { transactionHash } from '../../chain/transactions/transaction.ts';
-import { encodedWeight } from '../../chain/transactions/weight.ts';
+import { type ByteList, joinByteList, splitByteList } from '#chain/encoding/byte-list.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { transactionHash } from '#chain/transactions/transaction.ts';
+import { encodedWeight } from '#chain/transactions/weight.ts';
+import type { Steps } from '#runtime/util/steps.ts';
+import { ABSENT, KeyTable } from '#wasm/key-table.ts';
+import { toArrays } from '#wasm/slices.ts';
 import type { Batch, JournalRecord } from './format.ts';
 
 /** The bytes to hash between two turns of the event loop. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { after, afterEach } from 'node:test';
-import { LedgerNode } from '../../../../test/support/ledger-node.ts';
-import { RealLedger } from '../../../../test/support/real-ledger.ts';
-import { testDatabases } from '../../persistence/testing/databases.ts';
+import { testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
+import { LedgerNode } from '#test/support/ledger-node.ts';
+import { RealLedger } from '#test/support/real-ledger.ts';
 
 /** A database for each node of a test file. The nodes that a test starts are stopped after that test. */
 export async function testDatabase() {

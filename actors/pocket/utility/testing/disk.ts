@@ -1,6 +1,6 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import type { JournalSettings } from '../journal/journal.ts';
 
 const ROOT = temporaryDirectory();

@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
-import { addressOf } from '../../chain/encoding/address.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { Message, MessageSend } from '../../chain/transactions/messages.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Message, MessageSend } from '#chain/transactions/messages.ts';
 import {
   decodeTransaction,
   encodeTransaction,
   signedBytes,
   signTransaction,
   type UnsignedTransaction,
-} from '../../chain/transactions/transaction.ts';
+} from '#chain/transactions/transaction.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 
 /** A key for tests, made from a small number. */
 export interface TestKey {

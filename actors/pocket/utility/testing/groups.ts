@@ -1,7 +1,7 @@
-import { compareBytes, toHex } from '../../chain/encoding/hex.ts';
-import { type GroupPolicy, groupAddress } from '../../chain/state/groups/group.ts';
-import { policyJson } from '../../chain/state/groups/group-json.ts';
-import type { Message, ProposedMessage } from '../../chain/transactions/messages.ts';
+import { compareBytes, toHex } from '#chain/encoding/hex.ts';
+import { type GroupPolicy, groupAddress } from '#chain/state/groups/group.ts';
+import { policyJson } from '#chain/state/groups/group-json.ts';
+import type { Message, ProposedMessage } from '#chain/transactions/messages.ts';
 import { changeOf, sendOf, type TestKey } from './fixtures.ts';
 
 export function policyOf(

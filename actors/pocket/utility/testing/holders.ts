@@ -1,9 +1,9 @@
-import { toHex } from '../../chain/encoding/hex.ts';
-import { shareValue } from '../../chain/state/delegation/shares.ts';
-import type { VoteOption } from '../../chain/state/delegation/vote-option.ts';
-import { POOL_DAO } from '../../chain/state/pools.ts';
-import { REFERENDUM_ADDRESS, type Referendum, referendumKey } from '../../chain/state/referenda/referendum.ts';
-import type { BatchedMessage, GovernanceMessage, Message, MessageBatch } from '../../chain/transactions/messages.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { shareValue } from '#chain/state/delegation/shares.ts';
+import type { VoteOption } from '#chain/state/delegation/vote-option.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { REFERENDUM_ADDRESS, type Referendum, referendumKey } from '#chain/state/referenda/referendum.ts';
+import type { BatchedMessage, GovernanceMessage, Message, MessageBatch } from '#chain/transactions/messages.ts';
 import { genesisText, SHORT_SESSIONS, type TestKey, testKeys } from './fixtures.ts';
 import { MessageChain } from './service-chain.ts';
 

@@ -1,11 +1,11 @@
-import { toArrays, viewOf } from '../../../../wasm/slices.ts';
-import { hexHashes } from '../../chain/encoding/hash-list.ts';
-import { fromHex } from '../../chain/encoding/hex.ts';
-import { packAmounts } from '../../chain/state/balance-list.ts';
-import type { BlockLimits } from '../core/block-space.ts';
+import { hexHashes } from '#chain/encoding/hash-list.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { packAmounts } from '#chain/state/balance-list.ts';
+import { toArrays, viewOf } from '#wasm/slices.ts';
+import type { BlockLimits } from '../core/ledger/block-space.ts';
+import { type PreparedTransaction, prepareTransaction } from '../core/ledger/prepared-transaction.ts';
 import type { Entry } from '../core/mempool/entry-store.ts';
 import { Mempool, type MempoolLimits } from '../core/mempool/mempool.ts';
-import { type PreparedTransaction, prepareTransaction } from '../core/prepared-transaction.ts';
 import { NETWORK } from './fixtures.ts';
 import { batchOf } from './ledger.ts';
 

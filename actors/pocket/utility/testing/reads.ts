@@ -1,12 +1,12 @@
-import { hexHashes } from '../../chain/encoding/hash-list.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { packAmounts } from '../../chain/state/balance-list.ts';
-import type { RecordReply, RecordRequest, StateReply, StateRequest } from '../../persistence/protocol.ts';
-import type { PreparedTransaction } from '../core/prepared-transaction.ts';
+import type { RecordReply, RecordRequest, StateReply, StateRequest } from '#actors/pocket/persistence/protocol.ts';
+import { hexHashes } from '#chain/encoding/hash-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { packAmounts } from '#chain/state/balance-list.ts';
+import type { PreparedTransaction } from '../core/ledger/prepared-transaction.ts';
+import type { LedgerRules } from '../core/ledger/rules.ts';
+import type { StateView } from '../core/ledger/state-view.ts';
 import { planReads } from '../core/reads/plan-reads.ts';
 import { NO_KEYS, readState } from '../core/reads/read-state.ts';
-import type { LedgerRules } from '../core/rules.ts';
-import type { StateView } from '../core/state-view.ts';
 
 /** By hex address and hex replay key. */
 interface MapKeys extends Pick<StateView, 'pools'> {

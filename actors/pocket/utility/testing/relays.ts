@@ -1,14 +1,14 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { SparseMerkleTrie } from '../../../../wasm/trie/trie.ts';
-import { compareBytes } from '../../chain/encoding/hex.ts';
-import { leafSignature, signBatch } from '../../chain/relays/batch-signature.ts';
-import { computeDraw, drawnPosition } from '../../chain/relays/claim-draw.ts';
-import { encodeCountedRelay, relayDigest } from '../../chain/relays/counted-relay.ts';
-import { encodeRelayMeta, encodeRelayResult } from '../../chain/relays/relay.ts';
-import { CLAIM_TRIE, readUnitSum, relayAt } from '../../chain/relays/relay-path.ts';
-import { proveRelaySecret } from '../../chain/relays/relay-secret.ts';
-import type { ClaimId } from '../../chain/state/relays/claim.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
+import { compareBytes } from '#chain/encoding/hex.ts';
+import { leafSignature, signBatch } from '#chain/relays/batch-signature.ts';
+import { computeDraw, drawnPosition } from '#chain/relays/claim-draw.ts';
+import { encodeCountedRelay, relayDigest } from '#chain/relays/counted-relay.ts';
+import { encodeRelayMeta, encodeRelayResult } from '#chain/relays/relay.ts';
+import { CLAIM_TRIE, readUnitSum, relayAt } from '#chain/relays/relay-path.ts';
+import { proveRelaySecret } from '#chain/relays/relay-secret.ts';
+import type { ClaimId } from '#chain/state/relays/claim.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { SparseMerkleTrie } from '#wasm/trie/trie.ts';
 import type { TestKey } from './fixtures.ts';
 
 /** Signed relays of one session. */

@@ -1,7 +1,7 @@
-import { toHex } from '../../chain/encoding/hex.ts';
-import { POOL_DAO } from '../../chain/state/pools.ts';
-import type { MessageReport, MessageService } from '../../chain/transactions/messages.ts';
-import { buildReport, type Sample } from '../../chain/transactions/report-proof.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import type { MessageReport, MessageService } from '#chain/transactions/messages.ts';
+import { buildReport, type Sample } from '#chain/transactions/report-proof.ts';
 import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey, testKeys } from './fixtures.ts';
 import type { Served } from './relays.ts';
 

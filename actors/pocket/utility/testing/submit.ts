@@ -1,7 +1,7 @@
-import { toArrays } from '../../../../wasm/slices.ts';
-import { type ByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
-import { joinHashes } from '../../chain/encoding/hash-list.ts';
-import { fromHex } from '../../chain/encoding/hex.ts';
+import { type ByteList, splitByteList } from '#chain/encoding/byte-list.ts';
+import { joinHashes } from '#chain/encoding/hash-list.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { toArrays } from '#wasm/slices.ts';
 import type { SubmitReply, SubmitResult } from '../protocol.ts';
 
 /** The transactions in a `submit` request, for a stand-in of the actor. */

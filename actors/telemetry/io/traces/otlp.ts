@@ -2,8 +2,8 @@ import { type Link, SpanKind, SpanStatusCode, TraceFlags } from '@opentelemetry/
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { resourceFromAttributes } from '@opentelemetry/resources';
 import type { ReadableSpan } from '@opentelemetry/sdk-trace';
-import { createAgent } from '../../../../runtime/io/http/proxy/tunnel.ts';
-import type { Span } from '../../../../runtime/tracing/span.ts';
+import { createAgent } from '#runtime/io/http/proxy/tunnel.ts';
+import type { Span } from '#runtime/tracing/span.ts';
 import type { Exporter } from './traces.ts';
 
 const TIMEOUT_MS = 5_000;

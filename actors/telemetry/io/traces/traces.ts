@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import type { Span, Tracer } from '../../../../runtime/tracing/span.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import type { Span, Tracer } from '#runtime/tracing/span.ts';
 import type { TraceMetrics } from '../../metrics.ts';
 
 const COLLECT_MS = 1_000;

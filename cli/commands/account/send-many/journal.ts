@@ -1,12 +1,12 @@
 import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { parseJson } from '../../../../runtime/formats/text.ts';
-import { inUseError } from '../../../../runtime/io/files/file-lock.ts';
-import { takeLease } from '../../../../runtime/io/files/lease.ts';
-import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
-import { listDirectory } from '../../../../runtime/util/list-directory.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { inUseError } from '#runtime/io/files/file-lock.ts';
+import { takeLease } from '#runtime/io/files/lease.ts';
+import { syncDirectory, writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
 import type { Attempt, RecordedRun } from './plan.ts';
 
 const FORMAT = 'potoroo/payments/1';

@@ -1,11 +1,11 @@
-import { max, min } from '../../../../actors/pocket/chain/encoding/bigint.ts';
-import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { CodedError, orNull } from '../../../../runtime/errors.ts';
-import { historyCursor } from '../../../../sdk/client/queries/history-cursor.ts';
-import type { QueryClient } from '../../../../sdk/client/queries/query-client.ts';
-import type { CommittedTransaction } from '../../../../sdk/client/queries/types.ts';
-import { awaitCommit } from '../../../../sdk/client/transactions/await-commit.ts';
-import { proposalOutcome } from '../../../client/propose.ts';
+import { max, min } from '#chain/encoding/bigint.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { proposalOutcome } from '#cli/client/propose.ts';
+import { CodedError, orNull } from '#runtime/errors.ts';
+import { historyCursor } from '#sdk/client/queries/history-cursor.ts';
+import type { QueryClient } from '#sdk/client/queries/query-client.ts';
+import type { CommittedTransaction } from '#sdk/client/queries/types.ts';
+import { awaitCommit } from '#sdk/client/transactions/await-commit.ts';
 import type { Attempt } from './plan.ts';
 
 /** Finds what became of transactions. Invariant: one counts as failed only if no block can pay its rows any more. */

@@ -1,14 +1,14 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
-import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { decodeSignBytes } from '../../../../actors/pocket/chain/transactions/transaction.ts';
-import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
-import { toTransactionFile } from '../../../../sdk/client/transactions/transaction-file.ts';
-import { readDates } from '../../../client/text/dates.ts';
-import { readAddressFormat } from '../../../client/text/display.ts';
-import { formatColumns, quoted } from '../../../terminal/columns.ts';
-import { note, print, printJson } from '../../../terminal/terminal.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { decodeSignBytes } from '#chain/transactions/transaction.ts';
+import { readDates } from '#cli/client/text/dates.ts';
+import { readAddressFormat } from '#cli/client/text/display.ts';
+import { formatColumns, quoted } from '#cli/terminal/columns.ts';
+import { note, print, printJson } from '#cli/terminal/terminal.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { toTransactionFile } from '#sdk/client/transactions/transaction-file.ts';
 import { type Attempt, progressOf } from './plan.ts';
 import type { Run } from './run.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Payment } from '../../../lists/payments.ts';
+import type { Payment } from '#cli/lists/payments.ts';
 import { type Attempt, defaultRunName, progressOf, splitIntoTransactions } from './plan.ts';
 
 const row = (line: number, amount: bigint, memo = ''): Payment => ({ line, to: 'a1'.repeat(20), amount, memo });

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Payment } from '../../../lists/payments.ts';
+import type { Payment } from '#cli/lists/payments.ts';
 
 /** Decides what is left to pay. Payments are known by their content, so neither a file's name nor its order matters. */
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Payment } from '../../../lists/payments.ts';
+import type { Payment } from '#cli/lists/payments.ts';
 import type { Attempt, RecordedRun } from './plan.ts';
 import { findRepeats } from './repeats.ts';
 

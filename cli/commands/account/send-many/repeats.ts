@@ -1,4 +1,4 @@
-import type { Payment } from '../../../lists/payments.ts';
+import type { Payment } from '#cli/lists/payments.ts';
 import type { Attempt, RecordedRun } from './plan.ts';
 
 /** Compares a list with the other runs of its payer. */

@@ -1,25 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { formatTokens } from '../../../../actors/pocket/api/text/amounts.ts';
-import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { MAX_PROPOSALS_PER_MEMBER } from '../../../../actors/pocket/chain/state/groups/group.ts';
-import type { Message } from '../../../../actors/pocket/chain/transactions/messages.ts';
-import {
-  RESULT_MEMPOOL_FULL,
-  RESULT_SENDER_LIMIT,
-} from '../../../../actors/pocket/chain/transactions/submission-codes.ts';
-import { signedBytes, type UnsignedTransaction } from '../../../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import type { CommittedTransaction } from '../../../../sdk/client/queries/types.ts';
-import { checkSucceeded } from '../../../../sdk/client/transactions/await-commit.ts';
-import { commitTransaction } from '../../../../sdk/client/transactions/broadcast.ts';
-import * as messages from '../../../../sdk/client/transactions/messages.ts';
-import { type PrepareOptions, prepareTransaction } from '../../../../sdk/client/transactions/prepare.ts';
-import { RecentChain } from '../../../../sdk/client/transactions/recent-chain.ts';
-import { decodeTransaction, signTransaction } from '../../../../sdk/client/transactions/sign.ts';
-import type { Sending } from '../../../client/submit.ts';
-import { noteWithDates } from '../../../client/text/dates.ts';
-import type { Payment } from '../../../lists/payments.ts';
-import { progressNotes } from '../../../terminal/terminal.ts';
+import { formatTokens } from '#api/text/amounts.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { MAX_PROPOSALS_PER_MEMBER } from '#chain/state/groups/group.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { RESULT_MEMPOOL_FULL, RESULT_SENDER_LIMIT } from '#chain/transactions/submission-codes.ts';
+import { signedBytes, type UnsignedTransaction } from '#chain/transactions/transaction.ts';
+import type { Sending } from '#cli/client/submit.ts';
+import { noteWithDates } from '#cli/client/text/dates.ts';
+import type { Payment } from '#cli/lists/payments.ts';
+import { progressNotes } from '#cli/terminal/terminal.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import type { CommittedTransaction } from '#sdk/client/queries/types.ts';
+import { checkSucceeded } from '#sdk/client/transactions/await-commit.ts';
+import { commitTransaction } from '#sdk/client/transactions/broadcast.ts';
+import * as messages from '#sdk/client/transactions/messages.ts';
+import { type PrepareOptions, prepareTransaction } from '#sdk/client/transactions/prepare.ts';
+import { RecentChain } from '#sdk/client/transactions/recent-chain.ts';
+import { decodeTransaction, signTransaction } from '#sdk/client/transactions/sign.ts';
 import type { Journal } from './journal.ts';
 import { findRecent, recordOutcome, settleGenerated, settleSigned } from './outcomes.ts';
 import { type Attempt, noncePrefix, progressOf, type RecordedRun } from './plan.ts';

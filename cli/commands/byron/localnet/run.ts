@@ -1,14 +1,14 @@
 import { mkdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { slotStartMs } from '../../../../actors/byron/chain/slots.ts';
-import { serveControl } from '../../../../local-network/byron/control.ts';
-import { ByronLocalnet } from '../../../../local-network/byron/network.ts';
-import { type NetworkPlan, prepareNetwork } from '../../../../local-network/byron/prepare.ts';
-import { localnetLayout } from '../../../../local-network/files.ts';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { acquireLock } from '../../../../runtime/io/files/file-lock.ts';
-import { type InterruptSignal, watchInterrupt } from '../../../process/signals.ts';
-import { displayPath, EXIT_FAILED, EXIT_OK, printJson, programName, shellPath } from '../../../terminal/terminal.ts';
+import { slotStartMs } from '#actors/byron/chain/slots.ts';
+import { type InterruptSignal, watchInterrupt } from '#cli/process/signals.ts';
+import { displayPath, EXIT_FAILED, EXIT_OK, printJson, programName, shellPath } from '#cli/terminal/terminal.ts';
+import { serveControl } from '#local-network/byron/control.ts';
+import { ByronLocalnet } from '#local-network/byron/network.ts';
+import { type NetworkPlan, prepareNetwork } from '#local-network/byron/prepare.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { acquireLock } from '#runtime/io/files/file-lock.ts';
 import { LiveTable } from '../../localnet/display/table.ts';
 import { ByronScreen } from './screen.ts';
 

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hashKey } from '../../../../actors/byron/chain/hashes.ts';
-import { leaderAt } from '../../../../actors/byron/ledger/core/delegation.ts';
-import { homeLayout } from '../../../../actors/home-layout.ts';
-import type { ByronLocalnet, LocalnetNode } from '../../../../local-network/byron/network.ts';
-import { sumMetric } from '../../../../local-network/node-observer.ts';
-import { NodeClient } from '../../../../sdk/node/node-client.ts';
-import { formatColumns } from '../../../terminal/columns.ts';
+import { hashKey } from '#actors/byron/chain/hashes.ts';
+import { leaderAt } from '#actors/byron/ledger/core/delegation.ts';
+import { formatColumns } from '#cli/terminal/columns.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { ByronLocalnet, LocalnetNode } from '#local-network/byron/network.ts';
+import { sumMetric } from '#local-network/node-observer.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 import type { LiveTable } from '../../localnet/display/table.ts';
 
 const COLUMNS = ['node', 'state', 'slot', 'block', 'tip', 'made', 'peers', 'mempool', 'memory', 'restarts'];

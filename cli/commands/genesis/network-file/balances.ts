@@ -1,8 +1,8 @@
-import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { findColumn, findPaymentTable, ignoredColumnsOf } from '../../../lists/header.ts';
-import { type Notation, readRows } from '../../../lists/payments.ts';
-import { readTableText, type Table } from '../../../lists/table.ts';
-import { note } from '../../../terminal/terminal.ts';
+import { findColumn, findPaymentTable, ignoredColumnsOf } from '#cli/lists/header.ts';
+import { type Notation, readRows } from '#cli/lists/payments.ts';
+import { readTableText, type Table } from '#cli/lists/table.ts';
+import { note } from '#cli/terminal/terminal.ts';
+import { hasCode, toErrorRecord } from '#runtime/errors.ts';
 import type { WrittenAddress } from '../review/addresses.ts';
 import { invalidLine, invalidValue } from './field.ts';
 

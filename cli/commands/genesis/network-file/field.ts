@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { type ParsedYaml, parseYamlStrings } from '../../../../runtime/formats/yaml.ts';
-import { readText } from '../../../../runtime/io/files/file.ts';
-import type { Warnings } from '../../../terminal/warnings.ts';
+import type { Warnings } from '#cli/terminal/warnings.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { type ParsedYaml, parseYamlStrings } from '#runtime/formats/yaml.ts';
+import { readText } from '#runtime/io/files/file.ts';
 import type { WrittenAddress } from '../review/addresses.ts';
 
 /** Room for the entries of 1,000 founders. */

@@ -1,25 +1,21 @@
-import { MAX_TX_WINDOW_BLOCKS, offlineLifetime } from '../../../../actors/pocket/api/client/lifetime.ts';
-import { formatTokens, setTokenName, tokenName, withTokenName } from '../../../../actors/pocket/api/text/amounts.ts';
-import { VALIDATOR_ALLOW_LIST } from '../../../../actors/pocket/chain/consensus/voting-rules.ts';
-import {
-  ADDRESS_PREFIX,
-  ADDRESS_PREFIX_FIX,
-  DEFAULT_ADDRESS_PREFIX,
-} from '../../../../actors/pocket/chain/encoding/address-text.ts';
-import { MAX_AMOUNT } from '../../../../actors/pocket/chain/encoding/amounts.ts';
-import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { TOKEN_NAME, TOKEN_NAME_FIX } from '../../../../actors/pocket/chain/encoding/token-name.ts';
-import type { FullGenesis } from '../../../../actors/pocket/chain/genesis/genesis.ts';
-import { genesisSchema } from '../../../../actors/pocket/chain/genesis/genesis-schema.ts';
-import { parseGenesis } from '../../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { findUngovernable } from '../../../../actors/pocket/chain/governance/param-checks.ts';
-import { FEATURES, hasRule, LATEST_VERSION, RULES_SINCE } from '../../../../actors/pocket/chain/governance/versions.ts';
-import { integerParam } from '../../../../actors/pocket/chain/state/param-value.ts';
-import { POOL_DAO } from '../../../../actors/pocket/chain/state/pools.ts';
-import { networkParams } from '../../../../config/network-params.ts';
-import { type NewNetwork, supplyOf } from '../../../../config/new-network.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { Warnings } from '../../../terminal/warnings.ts';
+import { MAX_TX_WINDOW_BLOCKS, offlineLifetime } from '#api/client/lifetime.ts';
+import { formatTokens, setTokenName, tokenName, withTokenName } from '#api/text/amounts.ts';
+import { VALIDATOR_ALLOW_LIST } from '#chain/consensus/voting-rules.ts';
+import { ADDRESS_PREFIX, ADDRESS_PREFIX_FIX, DEFAULT_ADDRESS_PREFIX } from '#chain/encoding/address-text.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { TOKEN_NAME, TOKEN_NAME_FIX } from '#chain/encoding/token-name.ts';
+import type { FullGenesis } from '#chain/genesis/genesis.ts';
+import { genesisSchema } from '#chain/genesis/genesis-schema.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { findUngovernable } from '#chain/governance/param-checks.ts';
+import { FEATURES, hasRule, LATEST_VERSION, RULES_SINCE } from '#chain/governance/versions.ts';
+import { integerParam } from '#chain/state/param-value.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { Warnings } from '#cli/terminal/warnings.ts';
+import { networkParams } from '#config/network-params.ts';
+import { type NewNetwork, supplyOf } from '#config/new-network.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { ownerParams } from '../../init/network-params.ts';
 import { governingKeys } from '../custody.ts';
 import type { WrittenAddress } from '../review/addresses.ts';

@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { parseTokens } from '../../../../actors/pocket/api/text/amounts.ts';
-import { parseBlocks } from '../../../../actors/pocket/api/text/params.ts';
-import { hasGroupPrefix, readRecipient } from '../../../../actors/pocket/api/text/recipient.ts';
-import { DEFAULT_ADDRESS_PREFIX } from '../../../../actors/pocket/chain/encoding/address-text.ts';
-import { checkOwner } from '../../../../actors/pocket/chain/state/param-value.ts';
-import type { Notation } from '../../../lists/payments.ts';
+import { parseTokens } from '#api/text/amounts.ts';
+import { parseBlocks } from '#api/text/params.ts';
+import { hasGroupPrefix, readRecipient } from '#api/text/recipient.ts';
+import { DEFAULT_ADDRESS_PREFIX } from '#chain/encoding/address-text.ts';
+import { checkOwner } from '#chain/state/param-value.ts';
+import type { Notation } from '#cli/lists/payments.ts';
 import { invalidValue } from './field.ts';
 
 /** The values of a network file. A genesis file cannot be corrected, so each amount and period needs its unit. */

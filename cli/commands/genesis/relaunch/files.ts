@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, renameSync, rmdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { genesisStatePath, type HomeLayout, homeLayout } from '../../../../actors/home-layout.ts';
-import { launchName, setAsidePath } from '../../../../config/launch-history.ts';
-import type { NodeConfig } from '../../../../config/schema.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { syncDirectory } from '../../../../runtime/util/atomic-write.ts';
-import { attempt } from '../../../../runtime/util/attempt.ts';
+import { genesisStatePath, type HomeLayout, homeLayout } from '#config/home-layout.ts';
+import { launchName, setAsidePath } from '#config/launch-history.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { syncDirectory } from '#runtime/util/atomic-write.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 
 /** The files of a home that belong to one chain. They are only ever renamed. */
 

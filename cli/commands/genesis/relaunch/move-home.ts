@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync } from 'node:fs';
-import type { HomeLayout } from '../../../../actors/home-layout.ts';
-import { RecordFile } from '../../../../actors/pocket/signer/io/record-file.ts';
-import { type PinnedGenesis, pinGenesis } from '../../../../config/genesis-file.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { note } from '#cli/terminal/terminal.ts';
+import { type PinnedGenesis, pinGenesis } from '#config/genesis-file.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
 import {
   type Launch,
   type LaunchHistory,
@@ -9,13 +10,12 @@ import {
   readHistory,
   setAsidePath,
   writeHistory,
-} from '../../../../config/launch-history.ts';
-import { loadConfig } from '../../../../config/load.ts';
-import type { NodeConfig } from '../../../../config/schema.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
-import { attempt } from '../../../../runtime/util/attempt.ts';
-import { note } from '../../../terminal/terminal.ts';
+} from '#config/launch-history.ts';
+import { loadConfig } from '#config/load.ts';
+import type { NodeConfig } from '#config/schema.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { syncDirectory, writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 import type { LoadedGenesis } from '../../init/genesis.ts';
 import { installCheckedState } from '../../init/genesis-state.ts';
 import { archiveOf, bringIn, hasRun, needsSchema, renameStrayGenesis, requireMovable, setAside } from './files.ts';

@@ -4,17 +4,17 @@ import fs, { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFil
 import { syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { homeLayout } from '../../../../actors/home-layout.ts';
-import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { UNSIGNED_STATE } from '../../../../actors/pocket/signer/core/rules.ts';
-import { RecordFile } from '../../../../actors/pocket/signer/io/record-file.ts';
-import { checkLaunch, findLaunchProblem } from '../../../../config/launch-check.ts';
-import { loadConfig } from '../../../../config/load.ts';
-import { localnetLayout } from '../../../../local-network/files.ts';
-import { prepareNetwork } from '../../../../local-network/setup/network.ts';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import { setConfig } from '../../../../test/support/edit-config.ts';
-import { runCommandWith } from '../../../testing/in-process.ts';
+import { UNSIGNED_STATE } from '#actors/pocket/signer/core/rules.ts';
+import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { runCommandWith } from '#cli/testing/in-process.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { checkLaunch, findLaunchProblem } from '#config/launch-check.ts';
+import { loadConfig } from '#config/load.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { prepareNetwork } from '#local-network/setup/network.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { setConfig } from '#test/support/edit-config.ts';
 import { archiveOf } from './files.ts';
 
 const REMOTE = {

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { HomeLayout } from '../../../../actors/home-layout.ts';
-import type { Genesis } from '../../../../actors/pocket/chain/genesis/genesis.ts';
-import { writeConfig } from '../../../../config/home.ts';
-import type { Settings } from '../../../../config/launch-history.ts';
-import { overrideAt, parseConfigText, readConfigText, traceConfig, valueAt } from '../../../../config/load.ts';
-import type { NodeConfig } from '../../../../config/schema.ts';
-import { note } from '../../../terminal/terminal.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { note } from '#cli/terminal/terminal.ts';
+import { writeConfig } from '#config/home.ts';
+import type { HomeLayout } from '#config/home-layout.ts';
+import type { Settings } from '#config/launch-history.ts';
+import { overrideAt, parseConfigText, readConfigText, traceConfig, valueAt } from '#config/load.ts';
+import type { NodeConfig } from '#config/schema.ts';
 import { findGenesisAddresses } from '../../init/genesis-addresses.ts';
 import { needsSchema } from './files.ts';
 

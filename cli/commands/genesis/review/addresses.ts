@@ -1,12 +1,12 @@
 /** Gives the shared review the addresses of a launch, with the genesis file in the place of a chain. */
 
-import { HEX_ADDRESS, looksLikeBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
-import { normalizeHex, toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../../actors/pocket/chain/genesis/genesis.ts';
-import { type AddressUse, findAddressHazards } from '../../../../sdk/client/review/addresses.ts';
-import { listNamedKeys } from '../../../client/find-key.ts';
-import { defaultHome, type TargetFlags } from '../../../client/resolve-node.ts';
-import type { PlacedHazard } from '../../../client/review/refuse-hazards.ts';
+import { HEX_ADDRESS, looksLikeBech32 } from '#chain/encoding/address-text.ts';
+import { normalizeHex, toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { listNamedKeys } from '#cli/client/find-key.ts';
+import { defaultHome, type TargetFlags } from '#cli/client/resolve-node.ts';
+import type { PlacedHazard } from '#cli/client/review/refuse-hazards.ts';
+import { type AddressUse, findAddressHazards } from '#sdk/client/review/addresses.ts';
 
 export interface WrittenAddress extends AddressUse {
   /** As a person wrote it: an address or a name. Empty if nobody did. */

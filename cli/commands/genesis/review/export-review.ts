@@ -1,12 +1,12 @@
 /** What an export chooses is reviewed. What it inherits is already so on the old chain, and is only shown. */
 
-import { allowListInForce, VALIDATOR_ALLOW_LIST } from '../../../../actors/pocket/chain/consensus/voting-rules.ts';
-import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { canOmittedValidatorReturn } from '../../../../actors/pocket/chain/genesis/export-genesis.ts';
-import { splitAddresses } from '../../../../actors/pocket/chain/state/param-value.ts';
-import { ACL_OWNER, DEFAULT_OWNER, ownerOf, ownerParamsIn } from '../../../../actors/pocket/chain/state/params.ts';
-import type { ExportedChain } from '../../../../actors/pocket/persistence/io/genesis/export-chain.ts';
-import type { PlacedHazard } from '../../../client/review/refuse-hazards.ts';
+import type { ExportedChain } from '#actors/pocket/persistence/io/genesis/export-chain.ts';
+import { allowListInForce, VALIDATOR_ALLOW_LIST } from '#chain/consensus/voting-rules.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { canOmittedValidatorReturn } from '#chain/genesis/export-genesis.ts';
+import { splitAddresses } from '#chain/state/param-value.ts';
+import { ACL_OWNER, DEFAULT_OWNER, ownerOf, ownerParamsIn } from '#chain/state/params.ts';
+import type { PlacedHazard } from '#cli/client/review/refuse-hazards.ts';
 import { allowListRisk, quorumRisk } from '../control.ts';
 import { findWrittenHazards, type WrittenAddress } from './addresses.ts';
 import { signingKeyRisks } from './genesis-hazards.ts';

@@ -1,13 +1,13 @@
 /** The hazards that a genesis file shows by itself, however it was made. */
 
-import { DEFAULT_TIMING } from '../../../../actors/pocket/api/client/lifetime.ts';
-import { withTokenName } from '../../../../actors/pocket/api/text/amounts.ts';
-import { formatPeriod } from '../../../../actors/pocket/api/text/params.ts';
-import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../../actors/pocket/chain/genesis/genesis.ts';
-import { findUngovernable } from '../../../../actors/pocket/chain/governance/param-checks.ts';
-import { ACL_OWNER, DEFAULT_OWNER } from '../../../../actors/pocket/chain/state/params.ts';
-import type { PlacedHazard } from '../../../client/review/refuse-hazards.ts';
+import { DEFAULT_TIMING } from '#api/client/lifetime.ts';
+import { withTokenName } from '#api/text/amounts.ts';
+import { formatPeriod } from '#api/text/params.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { findUngovernable } from '#chain/governance/param-checks.ts';
+import { ACL_OWNER, DEFAULT_OWNER } from '#chain/state/params.ts';
+import type { PlacedHazard } from '#cli/client/review/refuse-hazards.ts';
 import { governingKeys } from '../custody.ts';
 import { type Risk, toHazards } from './hazard.ts';
 import { findParamHazards } from './params.ts';

@@ -1,4 +1,4 @@
-import type { PlacedHazard } from '../../../client/review/refuse-hazards.ts';
+import type { PlacedHazard } from '#cli/client/review/refuse-hazards.ts';
 
 /** A test, the problem and the remedy. The texts have no final full stop. */
 export type Risk = readonly [applies: boolean, problem: string, remedy: string];

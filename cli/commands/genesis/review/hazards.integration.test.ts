@@ -4,15 +4,15 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { homeLayout } from '../../../../actors/home-layout.ts';
-import { allowListInForce } from '../../../../actors/pocket/chain/consensus/voting-rules.ts';
-import { toBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
-import { readGenesis } from '../../../../config/genesis-file.ts';
-import { addressOfKey } from '../../../../sdk/client/signer.ts';
-import { startHome } from '../../../../test/node/start-home.ts';
-import type { TestNetwork } from '../../../../test/support/networks/test-network.ts';
-import { codeBlocks } from '../../../../test/support/pages.ts';
-import type { AllowedCode } from '../../../client/review/options.ts';
+import { allowListInForce } from '#chain/consensus/voting-rules.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import type { AllowedCode } from '#cli/client/review/options.ts';
+import { readGenesis } from '#config/genesis-file.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { addressOfKey } from '#sdk/client/signer.ts';
+import { startHome } from '#test/scenarios/node/start-home.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
+import { codeBlocks } from '#test/support/pages.ts';
 import {
   csv,
   type Edit,

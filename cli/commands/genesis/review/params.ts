@@ -1,15 +1,11 @@
-import { formatParam } from '../../../../actors/pocket/api/text/params.ts';
-import {
-  shortEpochWarning,
-  VALIDATOR_ALLOW_LIST,
-  VOTE_WEIGHT,
-} from '../../../../actors/pocket/chain/consensus/voting-rules.ts';
-import type { Genesis } from '../../../../actors/pocket/chain/genesis/genesis.ts';
-import { missedBlocksLimit } from '../../../../actors/pocket/chain/governance/downtime.ts';
-import { protocolVersion } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
-import { integerParam } from '../../../../actors/pocket/chain/state/param-value.ts';
-import { findParamRisks } from '../../../../sdk/client/review/param-risks.ts';
-import type { PlacedHazard } from '../../../client/review/refuse-hazards.ts';
+import { formatParam } from '#api/text/params.ts';
+import { shortEpochWarning, VALIDATOR_ALLOW_LIST, VOTE_WEIGHT } from '#chain/consensus/voting-rules.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { missedBlocksLimit } from '#chain/governance/downtime.ts';
+import { protocolVersion } from '#chain/governance/protocol-state.ts';
+import { integerParam } from '#chain/state/param-value.ts';
+import type { PlacedHazard } from '#cli/client/review/refuse-hazards.ts';
+import { findParamRisks } from '#sdk/client/review/param-risks.ts';
 
 /** The state that fits into the documented memory. */
 const DOCUMENTED_STATE_BYTES = 2 ** 30;

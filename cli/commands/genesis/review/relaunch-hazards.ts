@@ -1,7 +1,7 @@
-import { hasGroupPrefix } from '../../../../actors/pocket/api/text/recipient.ts';
-import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../../actors/pocket/chain/genesis/genesis.ts';
-import type { PlacedHazard } from '../../../client/review/refuse-hazards.ts';
+import { hasGroupPrefix } from '#api/text/recipient.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import type { PlacedHazard } from '#cli/client/review/refuse-hazards.ts';
 import { governingKeys } from '../custody.ts';
 import { findWrittenHazards, type WrittenAddress } from './addresses.ts';
 import { findGenesisHazards } from './genesis-hazards.ts';

@@ -1,13 +1,13 @@
-import { VALID_BLOCKS } from '../../../../actors/pocket/api/client/lifetime.ts';
-import { formatPeriod } from '../../../../actors/pocket/api/text/params.ts';
-import { hasGroupPrefix } from '../../../../actors/pocket/api/text/recipient.ts';
-import { equalBytes, toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { type Genesis, maxValidators } from '../../../../actors/pocket/chain/genesis/genesis.ts';
-import { findIbcObstacle } from '../../../../actors/pocket/chain/ibc/ibc-feature.ts';
-import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '../../../../actors/pocket/chain/state/params.ts';
-import { POOL_DAO } from '../../../../actors/pocket/chain/state/pools.ts';
-import { treasuryRewardPpm } from '../../../../actors/pocket/chain/state/treasury.ts';
-import { type NewNetwork, supplyOf } from '../../../../config/new-network.ts';
+import { VALID_BLOCKS } from '#api/client/lifetime.ts';
+import { formatPeriod } from '#api/text/params.ts';
+import { hasGroupPrefix } from '#api/text/recipient.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { type Genesis, maxValidators } from '#chain/genesis/genesis.ts';
+import { findIbcObstacle } from '#chain/ibc/ibc-feature.ts';
+import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '#chain/state/params.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { treasuryRewardPpm } from '#chain/state/treasury.ts';
+import { type NewNetwork, supplyOf } from '#config/new-network.ts';
 import { fullDayFees } from '../economy.ts';
 import { REACTION_MS } from './genesis-hazards.ts';
 

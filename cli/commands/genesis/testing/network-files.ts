@@ -2,12 +2,12 @@
 
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { toBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
-import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import { addressOfKey } from '../../../../sdk/client/signer.ts';
-import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
-import { runCommandWith } from '../../../testing/in-process.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { runCommandWith } from '#cli/testing/in-process.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { addressOfKey } from '#sdk/client/signer.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 
 const root = temporaryDirectory();
 export const NAMES = ['acme', 'birch', 'cedar', 'dune'];

@@ -1,8 +1,8 @@
-import { homeLayout } from '../../../../actors/home-layout.ts';
-import { tokenName } from '../../../../actors/pocket/api/text/amounts.ts';
-import { readHistory } from '../../../../actors/pocket/fisherman/io/history-file.ts';
-import type { LocalRelays } from '../../../../local-network/files.ts';
-import { readEarnings } from '../../../relays/earnings-command.ts';
+import { readHistory } from '#actors/pocket/fisherman/io/history-file.ts';
+import { tokenName } from '#api/text/amounts.ts';
+import { readEarnings } from '#cli/relays/earnings-command.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type { LocalRelays } from '#local-network/files.ts';
 
 /** Summarises the earnings from all relays in one line. */
 export function formatEarnings({ servicers }: LocalRelays, home: (node: number) => string): string {

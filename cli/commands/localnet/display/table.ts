@@ -1,8 +1,8 @@
-import type { NodeView } from '../../../../local-network/node-observer.ts';
-import { forStream } from '../../../../runtime/logging/journal.ts';
-import { printable } from '../../../../runtime/logging/printable.ts';
-import { formatColumns } from '../../../terminal/columns.ts';
-import { terminalText } from '../../../terminal/terminal.ts';
+import { formatColumns } from '#cli/terminal/columns.ts';
+import { terminalText } from '#cli/terminal/terminal.ts';
+import type { NodeView } from '#local-network/node-observer.ts';
+import { forStream } from '#runtime/logging/journal.ts';
+import { printable } from '#runtime/logging/printable.ts';
 
 const COLUMNS = ['node', 'state', 'height', 'round', 'peers', 'mempool', 'memory', 'restarts'] as const;
 

@@ -1,6 +1,6 @@
-import { MAX_HASH_BLOCKS } from '../../../../actors/pocket/api/routes/blocks.ts';
-import { blockHashes } from '../../../../sdk/node/block-hashes.ts';
-import { NodeClient } from '../../../../sdk/node/node-client.ts';
+import { MAX_HASH_BLOCKS } from '#api/routes/blocks.ts';
+import { blockHashes } from '#sdk/node/block-hashes.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 
 /** Measures committed transactions per second, from the blocks of the highest node. */
 export class ThroughputMeter {

@@ -1,6 +1,6 @@
-import { type CompleteLink, hasAllIds } from '../../../../actors/pocket/ibc-relayer/config.ts';
-import { loadIbcConfig } from '../../../../config/ibc.ts';
-import type { IbcLocalnetLayout } from '../../../../local-network/files.ts';
+import { type CompleteLink, hasAllIds } from '#actors/pocket/ibc-relayer/config.ts';
+import { loadIbcConfig } from '#config/ibc.ts';
+import type { IbcLocalnetLayout } from '#local-network/files.ts';
 import { linkChains, withChains } from '../../ibc/link.ts';
 
 /**

@@ -8,7 +8,7 @@ import { createServer as createTlsServer } from 'node:https';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { WebSocket, WebSocketServer } from 'ws';
-import { createCertificate } from '../../../../test/support/certificate.ts';
+import { createCertificate } from '#test/support/certificate.ts';
 import { HttpClient } from '../client.ts';
 import type { ConnectOptions } from '../connector.ts';
 import { checkProxySettings, proxyFor } from './settings.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { walkAllPaths } from '../../../../actors/pocket/api/client/testing/all-paths.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { walkAllPaths } from '#api/client/testing/all-paths.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { begin, decide, isEnding, type Observation, type Step, type Task } from './following.ts';
 
 /**

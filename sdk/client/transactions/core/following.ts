@@ -1,14 +1,14 @@
-import { isOutage } from '../../../../actors/pocket/api/client/errors.ts';
-import type { SearchedHeights } from '../../../../actors/pocket/api/routes/fields.ts';
-import type { SubmitResult } from '../../../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { max } from '../../../../actors/pocket/chain/encoding/bigint.ts';
+import { isOutage } from '#api/client/errors.ts';
+import type { SearchedHeights } from '#api/routes/fields.ts';
+import type { SubmitResult } from '#api/routes/transactions/broadcast.ts';
+import { max } from '#chain/encoding/bigint.ts';
 import {
   isAccepted,
   RESULT_COMMITTED,
   RESULT_DUPLICATE,
   RESULT_EXPIRED,
-} from '../../../../actors/pocket/chain/transactions/submission-codes.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
+} from '#chain/transactions/submission-codes.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /**
  * Decides how a transaction is followed until its outcome is known. `await-commit.ts` performs the actions, and stops

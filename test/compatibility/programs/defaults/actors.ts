@@ -1,6 +1,6 @@
-import type * as Actors from '../../../runtime/index.ts';
-import type * as Children from '../../../runtime/library/children.ts';
-import type * as Schemas from '../../../runtime/library/schemas.ts';
+import type * as Actors from '#runtime/index.ts';
+import type * as Children from '#runtime/library/children.ts';
+import type * as Schemas from '#runtime/library/schemas.ts';
 import { importFrom, importLibrary } from '../import-from.ts';
 import { type Defaults, flatten } from './compare.ts';
 

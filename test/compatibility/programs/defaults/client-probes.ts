@@ -1,6 +1,6 @@
 /** Each probe calls the public client without an option, and returns what the client did instead. */
 import assert from 'node:assert/strict';
-import type * as Sdk from '../../../sdk/client.ts';
+import type * as Sdk from '#sdk/client.ts';
 
 export interface Setup {
   readonly sdk: typeof Sdk;

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { request as httpRequest } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
-import type { Transport, TransportRequest, TransportResponse } from '../../../sdk/client.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import type { Transport, TransportRequest, TransportResponse } from '#sdk/client.ts';
 
 /** A call that takes longer is taken to have no limit. */
 const MAX_VIRTUAL_MS = 1_800_000;

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
-import type * as Sdk from '../../../sdk/client.ts';
+import type * as Sdk from '#sdk/client.ts';
 import { importFrom, importLibrary, resolveLibrary } from '../import-from.ts';
 import { PROBES, type Setup } from './client-probes.ts';
 import { ClientSandbox } from './client-sandbox.ts';

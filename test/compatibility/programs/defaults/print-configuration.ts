@@ -1,13 +1,13 @@
 /** Prints what a build makes of empty configurations, on the machine that `POTOROO_MACHINE` describes. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import type * as Byron from '../../../config/byron.ts';
-import type * as Ibc from '../../../config/ibc.ts';
-import type * as Load from '../../../config/load.ts';
-import type * as MachineDefaults from '../../../config/machine-defaults.ts';
-import type * as Postgres from '../../../runtime/io/postgres/embedded/settings.ts';
-import { thisMachine } from '../../../runtime/io/process/machine.ts';
+import type * as Byron from '#config/byron.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import type * as Ibc from '#config/ibc.ts';
+import type * as Load from '#config/load.ts';
+import type * as MachineDefaults from '#config/machine-defaults.ts';
+import type * as Postgres from '#runtime/io/postgres/embedded/settings.ts';
+import { thisMachine } from '#runtime/io/process/machine.ts';
 import { importFrom } from '../import-from.ts';
 import { flatten } from './compare.ts';
 

@@ -1,7 +1,7 @@
 /** A program that uses only what the actor library of 1.0.0 had, with every default. Its actor loads this file too. */
 import assert from 'node:assert/strict';
 import { isMainThread } from 'node:worker_threads';
-import type * as Actors from '../../../runtime/index.ts';
+import type * as Actors from '#runtime/index.ts';
 import { importLibrary } from '../import-from.ts';
 
 /** The manual promises this many outstanding messages for each receiver. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { subscribe } from 'node:diagnostics_channel';
 import { parseArgs } from 'node:util';
-import type * as Sdk from '../../../sdk/client.ts';
+import type * as Sdk from '#sdk/client.ts';
 import { importLibrary } from '../import-from.ts';
 
 const RECIPIENTS = 100;

@@ -2,11 +2,11 @@
 
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { testKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { addressToBech32 } from '../../../sdk/client.ts';
-import { runProgram } from '../../support/command.ts';
-import { LocalNetwork } from '../../support/networks/local-network.ts';
+import { testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { addressToBech32 } from '#sdk/client.ts';
+import { runProgram } from '#test/support/command.ts';
+import { LocalNetwork } from '#test/support/networks/local-network.ts';
 import type { FailedTest } from '../verdict.ts';
 
 const PROGRAM_LIMIT_MS = 600_000;

@@ -2,17 +2,17 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { toPascalCase } from '../../../actors/pocket/api/routes/route.ts';
-import type { Document } from '../../../actors/pocket/rpc/io/openapi/types.ts';
-import { dereference } from '../../../actors/pocket/rpc/testing/dereference.ts';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { openapiReference } from '../../../scripts/docs/openapi.ts';
-import { withExtraCertificates } from '../../support/environment.ts';
-import { ROOT } from '../../support/pages.ts';
-import { installPython } from '../../support/python.ts';
+import type { Document } from '#actors/pocket/rpc/io/openapi/types.ts';
+import { dereference } from '#actors/pocket/rpc/testing/dereference.ts';
+import { toPascalCase } from '#api/routes/route.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { openapiReference } from '#scripts/docs/openapi.ts';
+import { withExtraCertificates } from '#test/support/environment.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { installPython } from '#test/support/python.ts';
 import { fromLaterRelease } from '../later-release.ts';
 
-const SOURCES = join(ROOT, 'test/api-contract/go-client');
+const SOURCES = join(ROOT, 'test/contracts/api/go-client');
 const FIND_JAR = "import importlib.resources as r; print(r.files('openapi_generator_cli') / 'openapi-generator.jar')";
 const ONLY_CODE = 'apiTests=false,modelTests=false,apiDocs=false,modelDocs=false';
 

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { signTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { type LoadAccount, loadAccounts } from '../../../local-network/load/accounts.ts';
-import { latestHeight } from '../../../sdk/node/block-hashes.ts';
-import { NodeClient } from '../../../sdk/node/node-client.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import { type LoadAccount, loadAccounts } from '#local-network/load/accounts.ts';
+import { latestHeight } from '#sdk/node/block-hashes.ts';
+import { NodeClient } from '#sdk/node/node-client.ts';
 
 const CLIENTS = 2;
 /** Their record covers several disk sectors. */

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ByronLocalnet } from '../../../local-network/byron/network.ts';
-import { seededRandom } from '../../../runtime/random.ts';
+import type { ByronLocalnet } from '#local-network/byron/network.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { filesByKind, truncateFile } from './files.ts';
 import { type Reporter, runNetwork } from './network.ts';
 import type { FaultPlan } from './sync.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { filesByKind } from './files.ts';
 
 it('chooses the finished, non-empty file with the highest number of each kind', () => {

@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
-import { runScenario } from '../../support/scenario.ts';
+import { runScenario } from '#test/support/scenario.ts';
 import { runCrashTest } from './crashes.ts';
 import { runLeaderScheduleTest } from './leader-schedule.ts';
 import type { Reporter } from './network.ts';

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hashKey } from '../../../actors/byron/chain/hashes.ts';
-import { slotStartMs } from '../../../actors/byron/chain/slots.ts';
-import { readLeaderCredentials } from '../../../actors/byron/forge/io/keys.ts';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { loadByronConfig } from '../../../config/byron.ts';
-import { ByronLocalnet, type LocalnetNode } from '../../../local-network/byron/network.ts';
-import { type NetworkPlan, prepareNetwork } from '../../../local-network/byron/prepare.ts';
-import { localnetLayout } from '../../../local-network/files.ts';
-import { BIN, until } from '../../support/command.ts';
+import { hashKey } from '#actors/byron/chain/hashes.ts';
+import { slotStartMs } from '#actors/byron/chain/slots.ts';
+import { readLeaderCredentials } from '#actors/byron/forge/io/keys.ts';
+import { loadByronConfig } from '#config/byron.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { ByronLocalnet, type LocalnetNode } from '#local-network/byron/network.ts';
+import { type NetworkPlan, prepareNetwork } from '#local-network/byron/prepare.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { BIN, until } from '#test/support/command.ts';
 import { type BlockSummary, readStoredChain } from './stored-chain.ts';
 
 /** The time for the last transfers to reach all nodes, one of which may still be waiting to be redialled. */

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { decodeBlock } from '../../../actors/byron/chain/block.ts';
-import type { Genesis } from '../../../actors/byron/chain/genesis.ts';
-import { digest, hashKey } from '../../../actors/byron/chain/hashes.ts';
-import { ChainDb } from '../../../actors/byron/storage/chain-db.ts';
-import type { Point } from '../../../actors/byron/storage/protocol.ts';
-import { ChainReader } from '../../../actors/byron/storage/reader.ts';
-import { systemClock } from '../../../runtime/clock.ts';
-import { toHex } from '../../../wasm/bytes.ts';
+import { decodeBlock } from '#actors/byron/chain/block.ts';
+import type { Genesis } from '#actors/byron/chain/genesis.ts';
+import { digest, hashKey } from '#actors/byron/chain/hashes.ts';
+import { ChainDb } from '#actors/byron/storage/chain-db.ts';
+import type { Point } from '#actors/byron/storage/protocol.ts';
+import { ChainReader } from '#actors/byron/storage/reader.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { toHex } from '#wasm/bytes.ts';
 
 /** A main block, reduced to its producer and transactions. */
 export interface BlockSummary {

@@ -1,4 +1,4 @@
-import { BIN, outputOf } from '../../support/command.ts';
+import { BIN, outputOf } from '#test/support/command.ts';
 
 /** A handshake on a busy machine. */
 export const WAIT_LIMIT_MS = 180_000;

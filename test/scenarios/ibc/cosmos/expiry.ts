@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clientStatus, expiryNs } from '../../../actors/pocket/ibc-relayer/core/client.ts';
+import { clientStatus, expiryNs } from '#actors/pocket/ibc-relayer/core/client.ts';
 import { withShortTrust } from '../support/short-trust.ts';
 import { deliver, type Leg, outbound } from './leg.ts';
 import type { End, Party } from './link.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { fromBinary, toBinary } from '@bufbuild/protobuf';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { MerkleProofSchema } from '../../../actors/pocket/chain/gen/ibc/commitment_pb.ts';
-import { CommitmentProofSchema } from '../../../actors/pocket/chain/gen/ibc/ics23_pb.ts';
-import { PROOF_SPECS } from '../../../actors/pocket/chain/ibc/ics23/specs.ts';
-import { verifyMembership, verifyNonMembership } from '../../../actors/pocket/chain/ibc/ics23/verify.ts';
-import { hasCode } from '../../../runtime/errors.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { MerkleProofSchema } from '#chain/gen/ibc/commitment_pb.ts';
+import { CommitmentProofSchema } from '#chain/gen/ibc/ics23_pb.ts';
+import { PROOF_SPECS } from '#chain/ibc/ics23/specs.ts';
+import { verifyMembership, verifyNonMembership } from '#chain/ibc/ics23/verify.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 /** A statement about a state, with its proof. */
 export interface Claim {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { CosmosTransfer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import type { CosmosTransfer } from '#actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
 import { ownToken, type Route, reverse, type Token, voucherFor } from './link.ts';
 
 /** A timeout that has passed before a relayer starts. The sender compares it only with its client's last update. */

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathPrefix, voucherDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
-import { TRANSFER_PORT } from '../../../actors/pocket/chain/ibc/paths.ts';
-import type { CompleteLink } from '../../../actors/pocket/ibc-relayer/config.ts';
-import { Chains } from '../../../actors/pocket/ibc-relayer/io/chains.ts';
-import type { ChannelSide } from '../../../actors/pocket/ibc-relayer/packet-job.ts';
-import { sidesOf } from '../../../actors/pocket/ibc-relayer/relayer.ts';
-import { loadIbcConfig, updateIbcConfig } from '../../../config/ibc.ts';
-import { relayerProcess } from '../../../local-network/ibc/relayer.ts';
-import { ONE_THREAD_BIN } from '../../support/command.ts';
+import type { CompleteLink } from '#actors/pocket/ibc-relayer/config.ts';
+import { Chains } from '#actors/pocket/ibc-relayer/io/chains.ts';
+import type { ChannelSide } from '#actors/pocket/ibc-relayer/packet-job.ts';
+import { sidesOf } from '#actors/pocket/ibc-relayer/relayer.ts';
+import { pathPrefix, voucherDenom } from '#chain/ibc/packet.ts';
+import { TRANSFER_PORT } from '#chain/ibc/paths.ts';
+import { loadIbcConfig, updateIbcConfig } from '#config/ibc.ts';
+import { relayerProcess } from '#local-network/ibc/relayer.ts';
+import { ONE_THREAD_BIN } from '#test/support/command.ts';
 import { cli } from './cli.ts';
 import type { User } from './users.ts';
 

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { chooseParts, runScenario } from '../../support/scenario.ts';
-import { step } from '../../support/step.ts';
+import { chooseParts, runScenario } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { testBacklog } from '../relayer/backlog.ts';
 import { testChecks } from '../relayer/checks.ts';
 import { testFaults } from '../relayer/faults.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { type LoadedKey, loadKey } from '../../../actors/pocket/keys/keystore.ts';
-import type { LocalnetLayout } from '../../../local-network/files.ts';
-import type { Actor } from '../../../sdk/client/queries/types.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { PREVIOUS_VERSION } from '../../e2e/releases.ts';
-import { ON_DEMAND } from '../../support/networks/chain-driver.ts';
-import { TestNetwork } from '../../support/networks/test-network.ts';
+import { type LoadedKey, loadKey } from '#keys/keystore.ts';
+import type { LocalnetLayout } from '#local-network/files.ts';
+import type { Actor } from '#sdk/client/queries/types.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
+import { PREVIOUS_VERSION } from '#test/e2e/releases.ts';
+import { ON_DEMAND } from '#test/support/networks/chain-driver.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
 import { cli } from './cli.ts';
 
 /** The blocks of a day, as the relayer counts them. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { ROOT } from '../../support/pages.ts';
-import { buildGo } from '../../support/programs.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { buildGo } from '#test/support/programs.ts';
 
-const MODULE = join(ROOT, 'test', 'ibc', 'go');
+const MODULE = join(ROOT, 'test/scenarios/ibc/go');
 
 /** The arguments of `go build` for each program. */
 const PROGRAMS = {

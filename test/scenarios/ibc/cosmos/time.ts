@@ -1,7 +1,7 @@
 /** A chain's time is that of its latest block, so on an idle chain nothing times out or expires. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
-import { until } from '../../support/command.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { until } from '#test/support/command.ts';
 import type { End } from './link.ts';
 
 /** Waits for this time, and then gives the chain of this end a later block. */

@@ -1,9 +1,9 @@
 import { create, type MessageInitShape } from '@bufbuild/protobuf';
-import { MsgUpdateClientSchema } from '../../../actors/pocket/chain/gen/ibc/client_pb.ts';
-import { HeaderSchema } from '../../../actors/pocket/chain/gen/ibc/tendermint_pb.ts';
-import { pack } from '../../../actors/pocket/chain/ibc/messages.ts';
-import { heightOf, revisionOf } from '../../../actors/pocket/chain/ibc/tendermint/height.ts';
-import type { LightClient } from '../../../actors/pocket/ibc-relayer/light-client.ts';
+import type { LightClient } from '#actors/pocket/ibc-relayer/light-client.ts';
+import { MsgUpdateClientSchema } from '#chain/gen/ibc/client_pb.ts';
+import { HeaderSchema } from '#chain/gen/ibc/tendermint_pb.ts';
+import { pack } from '#chain/ibc/messages.ts';
+import { heightOf, revisionOf } from '#chain/ibc/tendermint/height.ts';
 
 /** The heights that the client has stored, in ascending order. */
 export async function storedHeights(client: LightClient): Promise<bigint[]> {

@@ -1,7 +1,7 @@
-import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
-import type { CosmosPeer, CosmosTransfer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
-import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
-import { addressToBech32 } from '../../../sdk/client.ts';
+import type { CosmosPeer, CosmosTransfer } from '#actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import { NATIVE_DENOM } from '#chain/ibc/packet.ts';
+import type { KeyInfo } from '#keys/keystore.ts';
+import { addressToBech32 } from '#sdk/client.ts';
 import type { Network } from './network.ts';
 
 /** An account on either kind of chain. */

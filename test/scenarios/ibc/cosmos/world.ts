@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type CosmosPeer, startCosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
-import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
-import type { ScenarioContext } from '../../support/scenario.ts';
-import { step } from '../../support/step.ts';
+import { type CosmosPeer, startCosmosPeer } from '#actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import { listKeys } from '#keys/keystore.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { allEnded } from '../support/all-ended.ts';
 import { cli } from './cli.ts';
 import { Link, type Party } from './link.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CompleteLink } from '../../../actors/pocket/ibc-relayer/config.ts';
-import { loadIbcConfig } from '../../../config/ibc.ts';
-import { relayerProcess } from '../../../local-network/ibc/relayer.ts';
-import { ONE_THREAD_BIN, until } from '../../support/command.ts';
-import { step } from '../../support/step.ts';
+import type { CompleteLink } from '#actors/pocket/ibc-relayer/config.ts';
+import { loadIbcConfig } from '#config/ibc.ts';
+import { relayerProcess } from '#local-network/ibc/relayer.ts';
+import { ONE_THREAD_BIN, until } from '#test/support/command.ts';
+import { step } from '#test/support/step.ts';
 import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
 import { GAS_PRICE, type World } from '../cosmos/world.ts';
 import { cosmosDialect } from './proxy/cosmos.ts';

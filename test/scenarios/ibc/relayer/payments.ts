@@ -1,11 +1,11 @@
 /** What a relayer has paid for: the messages of those transactions that passed its proxy and are in a block. */
 import assert from 'node:assert/strict';
 import { Tx } from 'cosmjs-types/cosmos/tx/v1beta1/tx';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { packIbcMessage } from '../../../actors/pocket/chain/ibc/messages.ts';
-import { decodeTransaction, transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import type { CosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
+import type { CosmosPeer } from '#actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { packIbcMessage } from '#chain/ibc/messages.ts';
+import { decodeTransaction, transactionHash } from '#chain/transactions/transaction.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { PotorooNode } from '../support/potoroo-node.ts';
 import type { FaultyProxy } from './proxy/proxy.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import type { CosmosTransfer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
-import type { LoadedKey } from '../../../actors/pocket/keys/keystore.ts';
-import { until } from '../../support/command.ts';
+import type { CosmosTransfer } from '#actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { LoadedKey } from '#keys/keystore.ts';
+import { until } from '#test/support/command.ts';
 import { WAIT_LIMIT_MS } from '../cosmos/cli.ts';
 import type { Leg } from '../cosmos/leg.ts';
 import type { PotorooNode } from '../support/potoroo-node.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { AdminClient } from '../../../actors/nodes/admin.ts';
-import { potorooOrThrow } from '../../support/command.ts';
-import type { TestNetwork } from '../../support/networks/test-network.ts';
+import { AdminClient } from '#nodes/admin.ts';
+import { potorooOrThrow } from '#test/support/command.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
 /** Asserts that all nodes have the same blocks and a sound database, and that no node or actor crashed by itself. */
 export async function auditNodes(network: TestNetwork): Promise<void> {

@@ -1,18 +1,13 @@
 import { randomBytes } from 'node:crypto';
-import { getSupply } from '../../../actors/pocket/api/routes/holders/accounts.ts';
-import {
-  getIbcSummary,
-  type IbcSummary,
-  listIbcEntries,
-  listTokenBalances,
-} from '../../../actors/pocket/api/routes/ibc.ts';
-import { getTx } from '../../../actors/pocket/api/routes/transactions/transactions.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { NodeApi } from '../../../actors/pocket/relay/chain/node-api.ts';
-import { type SignedSubmission, Submitter } from '../../../actors/pocket/relay/chain/submitter.ts';
-import { orNull } from '../../../runtime/errors.ts';
+import { NodeApi } from '#actors/pocket/relay/chain/node-api.ts';
+import { type SignedSubmission, Submitter } from '#actors/pocket/relay/chain/submitter.ts';
+import { getSupply } from '#api/routes/holders/accounts.ts';
+import { getIbcSummary, type IbcSummary, listIbcEntries, listTokenBalances } from '#api/routes/ibc.ts';
+import { getTx } from '#api/routes/transactions/transactions.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { POOL_IBC_ESCROW } from '#chain/state/pools.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { orNull } from '#runtime/errors.ts';
 
 /** The longest list that a node accepts or returns. */
 const LIMIT = 1_000;

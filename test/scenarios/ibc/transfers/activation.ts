@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { potorooOrThrow } from '../../support/command.ts';
-import type { TestNetwork } from '../../support/networks/test-network.ts';
-import { codeBlocks, pasteIntoShell } from '../../support/pages.ts';
+import { potorooOrThrow } from '#test/support/command.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
+import { codeBlocks, pasteIntoShell } from '#test/support/pages.ts';
 import { checkpointerPhase, follow, readCheckpoint, untilStored } from './checkpoint-queries.ts';
 
 /** Turns IBC on with the commands of the manual, and returns the first height that has a checkpoint. */

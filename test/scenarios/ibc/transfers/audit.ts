@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { encodeAck, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
-import { ackKey, TRANSFER_PORT } from '../../../actors/pocket/chain/ibc/paths.ts';
-import { SIDES, type Side } from '../../../local-network/files.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { encodeAck, NATIVE_DENOM } from '#chain/ibc/packet.ts';
+import { ackKey, TRANSFER_PORT } from '#chain/ibc/paths.ts';
+import { SIDES, type Side } from '#local-network/files.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { canTimeOut, opposite } from './plan.ts';
 import { CHANNEL, type SentTransfer, type UsersBySide, VOUCHER } from './users.ts';
 

@@ -1,11 +1,11 @@
 import { create, fromBinary } from '@bufbuild/protobuf';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { SignedHeaderSchema, ValidatorSetSchema } from '../../../actors/pocket/chain/gen/ibc/cometbft_pb.ts';
-import { ClientStateSchema, HeaderSchema } from '../../../actors/pocket/chain/gen/ibc/tendermint_pb.ts';
-import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
-import { consensusStateOf, verifyUpdate } from '../../../actors/pocket/chain/ibc/tendermint/verify-header.ts';
-import { openSql } from '../../support/checks/chain-audit.ts';
-import type { TestNetwork } from '../../support/networks/test-network.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { SignedHeaderSchema, ValidatorSetSchema } from '#chain/gen/ibc/cometbft_pb.ts';
+import { ClientStateSchema, HeaderSchema } from '#chain/gen/ibc/tendermint_pb.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { consensusStateOf, verifyUpdate } from '#chain/ibc/tendermint/verify-header.ts';
+import { openSql } from '#test/support/checks/chain-audit.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
 export async function checkpointerPhase(network: TestNetwork, node: number): Promise<string | undefined> {
   const { actors } = await network.query<{ actors: { name: string; phase: string }[] }>(node, '/v1/node/actors');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
-import { Client, messages, signerFromKey } from '../../../sdk/client.ts';
-import type { TestNetwork } from '../../support/networks/test-network.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { Client, messages, signerFromKey } from '#sdk/client.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
 /** A thirtieth of a genesis stake, so that the same validators are a quorum afterwards. */
 const RAISE_UPOKT = 500_000_000n;

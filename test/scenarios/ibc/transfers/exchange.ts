@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
-import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
-import { writeConfig } from '../../../config/home.ts';
-import type { LocalnetStatus } from '../../../local-network/files.ts';
-import { collect } from '../../../sdk/client/testing/collect.ts';
-import { Client, type LocalSigner, messages, signerFromKey } from '../../../sdk/client.ts';
-import { ONE_THREAD_BIN, potorooOrThrow, retryUntil, until } from '../../support/command.ts';
-import { databaseProcesses } from '../../support/networks/database-processes.ts';
-import { ROOT } from '../../support/pages.ts';
-import { RunningProcess } from '../../support/running-command.ts';
+import { writeConfig } from '#config/home.ts';
+import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
+import { loadKey } from '#keys/keystore.ts';
+import type { LocalnetStatus } from '#local-network/files.ts';
+import { collect } from '#sdk/client/testing/collect.ts';
+import { Client, type LocalSigner, messages, signerFromKey } from '#sdk/client.ts';
+import { ONE_THREAD_BIN, potorooOrThrow, retryUntil, until } from '#test/support/command.ts';
+import { databaseProcesses } from '#test/support/networks/database-processes.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 import { CHANNEL, type UsersBySide, VOUCHER } from './users.ts';
 
 const EXCHANGE = signerFromKey('e5'.repeat(32));

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ibcLocalnetLayout, readStatus, SIDES } from '../../../local-network/files.ts';
-import { LocalNetwork } from '../../support/networks/local-network.ts';
-import { pasteIntoShell, shellBlocks } from '../../support/pages.ts';
-import type { ScenarioContext } from '../../support/scenario.ts';
-import { step } from '../../support/step.ts';
+import { ibcLocalnetLayout, readStatus, SIDES } from '#local-network/files.ts';
+import { LocalNetwork } from '#test/support/networks/local-network.ts';
+import { pasteIntoShell, shellBlocks } from '#test/support/pages.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { PotorooNode } from '../support/potoroo-node.ts';
 
 /** The command creates and links its own two networks. Its nodes and its relayer are the built product. */

@@ -1,7 +1,7 @@
-import { ibcLocalnetLayout, type Side } from '../../../local-network/files.ts';
-import { TestNetwork } from '../../support/networks/test-network.ts';
-import type { Mode } from '../../support/networks/test-node.ts';
-import type { ScenarioContext } from '../../support/scenario.ts';
+import { ibcLocalnetLayout, type Side } from '#local-network/files.ts';
+import { TestNetwork } from '#test/support/networks/test-network.ts';
+import type { Mode } from '#test/support/networks/test-node.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
 
 /** Empty blocks let packets time out, and clients expire. A leader that is down delays a block by this long. */
 const INTERVALS = { empty_block_interval_ms: 4_000 };

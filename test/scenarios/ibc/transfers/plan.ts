@@ -1,5 +1,5 @@
-import { SIDES, type Side } from '../../../local-network/files.ts';
-import { numbersFrom } from '../../killsweep/random.ts';
+import { SIDES, type Side } from '#local-network/files.ts';
+import { numbersFrom } from '#test/crashes/kill-sweep/random.ts';
 
 /** On each side. */
 export const USERS = 10;

@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { linkNetworks } from '../../../cli/commands/localnet/ibc/link.ts';
-import { updateIbcConfig } from '../../../config/ibc.ts';
-import { ibcLocalnetLayout, type Side } from '../../../local-network/files.ts';
-import { relayerProcess } from '../../../local-network/ibc/relayer.ts';
-import type { LocalNode } from '../../../local-network/local-node.ts';
-import { ONE_THREAD_BIN } from '../../support/command.ts';
+import { linkNetworks } from '#cli/commands/localnet/ibc/link.ts';
+import { updateIbcConfig } from '#config/ibc.ts';
+import { ibcLocalnetLayout, type Side } from '#local-network/files.ts';
+import { relayerProcess } from '#local-network/ibc/relayer.ts';
+import type { LocalNode } from '#local-network/local-node.ts';
+import { ONE_THREAD_BIN } from '#test/support/command.ts';
 import type { Pair } from './pair.ts';
 
 /**

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { LocalNetwork } from '../../support/networks/local-network.ts';
+import { LocalNetwork } from '#test/support/networks/local-network.ts';
 
 /** Interrupts `localnet --ibc` during the handshake. The next run must complete it, and the third reuse the link. */
 export async function interruptAndResume(directory: string): Promise<void> {

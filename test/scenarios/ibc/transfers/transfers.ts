@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SIDES } from '../../../local-network/files.ts';
-import type { LocalNode } from '../../../local-network/local-node.ts';
-import { step } from '../../support/step.ts';
+import { SIDES } from '#local-network/files.ts';
+import type { LocalNode } from '#local-network/local-node.ts';
+import { step } from '#test/support/step.ts';
 import { auditNodes } from '../support/audit-nodes.ts';
 import {
   auditEscrow,

@@ -1,15 +1,15 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { NATIVE_DENOM, voucherDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
-import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
-import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
-import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
-import type { Side } from '../../../local-network/files.ts';
-import { Client, messages, signerFromKey } from '../../../sdk/client.ts';
-import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { pauseBetweenPolls, retryUntil } from '../../support/command.ts';
-import type { TestNetwork } from '../../support/networks/test-network.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { NATIVE_DENOM, voucherDenom } from '#chain/ibc/packet.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { POOL_IBC_ESCROW } from '#chain/state/pools.ts';
+import { loadKey } from '#keys/keystore.ts';
+import type { Side } from '#local-network/files.ts';
+import { Client, messages, signerFromKey } from '#sdk/client.ts';
+import { pauseBetweenPolls, retryUntil } from '#test/support/command.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import { PotorooNode, type Receipt } from '../support/potoroo-node.ts';
 import { canTimeOut, opposite, type Transfer, USERS } from './plan.ts';
 

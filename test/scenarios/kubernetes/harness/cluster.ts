@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
-import type { ApiAccess, KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
-import { outputOf, until } from '../../support/command.ts';
+import type { ApiAccess, KubernetesApi } from '#cli/commands/kubernetes/api.ts';
+import { outputOf, until } from '#test/support/command.ts';
 import { GO_ENVIRONMENT, startControlPlane } from './control-plane.ts';
 import { Kubelet } from './kubelet.ts';
 import { findPodUser, shareCheckout } from './pod-user.ts';

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type ApiAccess, type KubernetesApi, SERVICE_ACCOUNT_DIRECTORY } from '../../../cli/commands/kubernetes/api.ts';
-import { BIN, ONE_THREAD_BIN } from '../../support/command.ts';
+import { type ApiAccess, type KubernetesApi, SERVICE_ACCOUNT_DIRECTORY } from '#cli/commands/kubernetes/api.ts';
+import { BIN, ONE_THREAD_BIN } from '#test/support/command.ts';
 import { entryPointOf } from './images.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
 import type { Claim, Container, EnvVar, KeyRef, Pod, Projection, Selection, Volume } from './objects.ts';

@@ -1,9 +1,9 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
-import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
-import { until } from '../../support/command.ts';
+import { KubernetesApi } from '#cli/commands/kubernetes/api.ts';
+import { chooseAdditionalPorts } from '#local-network/ports.ts';
+import { until } from '#test/support/command.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
 import { ProcessGroup } from './process-group.ts';
 

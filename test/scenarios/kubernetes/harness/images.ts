@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { BIN, ONE_THREAD_BIN } from '../../support/command.ts';
+import { BIN, ONE_THREAD_BIN } from '#test/support/command.ts';
 import type { Container } from './objects.ts';
 
 /** With this tag, a node runs as users run it. With others, its actors share one thread, which is cheaper. */

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import type { ApiAccess } from '../../../cli/commands/kubernetes/api.ts';
+import type { ApiAccess } from '#cli/commands/kubernetes/api.ts';
 
 export function writeKubeconfig(path: string, { url, ca, token }: ApiAccess, namespace = 'default'): void {
   const name = 'test';

@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CodedError } from '../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import type { NodeContext } from './container.ts';
 import { type List, type Pod, podPath, type Service } from './objects.ts';
 import { PodRunner } from './pod-runner.ts';

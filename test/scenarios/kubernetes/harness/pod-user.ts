@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, chownSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { BIN } from '../../support/command.ts';
+import { BIN } from '#test/support/command.ts';
 
 /** Takes the place of the image's user, because every system has it in /etc/passwd. */
 const NOBODY = 65_534;

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { RunningProcess } from '../../support/running-command.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 
 export interface Command {
   readonly program: string;

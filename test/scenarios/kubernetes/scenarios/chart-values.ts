@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { ROOT, readPage } from '../../support/pages.ts';
-import { step } from '../../support/step.ts';
+import { ROOT, readPage } from '#test/support/pages.ts';
+import { step } from '#test/support/step.ts';
 import { type Cluster, WAIT_MS } from '../harness/cluster.ts';
 
 /** Values for the chart, and the checks of it that start no pod. */

@@ -1,5 +1,5 @@
-import { until } from '../../support/command.ts';
-import { readPage } from '../../support/pages.ts';
+import { until } from '#test/support/command.ts';
+import { readPage } from '#test/support/pages.ts';
 import { type Cluster, WAIT_MS } from '../harness/cluster.ts';
 
 /** Begins or ends the maintenance of a pod with the manual's command, and waits until it has taken effect. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../../support/command.ts';
-import { step } from '../../support/step.ts';
+import { until } from '#test/support/command.ts';
+import { step } from '#test/support/step.ts';
 import { type Cluster, WAIT_MS } from '../harness/cluster.ts';
 import type { List, Metadata } from '../harness/objects.ts';
 import { CHART, HELM_WAIT, valuesOption } from './chart-values.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { parseAllDocuments } from 'yaml';
-import type { Health } from '../../../actors/pocket/api/routes/node.ts';
-import { until } from '../../support/command.ts';
-import { fetchJson } from '../../support/http.ts';
-import { step } from '../../support/step.ts';
+import type { Health } from '#api/routes/node.ts';
+import { until } from '#test/support/command.ts';
+import { fetchJson } from '#test/support/http.ts';
+import { step } from '#test/support/step.ts';
 import { type Cluster, RPC_PORT, WAIT_MS } from '../harness/cluster.ts';
 import { CHART, HELM_WAIT, valuesOption } from './chart-values.ts';
 

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AdminClient, findActor } from '../../../actors/nodes/admin.ts';
-import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
-import { Client, type CommittedTransaction, messages, signerFromKey } from '../../../sdk/client.ts';
-import { seedsIn } from '../../support/networks/account-seeds.ts';
-import type { TestNetwork } from '../../support/networks/test-network.ts';
+import { AdminClient, findActor } from '#nodes/admin.ts';
+import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
+import { Client, type CommittedTransaction, messages, signerFromKey } from '#sdk/client.ts';
+import { seedsIn } from '#test/support/networks/account-seeds.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
 
 /** The running node of the extensions' tests. */
 export class ExtendedNode {

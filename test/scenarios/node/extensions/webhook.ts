@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
-import { closeHttp } from '../../../runtime/io/http/listen.ts';
-import { listenLocally } from '../../support/http.ts';
+import { closeHttp } from '#runtime/io/http/listen.ts';
+import { listenLocally } from '#test/support/http.ts';
 import type { ExtendedNode } from './node.ts';
 
 const CRASHES = 10;

@@ -1,4 +1,4 @@
-import { openSql } from '../../support/checks/chain-audit.ts';
+import { openSql } from '#test/support/checks/chain-audit.ts';
 
 interface Height {
   readonly height: string;

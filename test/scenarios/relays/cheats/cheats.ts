@@ -5,16 +5,16 @@
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { relayRulesOf } from '../../../actors/pocket/chain/relays/relay-rules.ts';
-import { readEarnings } from '../../../cli/relays/earnings-command.ts';
-import { loadAccounts } from '../../../local-network/load/accounts.ts';
-import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { potoroo, potorooOrThrow } from '../../support/command.ts';
-import { wipeHome } from '../../support/edit-config.ts';
-import type { TestNetwork } from '../../support/networks/test-network.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { relayRulesOf } from '#chain/relays/relay-rules.ts';
+import { readEarnings } from '#cli/relays/earnings-command.ts';
+import { loadAccounts } from '#local-network/load/accounts.ts';
+import { potoroo, potorooOrThrow } from '#test/support/command.ts';
+import { wipeHome } from '#test/support/edit-config.ts';
+import type { TestNetwork } from '#test/support/networks/test-network.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import { ALL_PROVED, RelayChain, SESSION, sessionOf } from '../relay-chain.ts';
 import { findBalanceFaults, findStateFaults, readBalances } from './balances.ts';
 import { CHEATERS, Cheaters, type Move } from './cheaters.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
-import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
-import { formatSamples } from '../../../cli/commands/localnet/display/relay-lines.ts';
-import { Client, signerFromKey } from '../../../sdk/client.ts';
-import { potoroo, potorooJson } from '../../support/command.ts';
-import { setConfig } from '../../support/edit-config.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
+import { readHistory } from '#actors/pocket/fisherman/io/history-file.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { formatSamples } from '#cli/commands/localnet/display/relay-lines.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { Client, signerFromKey } from '#sdk/client.ts';
+import { potoroo, potorooJson } from '#test/support/command.ts';
+import { setConfig } from '#test/support/edit-config.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 import type { RelayChain } from '../relay-chain.ts';
 import { applicationKey } from './node.ts';
 

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
-import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
-import { retryUntil } from '../../support/command.ts';
-import { fetchText } from '../../support/http.ts';
-import { STALL_MS } from '../../support/networks/heights.ts';
-import { codeBlocks, PATH_WITH_POTOROO } from '../../support/pages.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
-import { RunningProcess } from '../../support/running-command.ts';
+import { readHistory } from '#actors/pocket/fisherman/io/history-file.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { chooseAdditionalPorts } from '#local-network/ports.ts';
+import { retryUntil } from '#test/support/command.ts';
+import { fetchText } from '#test/support/http.ts';
+import { STALL_MS } from '#test/support/networks/heights.ts';
+import { codeBlocks, PATH_WITH_POTOROO } from '#test/support/pages.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 import type { RelayChain } from '../relay-chain.ts';
 import { gatewayUrl } from './node.ts';
 

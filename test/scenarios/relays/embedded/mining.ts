@@ -4,12 +4,12 @@
  */
 
 import assert from 'node:assert/strict';
-import { splitPayment } from '../../../actors/pocket/chain/relays/payment.ts';
-import type { Earning } from '../../../actors/pocket/miner/core/earnings.ts';
-import { readEarnings } from '../../../cli/relays/earnings-command.ts';
-import { HttpClient } from '../../../runtime/io/http/client.ts';
-import { Client } from '../../../sdk/client.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
+import type { Earning } from '#actors/pocket/miner/core/earnings.ts';
+import { splitPayment } from '#chain/relays/payment.ts';
+import { readEarnings } from '#cli/relays/earnings-command.ts';
+import { HttpClient } from '#runtime/io/http/client.ts';
+import { Client } from '#sdk/client.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 import { CLAIM_OPEN, type RelayChain, SESSION } from '../relay-chain.ts';
 import { FIRST_PRICE_UPOKT, gatewayUrl, MINED_SERVICE, PRICE_PARAMETER, TARGET_RELAYS } from './node.ts';
 

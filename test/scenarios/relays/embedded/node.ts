@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Fixture, startBackend } from '../../support/relays/fixture.ts';
+import { type Fixture, startBackend } from '#test/support/relays/fixture.ts';
 import { ALL_PROVED, RelayChain } from '../relay-chain.ts';
 
 /** Steps with many relays have a service each, because a service's difficulty follows its traffic. */

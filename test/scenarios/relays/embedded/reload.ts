@@ -3,11 +3,11 @@ import { EventEmitter, once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { formatSamples } from '../../../cli/commands/localnet/display/relay-lines.ts';
-import { setConfig } from '../../support/edit-config.ts';
-import { fetchText } from '../../support/http.ts';
-import { LocalNetwork } from '../../support/networks/local-network.ts';
-import { type Fixture, startBackend } from '../../support/relays/fixture.ts';
+import { formatSamples } from '#cli/commands/localnet/display/relay-lines.ts';
+import { setConfig } from '#test/support/edit-config.ts';
+import { fetchText } from '#test/support/http.ts';
+import { LocalNetwork } from '#test/support/networks/local-network.ts';
+import { type Fixture, startBackend } from '#test/support/relays/fixture.ts';
 import type { RelayChain } from '../relay-chain.ts';
 
 /** Longer than a node without requests may take to stop. */

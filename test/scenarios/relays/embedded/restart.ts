@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readEarnings } from '../../../cli/relays/earnings-command.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
+import { readEarnings } from '#cli/relays/earnings-command.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 import { CLAIM_OPEN, type RelayChain, sessionOf } from '../relay-chain.ts';
 
 const PAUSE_MS = 50;

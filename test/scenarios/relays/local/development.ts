@@ -1,9 +1,9 @@
 /** A developer's session with anvil gives the same results through `gateway local` as directly. */
 import assert from 'node:assert/strict';
-import { callOf } from '../../../actors/pocket/gateway/testing/three-servicers.ts';
-import { until } from '../../support/command.ts';
-import { postJson } from '../../support/http.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
+import { callOf } from '#actors/pocket/gateway/testing/three-servicers.ts';
+import { until } from '#test/support/command.ts';
+import { postJson } from '#test/support/http.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 import { callEthereum } from '../clients.ts';
 import type { LocalGateway } from './local-gateway.ts';
 import { subscribe } from './subscriber.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
-import { PATH_WITH_POTOROO } from '../../support/pages.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
-import { RunningProcess } from '../../support/running-command.ts';
+import { chooseAdditionalPorts } from '#local-network/ports.ts';
+import { PATH_WITH_POTOROO } from '#test/support/pages.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 import { anvil } from '../clients.ts';
 import { ManagedProcess } from '../managed-process.ts';
 

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, request as forward, type RequestListener } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
-import { closeHttp } from '../../../runtime/io/http/listen.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
+import { chooseAdditionalPorts } from '#local-network/ports.ts';
+import { closeHttp } from '#runtime/io/http/listen.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 
 /** A proxy in front of an Ethereum node, without a WebSocket. */
 export interface Provider {

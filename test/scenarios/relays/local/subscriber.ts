@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
-import { until } from '../../support/command.ts';
+import { until } from '#test/support/command.ts';
 
 /** Opens a WebSocket with one Ethereum subscription, and collects its events. */
 export async function subscribe(url: string, ...params: unknown[]): Promise<{ socket: WebSocket; events: unknown[] }> {

@@ -1,16 +1,16 @@
 import { existsSync, linkSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { decodeCountedRelay } from '../../../actors/pocket/chain/relays/counted-relay.ts';
-import { decodeRelayMeta } from '../../../actors/pocket/chain/relays/relay.ts';
-import { type Earnings, earningsSchema } from '../../../actors/pocket/miner/core/earnings.ts';
-import { ClaimTrie } from '../../../actors/pocket/miner/io/claim-trie.ts';
-import { RelayLog } from '../../../actors/pocket/miner/io/relay-log.ts';
-import { parseLogName } from '../../../actors/pocket/relay/wire/log-name.ts';
-import { Client } from '../../../sdk/client.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
-import { potoroo } from '../../support/command.ts';
+import { type Earnings, earningsSchema } from '#actors/pocket/miner/core/earnings.ts';
+import { ClaimTrie } from '#actors/pocket/miner/io/claim-trie.ts';
+import { RelayLog } from '#actors/pocket/miner/io/relay-log.ts';
+import { parseLogName } from '#actors/pocket/relay/wire/log-name.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { decodeCountedRelay } from '#chain/relays/counted-relay.ts';
+import { decodeRelayMeta } from '#chain/relays/relay.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { Client } from '#sdk/client.ts';
+import { potoroo } from '#test/support/command.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { RelayChain } from '../relay-chain.ts';
 import type { ServicerHome } from './deployment.ts';
 

@@ -4,8 +4,8 @@
  */
 
 import assert from 'node:assert/strict';
-import { until } from '../../support/command.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
+import { until } from '#test/support/command.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 import { installPythonClient, startClient } from '../clients.ts';
 import { CLAIM_OPEN, SESSION, sessionOf } from '../relay-chain.ts';
 import { Accounting } from './accounting.ts';

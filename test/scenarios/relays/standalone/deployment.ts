@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { createKey } from '../../../actors/pocket/keys/keystore.ts';
-import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
-import { until } from '../../support/command.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
+import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '#chain/encoding/address-text.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { createKey } from '#keys/keystore.ts';
+import { chooseAdditionalPorts } from '#local-network/ports.ts';
+import { until } from '#test/support/command.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 import { anvil } from '../clients.ts';
 import { ManagedProcess } from '../managed-process.ts';
 import { RelayChain } from '../relay-chain.ts';

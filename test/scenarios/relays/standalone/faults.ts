@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Random, seededRandom } from '../../../runtime/random.ts';
-import { fetchJson } from '../../support/http.ts';
+import { type Random, seededRandom } from '#runtime/random.ts';
+import { fetchJson } from '#test/support/http.ts';
 import { CLAIM_OPEN, SESSION, sessionOf } from '../relay-chain.ts';
 import { type Deployment, firstRelay, SERVICE } from './deployment.ts';
 import type { Failure } from './requests.ts';

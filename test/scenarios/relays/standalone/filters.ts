@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../../support/command.ts';
-import type { Fixture } from '../../support/relays/fixture.ts';
+import { until } from '#test/support/command.ts';
+import type { Fixture } from '#test/support/relays/fixture.ts';
 import { callEthereum, startClient } from '../clients.ts';
 import { CLAIM_OPEN, sessionOf } from '../relay-chain.ts';
 import { type Deployment, WAIT_MS } from './deployment.ts';

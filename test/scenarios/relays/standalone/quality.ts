@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import type { RequestListener } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../../support/command.ts';
-import { fetchJson, postJson } from '../../support/http.ts';
-import { type Fixture, startBackend } from '../../support/relays/fixture.ts';
+import { until } from '#test/support/command.ts';
+import { fetchJson, postJson } from '#test/support/http.ts';
+import { type Fixture, startBackend } from '#test/support/relays/fixture.ts';
 import { callEthereum } from '../clients.ts';
 import { configureService, type Deployment, SERVICE, WAIT_MS } from './deployment.ts';
 

@@ -1,10 +1,10 @@
 import { Agent, request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { encodeHttpRequest } from '../../../actors/pocket/chain/relays/relay.ts';
-import { VIA } from '../../../actors/pocket/gateway/core/client-request.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
-import { until } from '../../support/command.ts';
+import { VIA } from '#actors/pocket/gateway/core/client-request.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { encodeHttpRequest } from '#chain/relays/relay.ts';
+import { until } from '#test/support/command.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { WAIT_MS } from './deployment.ts';
 
 /** Equal calls would share a relay without `no-cache`. */

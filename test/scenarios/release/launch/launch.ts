@@ -2,17 +2,17 @@
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeLayout } from '../../../actors/home-layout.ts';
-import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
-import { loadConfig } from '../../../config/load.ts';
-import { sumMetric } from '../../../local-network/node-observer.ts';
-import { Client } from '../../../sdk/client.ts';
-import { BATCH_RECIPIENT, BATCH_TRANSFERS, commitBatch } from '../../support/checks/signature-pool.ts';
-import { until } from '../../support/command.ts';
-import { fetchText } from '../../support/http.ts';
-import type { RunningProcess } from '../../support/running-command.ts';
-import type { ScenarioContext } from '../../support/scenario.ts';
-import { step } from '../../support/step.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { loadConfig } from '#config/load.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { sumMetric } from '#local-network/node-observer.ts';
+import { Client } from '#sdk/client.ts';
+import { BATCH_RECIPIENT, BATCH_TRANSFERS, commitBatch } from '#test/support/checks/signature-pool.ts';
+import { until } from '#test/support/command.ts';
+import { fetchText } from '#test/support/http.ts';
+import type { RunningProcess } from '#test/support/running-command.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { awaitReady, NODE_ENVIRONMENT, START_MS } from '../network.ts';
 import { BUILD, blockOf, type Founder, fieldOf, prepareFounders } from './page.ts';
 

@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fromBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
-import { outputOf } from '../../support/command.ts';
-import { codeBlocks } from '../../support/pages.ts';
-import { findProgram } from '../../support/programs.ts';
-import { RunningProcess } from '../../support/running-command.ts';
+import { fromBech32 } from '#chain/encoding/address-text.ts';
+import { chooseAdditionalPorts } from '#local-network/ports.ts';
+import { outputOf } from '#test/support/command.ts';
+import { codeBlocks } from '#test/support/pages.ts';
+import { findProgram } from '#test/support/programs.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
 
 const PAGE = 'docs/network/launch.md';
 const NAMES = ['acme', 'birch', 'cedar', 'dune'];

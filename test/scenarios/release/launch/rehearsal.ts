@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { localnetLayout } from '../../../local-network/files.ts';
-import { BATCH_TRANSFERS, commitBatch } from '../../support/checks/signature-pool.ts';
-import { seedsIn } from '../../support/networks/account-seeds.ts';
-import type { ScenarioContext } from '../../support/scenario.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { BATCH_TRANSFERS, commitBatch } from '#test/support/checks/signature-pool.ts';
+import { seedsIn } from '#test/support/networks/account-seeds.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
 import { awaitFirstBlock, NODE_ENVIRONMENT } from '../network.ts';
 import { blockOf, prepareFounders } from './page.ts';
 

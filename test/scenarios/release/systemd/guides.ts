@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, cpSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { localnetLayout } from '../../../local-network/files.ts';
-import { prepareNetwork } from '../../../local-network/setup/network.ts';
-import { retryUntil } from '../../support/command.ts';
-import { codeBlocks } from '../../support/pages.ts';
-import type { ScenarioContext } from '../../support/scenario.ts';
-import { step } from '../../support/step.ts';
+import { localnetLayout } from '#local-network/files.ts';
+import { prepareNetwork } from '#local-network/setup/network.ts';
+import { retryUntil } from '#test/support/command.ts';
+import { codeBlocks } from '#test/support/pages.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
 import { RELEASE, SUFFIX } from '../build.ts';
 import { bootMachine, findMissing, type Shell } from './machine.ts';
 

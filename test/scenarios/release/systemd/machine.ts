@@ -1,13 +1,13 @@
 /** A machine with a real systemd, made of namespaces. It has no network but its own loopback, and leaves nothing behind. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { outputOf, retryUntil, runProgram } from '../../support/command.ts';
-import { ROOT } from '../../support/pages.ts';
-import { findProgram } from '../../support/programs.ts';
-import { RunningProcess } from '../../support/running-command.ts';
-import type { ScenarioContext } from '../../support/scenario.ts';
+import { outputOf, retryUntil, runProgram } from '#test/support/command.ts';
+import { ROOT } from '#test/support/pages.ts';
+import { findProgram } from '#test/support/programs.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
 
-const BOOT = join(ROOT, 'test/release/systemd/boot.sh');
+const BOOT = join(ROOT, 'test/scenarios/release/systemd/boot.sh');
 const NAMESPACES = ['--mount', '--pid', '--net', '--ipc', '--uts', '--cgroup'];
 const PATH = '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 

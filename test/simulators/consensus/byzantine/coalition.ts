@@ -1,3 +1,4 @@
+import type { Rules, VerifiedQc } from '#actors/pocket/consensus/core/rules.ts';
 import {
   type ConsensusMessage,
   encodeQc,
@@ -5,10 +6,9 @@ import {
   type PartialSignature,
   type QuorumCertificate,
   STEP_PREPARE,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { isQuorumOf, type ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Rules, VerifiedQc } from '../../../actors/pocket/consensus/core/rules.ts';
+} from '#chain/consensus/consensus.ts';
+import { isQuorumOf, type ValidatorSet } from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import type { SimulatedNode } from '../node/node.ts';
 
 /** Byzantine validators share their votes, certificates and keys. */

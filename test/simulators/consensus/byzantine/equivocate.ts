@@ -1,14 +1,14 @@
-import { decodeBlock } from '../../../actors/pocket/chain/blocks/block.ts';
+import { isLeader } from '#actors/pocket/consensus/core/state.ts';
+import { stepAfter } from '#actors/pocket/consensus/core/voting/phases.ts';
+import { decodeBlock } from '#chain/blocks/block.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,
   MESSAGE_VOTE,
   STEP_COMMIT,
   STEP_PREPARE,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { isLeader } from '../../../actors/pocket/consensus/core/state.ts';
-import { stepAfter } from '../../../actors/pocket/consensus/core/voting/phases.ts';
+} from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import { type Behaviour, type Liar, oncePerView } from './liar.ts';
 
 /**

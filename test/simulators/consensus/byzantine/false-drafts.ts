@@ -1,7 +1,7 @@
-import type { LocatedBlock } from '../../../actors/pocket/chain/blocks/block.ts';
-import { encodeBody } from '../../../actors/pocket/chain/blocks/body.ts';
-import { encodeDraft } from '../../../actors/pocket/utility/core/preview.ts';
-import type { RandomSource } from '../world/random-source.ts';
+import { encodeDraft } from '#actors/pocket/utility/core/ledger/preview.ts';
+import type { LocatedBlock } from '#chain/blocks/block.ts';
+import { encodeBody } from '#chain/blocks/body.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 
 /** What a Byzantine node previews for a block: several drafts, of other bodies, times and heights, or the true one. */
 export function falseDrafts({ header, transactions }: LocatedBlock, random: RandomSource) {

@@ -6,8 +6,8 @@ import {
   STEP_DECIDE,
   STEP_NEWROUND,
   STEP_PREPARE,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
+} from '#chain/consensus/consensus.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { Behaviour, Liar } from './liar.ts';
 
 /** Messages at a time. */

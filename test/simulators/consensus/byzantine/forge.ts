@@ -7,11 +7,11 @@ import {
   STEP_COMMIT,
   STEP_DECIDE,
   STEP_PREPARE,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import type { Validator } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { encodeCanonical } from '../../../actors/pocket/chain/encoding/canonical.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { QuorumCertificateSchema } from '../../../actors/pocket/chain/gen/consensus_pb.ts';
+} from '#chain/consensus/consensus.ts';
+import type { Validator } from '#chain/consensus/validators.ts';
+import { encodeCanonical } from '#chain/encoding/canonical.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { QuorumCertificateSchema } from '#chain/gen/consensus_pb.ts';
 import type { Behaviour, Liar } from './liar.ts';
 
 /** A certificate without its signatures. */

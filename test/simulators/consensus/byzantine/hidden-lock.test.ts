@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  decodeQc,
-  MESSAGE_VOTE,
-  STEP_COMMIT,
-  STEP_NEWROUND,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { isLeader } from '../../../actors/pocket/consensus/core/state.ts';
-import { eventsOf } from '../../../actors/pocket/consensus/testing/events.ts';
+import { isLeader } from '#actors/pocket/consensus/core/state.ts';
+import { eventsOf } from '#actors/pocket/consensus/testing/events.ts';
+import { decodeQc, MESSAGE_VOTE, STEP_COMMIT, STEP_NEWROUND } from '#chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import { modelKeys } from '../node/keys.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import { signsAnything } from '../node/signer.ts';

@@ -1,9 +1,9 @@
-import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
-import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
+import type { Rules } from '#actors/pocket/consensus/core/rules.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { SyncedBlock } from '#chain/sync/sync.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import type { BlockRange, ByzantineHooks, SimulatedMessage, SimulatedNode } from '../node/node.ts';
-import type { RandomSource } from '../world/random-source.ts';
 import type { World } from '../world/world.ts';
 import type { Coalition } from './coalition.ts';
 

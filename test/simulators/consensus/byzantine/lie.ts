@@ -1,7 +1,7 @@
-import { MESSAGE_PROPOSE, STEP_NEWROUND, STEP_PRECOMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
-import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import { forgeBlocks } from '../../../actors/pocket/consensus/testing/forged-blocks.ts';
+import type { Rules } from '#actors/pocket/consensus/core/rules.ts';
+import { forgeBlocks } from '#actors/pocket/consensus/testing/forged-blocks.ts';
+import { MESSAGE_PROPOSE, STEP_NEWROUND, STEP_PRECOMMIT } from '#chain/consensus/consensus.ts';
+import type { SyncedBlock } from '#chain/sync/sync.ts';
 import type { BlockRange } from '../node/node.ts';
 import type { Coalition } from './coalition.ts';
 import { type Behaviour, type Liar, oncePerView } from './liar.ts';

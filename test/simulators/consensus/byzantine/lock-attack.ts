@@ -1,6 +1,6 @@
-import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_PREPARE } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import type { SimulatedMessage, SimulatedNode } from '../node/node.ts';
-import type { RandomSource } from '../world/random-source.ts';
 import type { World } from '../world/world.ts';
 import type { Coalition } from './coalition.ts';
 

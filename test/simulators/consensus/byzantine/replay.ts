@@ -1,4 +1,4 @@
-import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
 import type { Behaviour, Liar } from './liar.ts';
 
 /** The number of messages kept, which covers a few heights. */

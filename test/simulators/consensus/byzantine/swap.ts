@@ -1,4 +1,4 @@
-import { encodeBody, joinBlock, splitBlock } from '../../../actors/pocket/chain/blocks/body.ts';
+import { encodeBody, joinBlock, splitBlock } from '#chain/blocks/body.ts';
 import type { Behaviour, Liar } from './liar.ts';
 
 const FALSE_BODY = encodeBody([Uint8Array.of(3, 0)]);

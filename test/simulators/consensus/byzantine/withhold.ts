@@ -1,10 +1,4 @@
-import {
-  MESSAGE_VOTE,
-  STEP_COMMIT,
-  STEP_DECIDE,
-  STEP_NEWROUND,
-  STEP_PRECOMMIT,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { MESSAGE_VOTE, STEP_COMMIT, STEP_DECIDE, STEP_NEWROUND, STEP_PRECOMMIT } from '#chain/consensus/consensus.ts';
 import { type Behaviour, type Liar, oncePerView } from './liar.ts';
 
 /**

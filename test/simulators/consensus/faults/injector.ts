@@ -1,18 +1,18 @@
-import { MESSAGE_PROPOSE, STEP_DECIDE, STEP_PREPARE } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { MESSAGE_PROPOSE, STEP_DECIDE, STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import {
   isAboveFaultThreshold,
   powerOf,
   type Validator,
   type ValidatorSet,
   validatorSet,
-} from '../../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+} from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { RandomSource } from '../../kit/random-source.ts';
 import type { Coalition } from '../byzantine/coalition.ts';
 import { LockAttack } from '../byzantine/lock-attack.ts';
 import { joins, leaves } from '../node/ledger.ts';
 import type { Crash, SimulatedMessage, SimulatedNode } from '../node/node.ts';
 import { drawLinks } from '../world/links.ts';
-import { RandomSource } from '../world/random-source.ts';
 import { NO_FAULTS } from '../world/settings.ts';
 import type { World } from '../world/world.ts';
 import type { Fault, FaultCounts } from './faults.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { STEP_NEWROUND } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { LATEST_VERSION, RULES_SINCE } from '../../../actors/pocket/chain/governance/versions.ts';
+import { STEP_NEWROUND } from '#chain/consensus/consensus.ts';
+import { LATEST_VERSION, RULES_SINCE } from '#chain/governance/versions.ts';
+import { RandomSource } from '../../kit/random-source.ts';
 import { modelKeys } from '../node/keys.ts';
 import type { NodeOptions } from '../node/node.ts';
 import { advance, reach } from '../testing.ts';
-import { RandomSource } from '../world/random-source.ts';
 import { World } from '../world/world.ts';
 import { createBurstWorld, runBursts } from './bursts.ts';
 

@@ -1,10 +1,10 @@
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { RandomSource } from '../../kit/random-source.ts';
 import { Violation } from '../invariants.ts';
 import { modelKeys } from '../node/keys.ts';
 import { MemoryJournal } from '../node/memory-journal.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import { failedRounds } from '../testing.ts';
-import { RandomSource } from '../world/random-source.ts';
 import { World } from '../world/world.ts';
 
 /** The limit that the manual states: n blocks take at least n - 3 intervals. */

@@ -1,5 +1,5 @@
+import { RandomSource } from '../../kit/random-source.ts';
 import type { Fault } from '../faults/faults.ts';
-import { RandomSource } from '../world/random-source.ts';
 
 /** From one that ends during an incident, to the longest that a genesis file allows. */
 export const LONG_INTERVALS_MS = [5_000, 60_000, 600_000, 3_600_000];

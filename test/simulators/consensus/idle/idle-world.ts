@@ -1,6 +1,6 @@
+import { RandomSource } from '../../kit/random-source.ts';
 import { modelKeys } from '../node/keys.ts';
 import { MemoryJournal } from '../node/memory-journal.ts';
-import { RandomSource } from '../world/random-source.ts';
 import { drawStakes } from '../world/stakes.ts';
 import { World } from '../world/world.ts';
 import { LONG_INTERVALS_MS } from './empty-interval.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { STEP_PREPARE } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { isLeader } from '../../../actors/pocket/consensus/core/state.ts';
+import { isLeader } from '#actors/pocket/consensus/core/state.ts';
+import { STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import { keyIndexOf, modelKeys } from '../node/keys.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import { Processor } from '../node/processor.ts';

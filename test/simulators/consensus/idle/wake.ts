@@ -1,14 +1,9 @@
-import {
-  MESSAGE_PROPOSE,
-  STEP_COMMIT,
-  STEP_DECIDE,
-  STEP_PREPARE,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { isQuorumOf } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { isLeader } from '../../../actors/pocket/consensus/core/state.ts';
+import { isLeader } from '#actors/pocket/consensus/core/state.ts';
+import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_DECIDE, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import { isQuorumOf } from '#chain/consensus/validators.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { Violation } from '../invariants.ts';
 import type { Crash, SimulatedNode } from '../node/node.ts';
-import type { RandomSource } from '../world/random-source.ts';
 import { sumTimeoutsMs } from '../world/round-timeouts.ts';
 import type { World } from '../world/world.ts';
 

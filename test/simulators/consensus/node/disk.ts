@@ -1,21 +1,14 @@
-import { beaconOf } from '../../../actors/pocket/chain/blocks/beacon.ts';
-import {
-  type Block,
-  blockHash,
-  bodyRoot,
-  decodeBlock,
-  encodeBlock,
-  type Header,
-} from '../../../actors/pocket/chain/blocks/block.ts';
-import type { Validator, ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../../actors/pocket/chain/encoding/invalid-data.ts';
-import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
-import type { NextHeight, Tip } from '../../../actors/pocket/persistence/protocol.ts';
-import { type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
-import { hexOf, memoize } from '../memoize.ts';
+import { NETWORK_ID } from '#actors/pocket/consensus/testing/settings.ts';
+import type { NextHeight, Tip } from '#actors/pocket/persistence/protocol.ts';
+import { type SafetyState, UNSIGNED_STATE } from '#actors/pocket/signer/core/rules.ts';
+import { beaconOf } from '#chain/blocks/beacon.ts';
+import { type Block, blockHash, bodyRoot, decodeBlock, encodeBlock, type Header } from '#chain/blocks/block.ts';
+import type { Validator, ValidatorSet } from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { hexOf, memoize } from '../../kit/memoize.ts';
 import { Durable } from './durable.ts';
 import type { HeaderRules } from './header-rules.ts';
 import { applyBlock, genesisState, type LedgerState, type LedgerTerms, setHash } from './ledger.ts';

@@ -1,9 +1,9 @@
-import { beaconOf, continuesBeacon } from '../../../actors/pocket/chain/blocks/beacon.ts';
-import { BEACON_BLOCK_VERSION, BLOCK_VERSION, type Header } from '../../../actors/pocket/chain/blocks/block.ts';
-import { verifyLateVotes } from '../../../actors/pocket/chain/blocks/late-votes.ts';
-import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { nullIfInvalid } from '../../../actors/pocket/chain/encoding/invalid-data.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { beaconOf, continuesBeacon } from '#chain/blocks/beacon.ts';
+import { BEACON_BLOCK_VERSION, BLOCK_VERSION, type Header } from '#chain/blocks/block.ts';
+import { verifyLateVotes } from '#chain/blocks/late-votes.ts';
+import type { ValidatorSet } from '#chain/consensus/validators.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Keys } from './keys.ts';
 import { hasRuleAt, type Protocol } from './protocol.ts';
 

@@ -1,34 +1,24 @@
 import { join } from 'node:path';
-import {
-  type ConsensusMessage,
-  decodeConsensusMessage,
-  encodeConsensusMessage,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { firstEpoch } from '../../../actors/pocket/chain/consensus/epochs.ts';
-import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { type ConsensusStart, consensusConfigSchema } from '../../../actors/pocket/consensus/config.ts';
-import consensus from '../../../actors/pocket/consensus/index.ts';
-import { consensusProtocol } from '../../../actors/pocket/consensus/protocol.ts';
-import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
-import { createKey } from '../../../actors/pocket/keys/keystore.ts';
-import { p2pProtocol } from '../../../actors/pocket/p2p/protocol.ts';
-import { persistenceProtocol } from '../../../actors/pocket/persistence/protocol.ts';
-import type { SignerStart } from '../../../actors/pocket/signer/config.ts';
-import signer from '../../../actors/pocket/signer/index.ts';
-import { utilityProtocol } from '../../../actors/pocket/utility/protocol.ts';
-import {
-  type Behaviour,
-  type Context,
-  defineActor,
-  type Observation,
-  type Peer,
-} from '../../../runtime/actor/actor.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { defineProtocol, type Protocol } from '../../../runtime/messaging/protocol.ts';
-import { ignored, unasked } from '../../../runtime/testing/actors/unasked.ts';
-import { type HostedActor, SingleThreadHost } from '../../../runtime/testing/single-thread.ts';
+import { type ConsensusStart, consensusConfigSchema } from '#actors/pocket/consensus/config.ts';
+import consensus from '#actors/pocket/consensus/index.ts';
+import { consensusProtocol } from '#actors/pocket/consensus/protocol.ts';
+import { NETWORK_ID } from '#actors/pocket/consensus/testing/settings.ts';
+import { p2pProtocol } from '#actors/pocket/p2p/protocol.ts';
+import { persistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { SignerStart } from '#actors/pocket/signer/config.ts';
+import signer from '#actors/pocket/signer/index.ts';
+import { utilityProtocol } from '#actors/pocket/utility/protocol.ts';
+import { type ConsensusMessage, decodeConsensusMessage, encodeConsensusMessage } from '#chain/consensus/consensus.ts';
+import { firstEpoch } from '#chain/consensus/epochs.ts';
+import type { ValidatorSet } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { createKey } from '#keys/keystore.ts';
+import { type Behaviour, type Context, defineActor, type Observation, type Peer } from '#runtime/actor/actor.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { defineProtocol, type Protocol } from '#runtime/messaging/protocol.ts';
+import { ignored, unasked } from '#runtime/testing/actors/unasked.ts';
+import { type HostedActor, SingleThreadHost } from '#runtime/testing/single-thread.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 
 /** The configurations of the real actors. */

@@ -1,5 +1,7 @@
 import { createHash, hash } from 'node:crypto';
-import { hasValidBeaconProof, proveBeacon } from '../../../actors/pocket/chain/blocks/beacon.ts';
+import { hotpokt, type Rules } from '#actors/pocket/consensus/core/rules.ts';
+import { NETWORK_ID } from '#actors/pocket/consensus/testing/settings.ts';
+import { hasValidBeaconProof, proveBeacon } from '#chain/blocks/beacon.ts';
 import {
   type ConsensusMessage,
   consensusSignBytes,
@@ -9,25 +11,15 @@ import {
   verifyQc,
   verifyVotes,
   voteSignBytes,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { VRF_PROOF_BYTES, vrfProve, vrfVerify } from '../../../actors/pocket/chain/consensus/ecvrf.ts';
-import {
-  roundSignBytes,
-  verifyTimeoutCertificate,
-} from '../../../actors/pocket/chain/consensus/timeout-certificate.ts';
-import {
-  isQuorumOf,
-  type Validator,
-  type ValidatorSet,
-  validatorSet,
-} from '../../../actors/pocket/chain/consensus/validators.ts';
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { hotpokt, type Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { publicKeyOf, sign, verify } from '../../../wasm/ed25519/ed25519.ts';
-import { hexOf, memoize } from '../memoize.ts';
+} from '#chain/consensus/consensus.ts';
+import { VRF_PROOF_BYTES, vrfProve, vrfVerify } from '#chain/consensus/ecvrf.ts';
+import { roundSignBytes, verifyTimeoutCertificate } from '#chain/consensus/timeout-certificate.ts';
+import { isQuorumOf, type Validator, type ValidatorSet, validatorSet } from '#chain/consensus/validators.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { publicKeyOf, sign, verify } from '#wasm/ed25519/ed25519.ts';
+import { hexOf, memoize } from '../../kit/memoize.ts';
 
 /** The keys of a simulated network, and their signature checks. */
 export interface Keys {

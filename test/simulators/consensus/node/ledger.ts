@@ -1,16 +1,11 @@
-import type { Header } from '../../../actors/pocket/chain/blocks/block.ts';
-import type { HeaderCertificates } from '../../../actors/pocket/chain/blocks/header-certificates.ts';
-import { presentValidators } from '../../../actors/pocket/chain/blocks/late-votes.ts';
-import { firstEpoch, nextEpoch } from '../../../actors/pocket/chain/consensus/epochs.ts';
-import {
-  type Validator,
-  type ValidatorSet,
-  validatorSet,
-  validatorSetHash,
-} from '../../../actors/pocket/chain/consensus/validators.ts';
-import type { Epoch } from '../../../actors/pocket/chain/state/epoch.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
-import { hexOf, memoize } from '../memoize.ts';
+import type { Header } from '#chain/blocks/block.ts';
+import type { HeaderCertificates } from '#chain/blocks/header-certificates.ts';
+import { presentValidators } from '#chain/blocks/late-votes.ts';
+import { firstEpoch, nextEpoch } from '#chain/consensus/epochs.ts';
+import { type Validator, type ValidatorSet, validatorSet, validatorSetHash } from '#chain/consensus/validators.ts';
+import type { Epoch } from '#chain/state/epoch.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { hexOf, memoize } from '../../kit/memoize.ts';
 import { hasRuleAt, type Protocol } from './protocol.ts';
 
 /** The first byte of a transaction that adds or removes a validator. The second byte is the index of its key. */

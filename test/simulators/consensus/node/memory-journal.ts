@@ -1,15 +1,15 @@
-import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
-import { recover } from '../../../actors/pocket/consensus/core/recovery.ts';
-import { saveState } from '../../../actors/pocket/consensus/core/saved-state.ts';
-import type { Start, State } from '../../../actors/pocket/consensus/core/state.ts';
-import type { StartResult } from '../../../actors/pocket/consensus/core/step.ts';
+import type { Input } from '#actors/pocket/consensus/core/input.ts';
+import { recover } from '#actors/pocket/consensus/core/recovery.ts';
+import { saveState } from '#actors/pocket/consensus/core/saved-state.ts';
+import type { Start, State } from '#actors/pocket/consensus/core/state.ts';
+import type { StartResult } from '#actors/pocket/consensus/core/step.ts';
 import {
   decodeHead,
   decodeInput,
   encodeHead,
   encodeInput,
   scanRecords,
-} from '../../../actors/pocket/consensus/io/journal-format.ts';
+} from '#actors/pocket/consensus/io/journal-format.ts';
 import type { NodeJournal } from './node.ts';
 
 /** A journal in the real format, with the real replay, that counts its bytes and needs no file. */

@@ -1,33 +1,33 @@
+import type { CoreEvent, CoreRequest, Effect, PeerRequest } from '#actors/pocket/consensus/core/effect.ts';
+import type { Input, TimerName } from '#actors/pocket/consensus/core/input.ts';
+import { isRedundant } from '#actors/pocket/consensus/core/messages/forwarding.ts';
+import { isCountedNewRound, isStale } from '#actors/pocket/consensus/core/messages/inbox.ts';
+import type { Rules } from '#actors/pocket/consensus/core/rules.ts';
+import type { State } from '#actors/pocket/consensus/core/state.ts';
+import { begin, isRequestPending } from '#actors/pocket/consensus/core/step.ts';
+import { votersAt } from '#actors/pocket/consensus/core/voting/certificates.ts';
+import type { Journal } from '#actors/pocket/consensus/io/journal.ts';
+import { toFailureInput } from '#actors/pocket/consensus/shell/requests.ts';
+import { checkedStep } from '#actors/pocket/consensus/testing/checked-step.ts';
+import { NETWORK_ID } from '#actors/pocket/consensus/testing/settings.ts';
+import { checkGuard, type Guard } from '#actors/pocket/signer/core/guard.ts';
+import type { SafetyState } from '#actors/pocket/signer/core/rules.ts';
+import type { SignRequest } from '#actors/pocket/signer/protocol.ts';
 import {
   type ConsensusMessage,
   consensusSignBytes,
   MESSAGE_VOTE,
   type SignedView,
   STEP_PREPARE,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { electionInput } from '../../../actors/pocket/chain/consensus/sortition.ts';
-import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
-import type { Evidence } from '../../../actors/pocket/chain/transactions/evidence.ts';
-import type { CoreEvent, CoreRequest, Effect, PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
-import type { Input, TimerName } from '../../../actors/pocket/consensus/core/input.ts';
-import { isRedundant } from '../../../actors/pocket/consensus/core/messages/forwarding.ts';
-import { isCountedNewRound, isStale } from '../../../actors/pocket/consensus/core/messages/inbox.ts';
-import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import type { State } from '../../../actors/pocket/consensus/core/state.ts';
-import { begin, isRequestPending } from '../../../actors/pocket/consensus/core/step.ts';
-import { votersAt } from '../../../actors/pocket/consensus/core/voting/certificates.ts';
-import type { Journal } from '../../../actors/pocket/consensus/io/journal.ts';
-import { toFailureInput } from '../../../actors/pocket/consensus/shell/requests.ts';
-import { checkedStep } from '../../../actors/pocket/consensus/testing/checked-step.ts';
-import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
-import { checkGuard, type Guard } from '../../../actors/pocket/signer/core/guard.ts';
-import type { SafetyState } from '../../../actors/pocket/signer/core/rules.ts';
-import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
-import { InvariantError, toErrorRecord } from '../../../runtime/errors.ts';
+} from '#chain/consensus/consensus.ts';
+import { electionInput } from '#chain/consensus/sortition.ts';
+import type { ValidatorSet } from '#chain/consensus/validators.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { SyncedBlock } from '#chain/sync/sync.ts';
+import type { Evidence } from '#chain/transactions/evidence.ts';
+import { InvariantError, toErrorRecord } from '#runtime/errors.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { type CastVote, type LedView, Violation } from '../invariants.ts';
-import type { RandomSource } from '../world/random-source.ts';
 import type { WorldSettings } from '../world/settings.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 import type { HeaderRules } from './header-rules.ts';

@@ -1,6 +1,6 @@
-import { type LocatedBlock, locateBlock } from '../../../actors/pocket/chain/blocks/block.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { Previews } from '../../../actors/pocket/utility/core/preview.ts';
+import { Previews } from '#actors/pocket/utility/core/ledger/preview.ts';
+import { type LocatedBlock, locateBlock } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { Violation } from '../invariants.ts';
 
 /** Utility's real handling of drafts. The work on one is a record of everything that the ledger would have read. */

@@ -1,6 +1,6 @@
-import { decodeBlock } from '../../../actors/pocket/chain/blocks/block.ts';
-import { AdaptiveBlockSize, scaleLimit } from '../../../actors/pocket/utility/core/adaptive-block-size.ts';
-import { memoize } from '../memoize.ts';
+import { AdaptiveBlockSize, scaleLimit } from '#actors/pocket/utility/core/mempool/adaptive-block-size.ts';
+import { decodeBlock } from '#chain/blocks/block.ts';
+import { memoize } from '../../kit/memoize.ts';
 
 /** The first byte of a transaction that stands for many transfers. The next two bytes are their number. */
 const TRANSFERS = 0xb0;

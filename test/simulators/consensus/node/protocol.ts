@@ -1,4 +1,4 @@
-import { hasRule, LATEST_VERSION, type ProtocolRule } from '../../../actors/pocket/chain/governance/versions.ts';
+import { hasRule, LATEST_VERSION, type ProtocolRule } from '#chain/governance/versions.ts';
 
 /** The protocol versions of a simulated chain. */
 export interface Protocol {

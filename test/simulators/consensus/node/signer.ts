@@ -1,11 +1,11 @@
-import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
-import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
-import { checkRequest } from '../../../actors/pocket/signer/core/request.ts';
-import { type Decision, type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
-import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
-import { checkedDecide } from '../../../actors/pocket/signer/testing/checked-decide.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
+import type { Rules } from '#actors/pocket/consensus/core/rules.ts';
+import { NETWORK_ID } from '#actors/pocket/consensus/testing/settings.ts';
+import { checkRequest } from '#actors/pocket/signer/core/request.ts';
+import { type Decision, type SafetyState, UNSIGNED_STATE } from '#actors/pocket/signer/core/rules.ts';
+import type { SignRequest } from '#actors/pocket/signer/protocol.ts';
+import { checkedDecide } from '#actors/pocket/signer/testing/checked-decide.ts';
+import type { ValidatorSet } from '#chain/consensus/validators.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 /** The part of the chain that a signer reads. */
 export interface Chain {

@@ -1,4 +1,4 @@
-import type { State } from '../../../actors/pocket/consensus/core/state.ts';
+import type { State } from '#actors/pocket/consensus/core/state.ts';
 import { Violation } from '../invariants.ts';
 
 /** The longest backoff that the troubles of a run can cause, plus the two minutes for which it is remembered. */

@@ -1,9 +1,9 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
-import { Chain, member } from '../../../actors/pocket/consensus/testing/chain.ts';
-import { SyncWorld } from '../../../actors/pocket/consensus/testing/sync-world.ts';
+import type { Input } from '#actors/pocket/consensus/core/input.ts';
+import { Chain, member } from '#actors/pocket/consensus/testing/chain.ts';
+import { SyncWorld } from '#actors/pocket/consensus/testing/sync-world.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { RandomSource } from '../../kit/random-source.ts';
 import { Violation } from '../invariants.ts';
-import { RandomSource } from '../world/random-source.ts';
 import type { Trace } from '../world/trace.ts';
 import { checkPeersForgiven, checkRecovery, FORGOTTEN_MS } from './checks.ts';
 

@@ -1,4 +1,4 @@
-import { roundTimeMs } from '../../../actors/pocket/consensus/core/voting/pacemaker.ts';
+import { roundTimeMs } from '#actors/pocket/consensus/core/voting/pacemaker.ts';
 import { MAX_TRANSFERS } from '../node/processor.ts';
 import { checkPeersForgiven, checkRecovery, FORGOTTEN_MS } from './checks.ts';
 import type { LifeWorld, Pace } from './life-world.ts';

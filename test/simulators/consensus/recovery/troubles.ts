@@ -1,4 +1,4 @@
-import { isLeader } from '../../../actors/pocket/consensus/core/state.ts';
+import { isLeader } from '#actors/pocket/consensus/core/state.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import { MAX_TRANSFERS } from '../node/processor.ts';
 import { checkRecovery } from './checks.ts';

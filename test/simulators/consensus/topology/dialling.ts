@@ -1,7 +1,7 @@
-import { connectionLimit, countMeshSlots } from '../../../actors/pocket/p2p/core/connection-limit.ts';
-import type { GossipRole } from '../../../actors/pocket/p2p/core/gossip/routes.ts';
-import { selectListings } from '../../../actors/pocket/p2p/core/handshake.ts';
-import { MAX_PER_ADDRESS } from '../../../actors/pocket/p2p/core/peer-book.ts';
+import { connectionLimit, countMeshSlots } from '#actors/pocket/p2p/core/connection-limit.ts';
+import type { GossipRole } from '#actors/pocket/p2p/core/gossip/routes.ts';
+import { selectListings } from '#actors/pocket/p2p/core/handshake.ts';
+import { MAX_PER_ADDRESS } from '#actors/pocket/p2p/core/peer-book.ts';
 import { Violation } from '../invariants.ts';
 import type { Link } from '../world/links.ts';
 import { type Layout, validatorsAt } from './layout.ts';

@@ -1,7 +1,7 @@
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Reachability } from '../../../actors/pocket/consensus/shell/reachability.ts';
-import { findMissedValidators, findWantedAuthors } from '../../../actors/pocket/p2p/core/forwarders.ts';
-import type { GossipRole } from '../../../actors/pocket/p2p/core/gossip/routes.ts';
+import type { Reachability } from '#actors/pocket/consensus/shell/reachability.ts';
+import { findMissedValidators, findWantedAuthors } from '#actors/pocket/p2p/core/forwarders.ts';
+import type { GossipRole } from '#actors/pocket/p2p/core/gossip/routes.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import { announceTip } from '../world/announcements.ts';
 

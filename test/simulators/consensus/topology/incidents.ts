@@ -1,7 +1,7 @@
-import { isQuorumOf } from '../../../actors/pocket/chain/consensus/validators.ts';
-import type { HaltCause } from '../../../actors/pocket/rpc/core/health/halt-causes.ts';
+import type { HaltCause } from '#actors/pocket/rpc/core/health/halt-causes.ts';
+import { isQuorumOf } from '#chain/consensus/validators.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import type { INCIDENTS } from '../faults/faults.ts';
-import type { RandomSource } from '../world/random-source.ts';
 import { checkRejoin, checkResume, checkTrickle, TRICKLE_WINDOW_MS } from './bounds.ts';
 import type { Host } from './host.ts';
 import { checkStatus, STALL_MS } from './status.ts';

@@ -1,6 +1,6 @@
-import type { GossipRole } from '../../../actors/pocket/p2p/core/gossip/routes.ts';
+import type { GossipRole } from '#actors/pocket/p2p/core/gossip/routes.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import type { Link } from '../world/links.ts';
-import type { RandomSource } from '../world/random-source.ts';
 import { drawStakes } from '../world/stakes.ts';
 
 /** A full node dials until it has this many peers. */

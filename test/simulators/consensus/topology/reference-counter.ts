@@ -1,9 +1,5 @@
-import {
-  type ConsensusMessage,
-  encodeConsensusMessage,
-  STEP_NEWROUND,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { CertificateReferences } from '../../../actors/pocket/p2p/core/tree/references.ts';
+import { CertificateReferences } from '#actors/pocket/p2p/core/tree/references.ts';
+import { type ConsensusMessage, encodeConsensusMessage, STEP_NEWROUND } from '#chain/consensus/consensus.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import type { World } from '../world/world.ts';
 

@@ -1,12 +1,12 @@
-import type { LeaderElection } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import type { LeaderElection } from '#chain/genesis/genesis.ts';
+import { RandomSource } from '../../kit/random-source.ts';
+import type { Range, WideAreaProfile } from '../../kit/wide-area.ts';
 import { Coalition } from '../byzantine/coalition.ts';
 import { addCounts, type Fault, type FaultCounts, INCIDENTS } from '../faults/faults.ts';
 import { FaultInjector } from '../faults/injector.ts';
 import { drawLongIntervalMs } from '../idle/empty-interval.ts';
 import { runWake } from '../idle/wake.ts';
 import { Violation } from '../invariants.ts';
-import { RandomSource } from '../world/random-source.ts';
-import type { Range, WideAreaProfile } from '../world/wide-area.ts';
 import { checkRejoin, checkTraffic } from './bounds.ts';
 import { drawIncident, runIncident } from './incidents.ts';
 import { drawLayout } from './layout.ts';

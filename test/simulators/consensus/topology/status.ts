@@ -1,10 +1,10 @@
-import { type HealthReason, renderReason } from '../../../actors/pocket/api/health-reason.ts';
-import { describeHalt, describeWait } from '../../../actors/pocket/consensus/core/halt.ts';
-import type { State } from '../../../actors/pocket/consensus/core/state.ts';
-import { getSyncStatus, isSyncing } from '../../../actors/pocket/consensus/core/sync/sync.ts';
-import { findRootCauses, getAdvice } from '../../../actors/pocket/rpc/core/health/advice.ts';
-import { HALT_CAUSES, type HaltCause } from '../../../actors/pocket/rpc/core/health/halt-causes.ts';
-import { computeHealth } from '../../../actors/pocket/rpc/core/health/health.ts';
+import { describeHalt, describeWait } from '#actors/pocket/consensus/core/halt.ts';
+import type { State } from '#actors/pocket/consensus/core/state.ts';
+import { getSyncStatus, isSyncing } from '#actors/pocket/consensus/core/sync/sync.ts';
+import { findRootCauses, getAdvice } from '#actors/pocket/rpc/core/health/advice.ts';
+import { HALT_CAUSES, type HaltCause } from '#actors/pocket/rpc/core/health/halt-causes.ts';
+import { computeHealth } from '#actors/pocket/rpc/core/health/health.ts';
+import { type HealthReason, renderReason } from '#api/health-reason.ts';
 import { Violation } from '../invariants.ts';
 import type { Host } from './host.ts';
 import type { TopologyWorld } from './topology-world.ts';

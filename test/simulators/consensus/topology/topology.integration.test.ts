@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MESSAGE_VOTE, STEP_COMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { HALT_CAUSES } from '../../../actors/pocket/rpc/core/health/halt-causes.ts';
+import { HALT_CAUSES } from '#actors/pocket/rpc/core/health/halt-causes.ts';
+import { MESSAGE_VOTE, STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import type { Range } from '../../kit/wide-area.ts';
 import { parseSimulationArgs, scenarioOf } from '../args.ts';
 import { INCIDENTS, TOPOLOGY_FAULTS } from '../faults/faults.ts';
 import { failure, simulate } from '../scenario.ts';
 import { advance } from '../testing.ts';
-import type { Range } from '../world/wide-area.ts';
 import { checkTraffic } from './bounds.ts';
 import { dial } from './dialling.ts';
 import { runIncident } from './incidents.ts';

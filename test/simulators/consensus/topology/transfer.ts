@@ -5,10 +5,10 @@ import {
   isForwardedTo,
   mayMissBatch,
   selectReceivers,
-} from '../../../actors/pocket/p2p/core/gossip/routes.ts';
+} from '#actors/pocket/p2p/core/gossip/routes.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
+import { Timeline } from '../../kit/timeline.ts';
 import { Violation } from '../invariants.ts';
-import type { RandomSource } from '../world/random-source.ts';
-import { Timeline } from '../world/timeline.ts';
 import type { Host } from './host.ts';
 import type { TopologyWorld } from './topology-world.ts';
 

@@ -1,4 +1,4 @@
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import type { Network } from './network.ts';
 

@@ -1,8 +1,8 @@
-import { joinByteList } from '../../../actors/pocket/chain/encoding/byte-list.ts';
-import { viewOf } from '../../../wasm/slices.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { viewOf } from '#wasm/slices.ts';
+import { RandomSource } from '../../kit/random-source.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import { CompactLinks, type GossipWorld, withLastByteChanged } from './compact-links.ts';
-import { RandomSource } from './random-source.ts';
 
 /**
  * What happens to a batch. Some nodes get it `late`, get a `wrong` one instead, or find it `missing`. A `withheld` one

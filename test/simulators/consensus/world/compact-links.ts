@@ -1,22 +1,22 @@
-import { locateBlock } from '../../../actors/pocket/chain/blocks/block.ts';
-import { type ConsensusMessage, encodeConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import type { ByteList } from '../../../actors/pocket/chain/encoding/byte-list.ts';
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { MAX_BLOCK_BYTES } from '../../../actors/pocket/chain/encoding/sizes.ts';
-import { upcomingLeaders } from '../../../actors/pocket/consensus/core/voting/schedule.ts';
-import { CompactProposals } from '../../../actors/pocket/p2p/core/compact/compact-proposals.ts';
-import type { CompactOutcome } from '../../../actors/pocket/p2p/core/compact/host.ts';
-import { decodePacket, type Preview } from '../../../actors/pocket/p2p/core/compact/packets.ts';
-import { encodeDraft } from '../../../actors/pocket/utility/core/preview.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
+import { upcomingLeaders } from '#actors/pocket/consensus/core/voting/schedule.ts';
+import { CompactProposals } from '#actors/pocket/p2p/core/compact/compact-proposals.ts';
+import type { CompactOutcome } from '#actors/pocket/p2p/core/compact/host.ts';
+import { decodePacket, type Preview } from '#actors/pocket/p2p/core/compact/packets.ts';
+import { encodeDraft } from '#actors/pocket/utility/core/ledger/preview.ts';
+import { locateBlock } from '#chain/blocks/block.ts';
+import { type ConsensusMessage, encodeConsensusMessage } from '#chain/consensus/consensus.ts';
+import type { ByteList } from '#chain/encoding/byte-list.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { MAX_BLOCK_BYTES } from '#chain/encoding/sizes.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { memoize } from '../../kit/memoize.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { falseDrafts } from '../byzantine/false-drafts.ts';
 import { Violation } from '../invariants.ts';
-import { memoize } from '../memoize.ts';
 import { encodedSize } from '../node/keys.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import { PreviewLedger } from '../node/preview-ledger.ts';
 import type { Network } from './network.ts';
-import type { RandomSource } from './random-source.ts';
 
 /** The share of a Byzantine node's packets that it withholds, and of the others that it alters. */
 const LIE_SHARE = 0.3;

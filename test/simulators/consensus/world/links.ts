@@ -1,4 +1,4 @@
-import type { RandomSource } from './random-source.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 
 /** Two nodes that are connected. */
 export type Link<N> = readonly [N, N];

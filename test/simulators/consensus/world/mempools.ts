@@ -1,5 +1,5 @@
+import type { Timeline } from '../../kit/timeline.ts';
 import type { SimulatedNode } from '../node/node.ts';
-import type { Timeline } from './timeline.ts';
 
 /** Peers gossip their pending transactions again this long after a node has connected. */
 const REGOSSIP_MS = 2_000;

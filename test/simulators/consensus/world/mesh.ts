@@ -1,5 +1,5 @@
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { type Forwarder, selectForwarders } from '../../../actors/pocket/p2p/core/forwarders.ts';
+import { type Forwarder, selectForwarders } from '#actors/pocket/p2p/core/forwarders.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import type { Link } from './links.ts';
 import type { Network } from './network.ts';

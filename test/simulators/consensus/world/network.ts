@@ -1,8 +1,8 @@
-import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import type { RandomSource } from './random-source.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
+import type { Timeline } from '../../kit/timeline.ts';
+import { WideArea, type WideAreaProfile } from '../../kit/wide-area.ts';
 import { type NetworkConditions, NO_FAULTS } from './settings.ts';
-import type { Timeline } from './timeline.ts';
-import { WideArea, type WideAreaProfile } from './wide-area.ts';
 
 /** One end of a link: a node's index in the world. */
 interface End {

@@ -1,6 +1,7 @@
-import { isAboveFaultThreshold, powerOf, type Validator } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
+import type { Rules } from '#actors/pocket/consensus/core/rules.ts';
+import { isAboveFaultThreshold, powerOf, type Validator } from '#chain/consensus/validators.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { RandomSource } from '../../kit/random-source.ts';
 import type { BrokenRules } from '../broken-rules.ts';
 import { BEHAVIOURS, type BehaviourName } from '../byzantine/behaviours.ts';
 import { Coalition } from '../byzantine/coalition.ts';
@@ -10,7 +11,6 @@ import type { Fault, FaultCounts } from '../faults/faults.ts';
 import { type Keys, rulesWith } from '../node/keys.ts';
 import { Processor } from '../node/processor.ts';
 import { safeSigner, signsAnything } from '../node/signer.ts';
-import { RandomSource } from './random-source.ts';
 import type { World } from './world.ts';
 
 /** Two clocks then differ by less than TEST_SETTINGS.maxClockDriftMs, drift included. */

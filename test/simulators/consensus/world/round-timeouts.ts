@@ -1,5 +1,5 @@
-import type { State } from '../../../actors/pocket/consensus/core/state.ts';
-import { firstLeader } from '../../../actors/pocket/consensus/core/voting/schedule.ts';
+import type { State } from '#actors/pocket/consensus/core/state.ts';
+import { firstLeader } from '#actors/pocket/consensus/core/voting/schedule.ts';
 import type { World } from './world.ts';
 
 /** The timeouts of a height's rounds from `first` on, until `count` of them have had a running leader. */

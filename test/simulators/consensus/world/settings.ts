@@ -1,4 +1,4 @@
-import type { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
+import type { TEST_SETTINGS } from '#actors/pocket/consensus/testing/settings.ts';
 
 /** Probabilities of faults, from 0 to 1. */
 export interface NetworkConditions {

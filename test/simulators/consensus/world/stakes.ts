@@ -1,4 +1,4 @@
-import type { RandomSource } from './random-source.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 
 /** Similar stakes, a long tail, or one validator that is a quorum alone. */
 export function drawStakes(random: RandomSource, validators: number): bigint[] {

@@ -1,5 +1,5 @@
-import type { PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
-import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
+import type { PeerRequest } from '#actors/pocket/consensus/core/effect.ts';
+import type { Input } from '#actors/pocket/consensus/core/input.ts';
 import type { SimulatedNode, SyncExchange } from '../node/node.ts';
 import type { Network } from './network.ts';
 

@@ -1,4 +1,4 @@
-import { type ConsensusMessage, MESSAGE_VOTE } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { type ConsensusMessage, MESSAGE_VOTE } from '#chain/consensus/consensus.ts';
 import { GENESIS_MS } from '../node/disk.ts';
 
 /** The number of events kept for a failure report. */

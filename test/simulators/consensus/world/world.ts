@@ -1,19 +1,17 @@
-import {
-  type ConsensusMessage,
-  consensusSignBytes,
-  type SignedView,
-} from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
-import type { Effect } from '../../../actors/pocket/consensus/core/effect.ts';
-import { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
-import { MIN_OFFERED_BYTES, OFFER_BYTES } from '../../../actors/pocket/p2p/core/offers.ts';
-import { DISTANT_MS } from '../../../actors/pocket/p2p/protocol.ts';
-import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
-import { InvariantError } from '../../../runtime/errors.ts';
-import { seededRandom } from '../../../runtime/random.ts';
+import type { Effect } from '#actors/pocket/consensus/core/effect.ts';
+import { TEST_SETTINGS } from '#actors/pocket/consensus/testing/settings.ts';
+import { MIN_OFFERED_BYTES, OFFER_BYTES } from '#actors/pocket/p2p/core/offers.ts';
+import { DISTANT_MS } from '#actors/pocket/p2p/protocol.ts';
+import type { SignRequest } from '#actors/pocket/signer/protocol.ts';
+import { type ConsensusMessage, consensusSignBytes, type SignedView } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { InvariantError } from '#runtime/errors.ts';
+import { seededRandom } from '#runtime/random.ts';
+import { memoize } from '../../kit/memoize.ts';
+import { RandomSource } from '../../kit/random-source.ts';
+import { Timeline } from '../../kit/timeline.ts';
 import { type CastVote, InvariantChecker, type LedView, Violation } from '../invariants.ts';
-import { memoize } from '../memoize.ts';
 import { HeaderRules } from '../node/header-rules.ts';
 import { authenticator, encodedSize, type Keys, rulesWith } from '../node/keys.ts';
 import {
@@ -30,10 +28,8 @@ import type { BatchGossip } from './batch-gossip.ts';
 import { Mempools } from './mempools.ts';
 import { Mesh } from './mesh.ts';
 import { Network } from './network.ts';
-import { RandomSource } from './random-source.ts';
 import type { WorldSettings } from './settings.ts';
 import { exchangeSync } from './sync-exchange.ts';
-import { Timeline } from './timeline.ts';
 import { Trace } from './trace.ts';
 
 const PADDING_TRANSACTION_BYTES = 1_000;

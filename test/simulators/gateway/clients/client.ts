@@ -1,5 +1,5 @@
-import { sleep } from '../../../runtime/clock.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { sleep } from '#runtime/clock.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { type ClientCall, describe, type Outcome, type Reply } from '../oracle/history.ts';
 import type { Moment } from '../oracle/shown.ts';
 import { API_KEYS, type Gateway } from '../world/gateway.ts';

@@ -1,4 +1,4 @@
-import { sleep } from '../../../runtime/clock.ts';
+import { sleep } from '#runtime/clock.ts';
 import { hex, leadsTo } from '../oracle/block-tree.ts';
 import type { EventStream, Topic } from '../oracle/event-stream.ts';
 import type { ClientCall } from '../oracle/history.ts';

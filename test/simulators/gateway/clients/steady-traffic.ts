@@ -1,4 +1,4 @@
-import { sleep } from '../../../runtime/clock.ts';
+import { sleep } from '#runtime/clock.ts';
 import { hex } from '../oracle/block-tree.ts';
 import type { ClientCall } from '../oracle/history.ts';
 import type { Bill } from '../oracle/oracle.ts';

@@ -1,5 +1,5 @@
-import { decodeText } from '../../../actors/pocket/relay/wire/json-text.ts';
-import { sleep } from '../../../runtime/clock.ts';
+import { decodeText } from '#actors/pocket/relay/wire/json-text.ts';
+import { sleep } from '#runtime/clock.ts';
 import { type Call, describe, type Outcome } from '../oracle/history.ts';
 import type { Backend } from '../world/backend.ts';
 import { API_KEYS } from '../world/gateway.ts';

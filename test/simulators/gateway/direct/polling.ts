@@ -1,5 +1,5 @@
 /** The profile `polling`: what calls without a result cost, and how clients that keep their backend are spread. */
-import { sleep } from '../../../runtime/clock.ts';
+import { sleep } from '#runtime/clock.ts';
 import { IDLE_ACCOUNT, signTransaction } from '../nodes/ethereum-node.ts';
 import { hex } from '../oracle/block-tree.ts';
 import { type Call, describe } from '../oracle/history.ts';

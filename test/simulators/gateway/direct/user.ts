@@ -1,5 +1,5 @@
-import { sleep } from '../../../runtime/clock.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { sleep } from '#runtime/clock.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import type { Block } from '../oracle/block-tree.ts';
 import type { Expectation, Observation } from '../oracle/comparison.ts';
 import { type Call, describe } from '../oracle/history.ts';

@@ -1,9 +1,9 @@
 import type { TestContext } from 'node:test';
-import type { HttpRequest } from '../../../actors/pocket/chain/relays/relay.ts';
-import type { RelayFailure, RelayOutcome } from '../../../actors/pocket/gateway/transport/types.ts';
-import { parseRpcBody } from '../../../actors/pocket/relay/wire/json-rpc.ts';
-import { decodeText } from '../../../actors/pocket/relay/wire/json-text.ts';
-import { sleep } from '../../../runtime/clock.ts';
+import type { RelayFailure, RelayOutcome } from '#actors/pocket/gateway/transport/types.ts';
+import { parseRpcBody } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { decodeText } from '#actors/pocket/relay/wire/json-text.ts';
+import type { HttpRequest } from '#chain/relays/relay.ts';
+import { sleep } from '#runtime/clock.ts';
 import { scenarioOf } from '../scenario.ts';
 import type { Backend } from '../world/backend.ts';
 import { API_KEYS, Gateway } from '../world/gateway.ts';

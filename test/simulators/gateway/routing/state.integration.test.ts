@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sleep } from '../../../runtime/clock.ts';
+import { sleep } from '#runtime/clock.ts';
 import { gatewayEndpoint } from '../direct/endpoint.ts';
 import { callOf } from '../direct/user.ts';
 import { hex } from '../oracle/block-tree.ts';

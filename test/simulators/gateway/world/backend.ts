@@ -1,4 +1,4 @@
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { CometBftNode } from '../nodes/cometbft-node.ts';
 import { EthereumNode } from '../nodes/ethereum-node.ts';
 import type { Node } from '../nodes/node.ts';

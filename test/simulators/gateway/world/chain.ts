@@ -1,5 +1,5 @@
-import type { Clock } from '../../../runtime/clock.ts';
-import { RandomSource } from '../../simulation/world/random-source.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { RandomSource } from '../../kit/random-source.ts';
 import { SOFTWARE } from '../nodes/software.ts';
 import { type Block, type BlockTree, blockHashOf, lastFilled, type Reorganization } from '../oracle/block-tree.ts';
 import { hasFullNodes, type WorldSettings } from './settings.ts';

@@ -1,6 +1,6 @@
-import type { Rule } from '../../../actors/pocket/gateway/tracker/core/rules.ts';
-import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
-import { RandomSource } from '../../simulation/world/random-source.ts';
+import type { Rule } from '#actors/pocket/gateway/tracker/core/rules.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import { RandomSource } from '../../kit/random-source.ts';
 import { BackendRecords, type Call } from '../oracle/history.ts';
 import { Chain } from './chain.ts';
 import { DIALECTS, type Dialect } from './dialects.ts';

@@ -1,4 +1,4 @@
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import type { Backend } from './backend.ts';
 import { type BackendFault, type Fault, HARMLESS_FAULTS, LASTING } from './faults.ts';
 import type { World } from './world.ts';

@@ -1,7 +1,7 @@
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { DEFAULT_PRICES } from '../../../actors/pocket/chain/pricing/price.ts';
-import type { Session, SessionServicer } from '../../../actors/pocket/relay/chain/session-api.ts';
-import { RandomSource } from '../../simulation/world/random-source.ts';
+import type { Session, SessionServicer } from '#actors/pocket/relay/chain/session-api.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { DEFAULT_PRICES } from '#chain/pricing/price.ts';
+import { RandomSource } from '../../kit/random-source.ts';
 import { isBilled, MIN_OWNERS, type WorldSettings } from './settings.ts';
 
 export const SERVICE = '0021';

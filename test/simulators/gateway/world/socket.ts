@@ -1,6 +1,6 @@
-import type { SocketEnd, SocketMessage } from '../../../actors/pocket/gateway/transport/types.ts';
-import { decodeText } from '../../../actors/pocket/relay/wire/json-text.ts';
-import type { Clock } from '../../../runtime/clock.ts';
+import type { SocketEnd, SocketMessage } from '#actors/pocket/gateway/transport/types.ts';
+import { decodeText } from '#actors/pocket/relay/wire/json-text.ts';
+import type { Clock } from '#runtime/clock.ts';
 import { type Block, forkOf, hex } from '../oracle/block-tree.ts';
 import { headerOf, type LogQuery, logsOf } from '../oracle/reference-node.ts';
 import type { Backend, RpcRequest } from './backend.ts';

@@ -1,14 +1,8 @@
-import { decodeHttpRequest, type HttpRequest } from '../../../actors/pocket/chain/relays/relay.ts';
-import type { BackendSocket } from '../../../actors/pocket/gateway/transport/backend-socket.ts';
-import type {
-  Payer,
-  RelayFailure,
-  RelayOutcome,
-  Route,
-  SendOptions,
-} from '../../../actors/pocket/gateway/transport/types.ts';
-import { decodeText } from '../../../actors/pocket/relay/wire/json-text.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { BackendSocket } from '#actors/pocket/gateway/transport/backend-socket.ts';
+import type { Payer, RelayFailure, RelayOutcome, Route, SendOptions } from '#actors/pocket/gateway/transport/types.ts';
+import { decodeText } from '#actors/pocket/relay/wire/json-text.ts';
+import { decodeHttpRequest, type HttpRequest } from '#chain/relays/relay.ts';
+import { type Clock, sleep } from '#runtime/clock.ts';
 import type { Outcome } from '../oracle/history.ts';
 import type { Backend, RpcRequest } from './backend.ts';
 import type { Environment } from './environment.ts';

@@ -1,5 +1,5 @@
-import { type Clock, sleep } from '../../../runtime/clock.ts';
-import type { Valkey } from '../../../runtime/io/valkey/valkey.ts';
+import { type Clock, sleep } from '#runtime/clock.ts';
+import type { Valkey } from '#runtime/io/valkey/valkey.ts';
 
 const ROUND_TRIP_MS = 2;
 

@@ -1,7 +1,7 @@
-import type { ProtocolRule } from '../../../actors/pocket/chain/governance/versions.ts';
-import { decodeEpoch, type Epoch, encodeEpoch } from '../../../actors/pocket/chain/state/epoch.ts';
-import type { StakeRecords } from '../../../actors/pocket/chain/state/stake-records.ts';
-import type { ChangeSet } from '../../../actors/pocket/persistence/protocol.ts';
+import type { ChangeSet } from '#actors/pocket/persistence/protocol.ts';
+import type { ProtocolRule } from '#chain/governance/versions.ts';
+import { decodeEpoch, type Epoch, encodeEpoch } from '#chain/state/epoch.ts';
+import type { StakeRecords } from '#chain/state/stake-records.ts';
 import type { NodeTampering } from '../node/utility-node.ts';
 import type { Check } from '../oracle/violation.ts';
 import type { StrategyName } from '../strategies.ts';

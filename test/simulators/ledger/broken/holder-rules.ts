@@ -1,9 +1,9 @@
-import { compareBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Delegator, UnbondingEntry } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
-import { decodeDelegator, encodeDelegator } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
-import { encodeParam } from '../../../actors/pocket/chain/state/params.ts';
-import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../../actors/pocket/chain/state/records.ts';
-import type { Referendum } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
+import { compareBytes, toHex } from '#chain/encoding/hex.ts';
+import type { Delegator, UnbondingEntry } from '#chain/state/delegation/delegator.ts';
+import { decodeDelegator, encodeDelegator } from '#chain/state/delegation/delegator.ts';
+import { encodeParam } from '#chain/state/params.ts';
+import { RECORD_KINDS, type RecordTree, type RecordTypes } from '#chain/state/records.ts';
+import type { Referendum } from '#chain/state/referenda/referendum.ts';
 import { ANY_DEPOSIT } from '../tactics/holder-moves.ts';
 import type { Chain } from '../world/chain.ts';
 import { epochWith, type Hook, reading, rule } from './bug.ts';

@@ -1,10 +1,10 @@
-import { joinHashes } from '../../../actors/pocket/chain/encoding/hash-list.ts';
-import { packBalances } from '../../../actors/pocket/chain/state/balance-list.ts';
-import { type PersistenceProtocol, persistenceProtocol } from '../../../actors/pocket/persistence/protocol.ts';
-import type { Behaviour } from '../../../runtime/actor/actor.ts';
-import type { MessageOf } from '../../../runtime/messaging/protocol.ts';
-import { unasked } from '../../../runtime/testing/actors/unasked.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
+import { type PersistenceProtocol, persistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import { joinHashes } from '#chain/encoding/hash-list.ts';
+import { packBalances } from '#chain/state/balance-list.ts';
+import type { Behaviour } from '#runtime/actor/actor.ts';
+import type { MessageOf } from '#runtime/messaging/protocol.ts';
+import { unasked } from '#runtime/testing/actors/unasked.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { Chain, Executed } from '../world/chain.ts';
 
 /** Presents a chain to the utility actor as persistence would. Every read is at the tip. */

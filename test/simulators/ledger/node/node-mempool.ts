@@ -1,4 +1,4 @@
-import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
+import type { PreparedTransaction } from '#actors/pocket/utility/core/ledger/prepared-transaction.ts';
 import type { Answers, NodeFacts, RequestFacts } from '../oracle/observation.ts';
 import type { Tactic } from '../tactics/tactic.ts';
 import type { Draft, Executed } from '../world/chain.ts';

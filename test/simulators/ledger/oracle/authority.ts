@@ -1,6 +1,6 @@
 import { createPublicKey, verify } from 'node:crypto';
-import type { MessageStake } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { REFERENDUM_OWNER } from '../../../actors/pocket/utility/testing/model/holders/book.ts';
+import { REFERENDUM_OWNER } from '#actors/pocket/utility/testing/model/holders/book.ts';
+import type { MessageStake } from '#chain/transactions/messages.ts';
 import { addressOfKey, awaitsUpgrade, hex, stepsOf, VALIDATOR_TYPE } from './facts.ts';
 import type { Observation, Truth } from './observation.ts';
 import { expect } from './violation.ts';

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { REFERENDUM_OWNER } from '../../../actors/pocket/utility/testing/model/holders/book.ts';
+import { REFERENDUM_OWNER } from '#actors/pocket/utility/testing/model/holders/book.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { Observation, StateFacts, TransactionFacts, Truth, ValidatorFacts, Weights } from './observation.ts';
 
 /** Readers of observations. They repeat helpers of the product on purpose. */
 
-export { hex, sum } from '../../../actors/pocket/utility/testing/model/holders/book.ts';
+export { hex, sum } from '#actors/pocket/utility/testing/model/holders/book.ts';
 
 export const VALIDATOR_TYPE = 4;
 export const DOWNTIME_FLOOR = 500;

@@ -1,5 +1,5 @@
-import { heldFor } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
-import { releaseOf } from '../../../actors/pocket/utility/testing/model/holders/delegation.ts';
+import { heldFor } from '#actors/pocket/utility/testing/model/holders/compare.ts';
+import { releaseOf } from '#actors/pocket/utility/testing/model/holders/delegation.ts';
 import { balanceChange, hex, isPayment, isVersion5, isVersion6, param, sum } from './facts.ts';
 import type { Observation, StateFacts, Truth } from './observation.ts';
 import { expect } from './violation.ts';

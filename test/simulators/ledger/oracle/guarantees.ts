@@ -1,5 +1,5 @@
-import { referendaIn } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
-import { isHolderMessage } from '../../../actors/pocket/utility/testing/model/holders/plan.ts';
+import { referendaIn } from '#actors/pocket/utility/testing/model/holders/compare.ts';
+import { isHolderMessage } from '#actors/pocket/utility/testing/model/holders/plan.ts';
 import { DOWNTIME_FLOOR, hex, isActive, isVersion6, param, partsOf, stepsOf, sum } from './facts.ts';
 import type { Observation, StateFacts, Truth } from './observation.ts';
 import { expect } from './violation.ts';

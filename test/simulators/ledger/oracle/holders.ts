@@ -1,12 +1,7 @@
-import {
-  type Book,
-  type Holders,
-  openBond,
-  tokensOf,
-} from '../../../actors/pocket/utility/testing/model/holders/book.ts';
-import { describeBook, describeRecords } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
-import { shareReward } from '../../../actors/pocket/utility/testing/model/holders/delegation.ts';
-import { type HolderMessage, planMessage } from '../../../actors/pocket/utility/testing/model/holders/plan.ts';
+import { type Book, type Holders, openBond, tokensOf } from '#actors/pocket/utility/testing/model/holders/book.ts';
+import { describeBook, describeRecords } from '#actors/pocket/utility/testing/model/holders/compare.ts';
+import { shareReward } from '#actors/pocket/utility/testing/model/holders/delegation.ts';
+import { type HolderMessage, planMessage } from '#actors/pocket/utility/testing/model/holders/plan.ts';
 import { balanceChange, isVersion6, param } from './facts.ts';
 import { checkReward, observedReward, poolRewardOf } from './funds.ts';
 import type { Observation, Truth } from './observation.ts';

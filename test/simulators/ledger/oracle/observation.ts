@@ -1,5 +1,5 @@
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import type { HolderRecords } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
+import type { HolderRecords } from '#actors/pocket/utility/testing/model/holders/compare.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 
 /** What the oracle sees. It is plain data, and addresses are in hex. */
 

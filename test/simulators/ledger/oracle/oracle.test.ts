@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { changeOf } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { changeOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import { scenarioOf } from '../scenario.ts';
 import { simulate } from '../simulate.ts';
 import { HOLDER, SERVICER, USER } from '../world/cast.ts';

@@ -1,4 +1,4 @@
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { hex, partsOf, sum, weightOf } from './facts.ts';
 import type { Observation, Truth } from './observation.ts';
 import { expect } from './violation.ts';

@@ -1,14 +1,14 @@
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { type Book, emptyBook, positionsWith } from '../../../actors/pocket/utility/testing/model/holders/book.ts';
+import { type Book, emptyBook, positionsWith } from '#actors/pocket/utility/testing/model/holders/book.ts';
 import {
   burnTokens,
   COVER_BLOCKS,
   dropUnused,
   raiseCommissions,
   recordEvidence,
-} from '../../../actors/pocket/utility/testing/model/holders/delegation.ts';
-import { isHolderMessage } from '../../../actors/pocket/utility/testing/model/holders/plan.ts';
-import { closeReferenda } from '../../../actors/pocket/utility/testing/model/holders/referenda.ts';
+} from '#actors/pocket/utility/testing/model/holders/delegation.ts';
+import { isHolderMessage } from '#actors/pocket/utility/testing/model/holders/plan.ts';
+import { closeReferenda } from '#actors/pocket/utility/testing/model/holders/referenda.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import {
   addressOfKey,
   awaitsUpgrade,

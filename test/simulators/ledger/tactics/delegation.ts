@@ -1,6 +1,5 @@
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { actorMessageOf, stakeOf } from '../../../actors/pocket/utility/testing/chain.ts';
-import { sendOf, type TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { actorMessageOf, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import { sendOf, type TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   batchMessageOf,
   delegateOf,
@@ -8,8 +7,9 @@ import {
   redelegateOf,
   undelegateOf,
   withdrawOf,
-} from '../../../actors/pocket/utility/testing/holders.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { ACCOMPLICE, DELEGATORS, HOLDER, MEMBERS, MINIMUM_STAKE, POKT } from '../world/cast.ts';
 import { doubleSignOf } from '../world/transactions.ts';
 import type { World } from '../world/world.ts';

@@ -1,8 +1,8 @@
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { actorMessageOf, editOf, stakeOf } from '../../../actors/pocket/utility/testing/chain.ts';
-import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { COVER_BLOCKS } from '../../../actors/pocket/utility/testing/model/holders/delegation.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { actorMessageOf, editOf, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import type { TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { COVER_BLOCKS } from '#actors/pocket/utility/testing/model/holders/delegation.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { HOLDER, MINIMUM_STAKE } from '../world/cast.ts';
 import { accusationOf, doubleSignOf } from '../world/transactions.ts';
 import type { World } from '../world/world.ts';

@@ -1,15 +1,9 @@
-import { MAX_POSITIONS } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { sendOf, type TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import {
-  batchMessageOf,
-  delegateOf,
-  submitOf,
-  voteOf,
-  withdrawOf,
-} from '../../../actors/pocket/utility/testing/holders.ts';
-import { referendaIn } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { sendOf, type TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { batchMessageOf, delegateOf, submitOf, voteOf, withdrawOf } from '#actors/pocket/utility/testing/holders.ts';
+import { referendaIn } from '#actors/pocket/utility/testing/model/holders/compare.ts';
+import { MAX_POSITIONS } from '#chain/state/delegation/delegator.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { RECOVERY_BLOCKS } from '../oracle/clients.ts';
 import { PROPOSAL_LIMIT } from '../oracle/load.ts';
 import { FLOODERS, HOLDER, POKT } from '../world/cast.ts';

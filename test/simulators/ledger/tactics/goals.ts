@@ -1,18 +1,7 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { MAX_ENTRIES } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
-import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
-import { referendumHeights } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
-import type { GovernanceMessage } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { accountPrice } from '../../../actors/pocket/utility/core/max-fee.ts';
-import { transferFee } from '../../../actors/pocket/utility/core/rules.ts';
-import { actorMessageOf } from '../../../actors/pocket/utility/testing/chain.ts';
-import {
-  changeOf,
-  featureOf,
-  sendOf,
-  type TestKey,
-  upgradeOf,
-} from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { accountPrice } from '#actors/pocket/utility/core/ledger/max-fee.ts';
+import { transferFee } from '#actors/pocket/utility/core/ledger/rules.ts';
+import { actorMessageOf } from '#actors/pocket/utility/testing/chain.ts';
+import { changeOf, featureOf, sendOf, type TestKey, upgradeOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   batchMessageOf,
   delegateOf,
@@ -22,9 +11,14 @@ import {
   submitOf,
   undelegateOf,
   voteOf,
-} from '../../../actors/pocket/utility/testing/holders.ts';
-import { referendaIn } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { referendaIn } from '#actors/pocket/utility/testing/model/holders/compare.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { MAX_ENTRIES } from '#chain/state/delegation/delegator.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { referendumHeights } from '#chain/state/referenda/referendum.ts';
+import type { GovernanceMessage } from '#chain/transactions/messages.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { param } from '../oracle/facts.ts';
 import { coldAddress, DELEGATORS, OWNER, POKT, SAVER, SERVICER, SUCCESSOR, USER } from '../world/cast.ts';
 import { SESSION_BLOCKS } from '../world/genesis.ts';

@@ -1,4 +1,4 @@
-import { integerParam } from '../../../actors/pocket/chain/state/param-value.ts';
+import { integerParam } from '#chain/state/param-value.ts';
 import { sum, weightOf } from '../oracle/facts.ts';
 import { nextBeacon } from '../world/chain.ts';
 import type { Election } from '../world/election.ts';

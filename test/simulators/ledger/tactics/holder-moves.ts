@@ -1,8 +1,4 @@
-import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import type { Referendum } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
-import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { GovernanceMessage, Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { changeOf, type TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { changeOf, type TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   delegateOf,
   executionOf,
@@ -13,10 +9,14 @@ import {
   undelegateOf,
   voteOf,
   withdrawOf,
-} from '../../../actors/pocket/utility/testing/holders.ts';
-import { OPTIONS } from '../../../actors/pocket/utility/testing/model/holders/book.ts';
-import { referendaIn } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { OPTIONS } from '#actors/pocket/utility/testing/model/holders/book.ts';
+import { referendaIn } from '#actors/pocket/utility/testing/model/holders/compare.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import type { Referendum } from '#chain/state/referenda/referendum.ts';
+import { decodeMessage } from '#chain/transactions/message-codecs.ts';
+import type { GovernanceMessage, Message } from '#chain/transactions/messages.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { type Party, POKT } from '../world/cast.ts';
 import { LARGE_STAKE } from '../world/networks.ts';
 import type { Holding, World } from '../world/world.ts';

@@ -1,9 +1,9 @@
-import { signKeyProof } from '../../../actors/pocket/chain/transactions/key-proof.ts';
-import type { KeyProof } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { stakeOf } from '../../../actors/pocket/utility/testing/chain.ts';
-import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { propose } from '../../../actors/pocket/utility/testing/groups.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import type { TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { propose } from '#actors/pocket/utility/testing/groups.ts';
+import { signKeyProof } from '#chain/transactions/key-proof.ts';
+import type { KeyProof } from '#chain/transactions/messages.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { HOLDER, HOSTILE_GROUPS, MINIMUM_STAKE, USER } from '../world/cast.ts';
 import type { World } from '../world/world.ts';
 import type { Tactic } from './tactic.ts';

@@ -1,4 +1,12 @@
-import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
+import type { PreparedTransaction } from '#actors/pocket/utility/core/ledger/prepared-transaction.ts';
+import { editOf, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import { changeOf, featureOf, sendOf, type TestKey, upgradeOf } from '#actors/pocket/utility/testing/fixtures.ts';
+import { approve, execute, policyOf, propose, revoke, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
+import { batchMessageOf } from '#actors/pocket/utility/testing/holders.ts';
+import { ibcOf } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { claimOf, type Served } from '#actors/pocket/utility/testing/relays.ts';
+import { serviceOf } from '#actors/pocket/utility/testing/service-network.ts';
+import { max } from '#chain/encoding/bigint.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -6,33 +14,12 @@ import {
   ACTOR_SERVICER,
   ACTOR_VALIDATOR,
   stakesItself,
-} from '../../../actors/pocket/chain/state/actor.ts';
-import { POOL_VALIDATOR_STAKE } from '../../../actors/pocket/chain/state/pools.ts';
-import { decodeMessage, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message, MessageReport } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { buildReport, buildReportProof, type Sample } from '../../../actors/pocket/chain/transactions/report-proof.ts';
-import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
-import { editOf, stakeOf } from '../../../actors/pocket/utility/testing/chain.ts';
-import {
-  changeOf,
-  featureOf,
-  sendOf,
-  type TestKey,
-  upgradeOf,
-} from '../../../actors/pocket/utility/testing/fixtures.ts';
-import {
-  approve,
-  execute,
-  policyOf,
-  propose,
-  revoke,
-  TestGroup,
-} from '../../../actors/pocket/utility/testing/groups.ts';
-import { batchMessageOf } from '../../../actors/pocket/utility/testing/holders.ts';
-import { ibcOf } from '../../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
-import { claimOf, type Served } from '../../../actors/pocket/utility/testing/relays.ts';
-import { serviceOf } from '../../../actors/pocket/utility/testing/service-network.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+} from '#chain/state/actor.ts';
+import { POOL_VALIDATOR_STAKE } from '#chain/state/pools.ts';
+import { decodeMessage, signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message, MessageReport } from '#chain/transactions/messages.ts';
+import { buildReport, buildReportProof, type Sample } from '#chain/transactions/report-proof.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import {
   ACCOMPLICE,
   APP,

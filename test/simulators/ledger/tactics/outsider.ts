@@ -1,15 +1,10 @@
-import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { actorMessageOf, editOf } from '../../../actors/pocket/utility/testing/chain.ts';
-import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { propose } from '../../../actors/pocket/utility/testing/groups.ts';
-import {
-  batchMessageOf,
-  delegateOf,
-  redelegateOf,
-  undelegateOf,
-} from '../../../actors/pocket/utility/testing/holders.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { actorMessageOf, editOf } from '#actors/pocket/utility/testing/chain.ts';
+import type { TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { propose } from '#actors/pocket/utility/testing/groups.ts';
+import { batchMessageOf, delegateOf, redelegateOf, undelegateOf } from '#actors/pocket/utility/testing/holders.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { param, sum } from '../oracle/facts.ts';
 import { FLOODERS, HOLDER, HOSTILE_GROUPS, KEYS } from '../world/cast.ts';
 import type { World } from '../world/world.ts';

@@ -1,7 +1,4 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Referendum } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { changeOf } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { changeOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   batchMessageOf,
   delegateOf,
@@ -10,9 +7,12 @@ import {
   redelegateOf,
   submitOf,
   voteOf,
-} from '../../../actors/pocket/utility/testing/holders.ts';
-import { referendaIn } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { referendaIn } from '#actors/pocket/utility/testing/model/holders/compare.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Referendum } from '#chain/state/referenda/referendum.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { DELEGATORS, HOLDER, MEMBERS, POKT, USER } from '../world/cast.ts';
 import type { World } from '../world/world.ts';
 import { ANY_DEPOSIT, HOSTILE_CHANGE, messagesOf } from './holder-moves.ts';

@@ -1,6 +1,6 @@
-import { type SessionWindows, sessionWindows } from '../../../actors/pocket/chain/relays/windows.ts';
-import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { type Served, serve } from '../../../actors/pocket/utility/testing/relays.ts';
+import type { TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { type Served, serve } from '#actors/pocket/utility/testing/relays.ts';
+import { type SessionWindows, sessionWindows } from '#chain/relays/windows.ts';
 import { APP, SERVICE } from '../world/cast.ts';
 import type { Chain } from '../world/chain.ts';
 

@@ -1,5 +1,5 @@
-import { changeOf, sendOf } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { changeOf, sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { ACCOMPLICE, coldAddress, HOLDER } from '../world/cast.ts';
 import { REWARD_RATES } from '../world/genesis.ts';
 import type { World } from '../world/world.ts';

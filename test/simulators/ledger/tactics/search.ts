@@ -1,6 +1,6 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { isActive, NO_HEIGHT } from '../../../actors/pocket/chain/state/actor.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { isActive, NO_HEIGHT } from '#chain/state/actor.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { sum } from '../oracle/facts.ts';
 import type { Draft, Executed } from '../world/chain.ts';
 import { electionOf } from '../world/election.ts';

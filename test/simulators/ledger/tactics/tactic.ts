@@ -1,6 +1,6 @@
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import type { PreparedTransaction } from '#actors/pocket/utility/core/ledger/prepared-transaction.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import type { Intent } from '../oracle/observation.ts';
 import type { Draft } from '../world/chain.ts';
 import type { World } from '../world/world.ts';

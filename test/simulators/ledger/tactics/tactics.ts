@@ -1,4 +1,4 @@
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import type { World } from '../world/world.ts';
 import { delegate, exhaustEntries, flee, skim } from './delegation.ts';
 import { abandonedBranch, doubleSign, outlastCover } from './evidence.ts';

@@ -1,9 +1,9 @@
-import { ACTOR_VALIDATOR, NO_HEIGHT } from '../../../actors/pocket/chain/state/actor.ts';
-import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
-import { stakingRules } from '../../../actors/pocket/utility/core/rules.ts';
-import { actorMessageOf } from '../../../actors/pocket/utility/testing/chain.ts';
-import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import type { PreparedTransaction } from '#actors/pocket/utility/core/ledger/prepared-transaction.ts';
+import { stakingRules } from '#actors/pocket/utility/core/ledger/rules.ts';
+import { actorMessageOf } from '#actors/pocket/utility/testing/chain.ts';
+import type { TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { ACTOR_VALIDATOR, NO_HEIGHT } from '#chain/state/actor.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { powerOf } from '../oracle/facts.ts';
 import { HOLDER } from '../world/cast.ts';
 import { withSet } from '../world/election.ts';

@@ -1,5 +1,5 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { Intent } from '../oracle/observation.ts';
 import type { World } from '../world/world.ts';
 import type { Request, Tactic } from './tactic.ts';

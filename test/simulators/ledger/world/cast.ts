@@ -1,9 +1,9 @@
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { type TestKey, testKeys } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { policyOf, TestGroup } from '../../../actors/pocket/utility/testing/groups.ts';
-import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
+import { type TestKey, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
+import { policyOf, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 /** The participants that every simulated network has. */
 

@@ -1,18 +1,6 @@
-import { paramsAfter } from '../../../actors/pocket/chain/activation/activation.ts';
-import { max, min } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import type { Params } from '../../../actors/pocket/chain/governance/protocol-state.ts';
-import { checkpointDigest, checkpointSignBytes } from '../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
-import { amountsByAddress } from '../../../actors/pocket/chain/state/account.ts';
-import { ACTOR_VALIDATOR, type Actor } from '../../../actors/pocket/chain/state/actor.ts';
-import { selectStakeRecords } from '../../../actors/pocket/chain/state/stake-records.ts';
-import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { genesisEpoch } from '../../../actors/pocket/persistence/core/genesis/genesis-state.ts';
-import { sizeOfActors } from '../../../actors/pocket/persistence/core/state-size.ts';
-import { Validators, validatorRules } from '../../../actors/pocket/persistence/core/validators.ts';
+import { genesisEpoch } from '#actors/pocket/persistence/core/genesis/genesis-state.ts';
+import { sizeOfActors } from '#actors/pocket/persistence/core/state-size.ts';
+import { Validators, validatorRules } from '#actors/pocket/persistence/core/validators.ts';
 import type {
   AccountRow,
   ChangeSet,
@@ -20,13 +8,13 @@ import type {
   RecordRequest,
   StateReply,
   StateRequest,
-} from '../../../actors/pocket/persistence/protocol.ts';
-import { RelaySource } from '../../../actors/pocket/persistence/testing/relay-source.ts';
-import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
-import { type LedgerRules, ledgerRules } from '../../../actors/pocket/utility/core/rules.ts';
-import { RulesCache } from '../../../actors/pocket/utility/core/rules-cache.ts';
-import { NETWORK } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import { IbcSource } from '../../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
+} from '#actors/pocket/persistence/protocol.ts';
+import { RelaySource } from '#actors/pocket/persistence/testing/relay-source.ts';
+import type { PreparedTransaction } from '#actors/pocket/utility/core/ledger/prepared-transaction.ts';
+import { type LedgerRules, ledgerRules } from '#actors/pocket/utility/core/ledger/rules.ts';
+import { RulesCache } from '#actors/pocket/utility/core/ledger/rules-cache.ts';
+import { NETWORK } from '#actors/pocket/utility/testing/fixtures.ts';
+import { IbcSource } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
 import {
   applyBlock,
   applyGenerally,
@@ -34,12 +22,24 @@ import {
   type LedgerBlock,
   type MapState,
   selectTransactions,
-} from '../../../actors/pocket/utility/testing/ledger.ts';
-import type { HolderRecords } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
-import { holderRecordsOf } from '../../../actors/pocket/utility/testing/model/real-records.ts';
-import { lookUp, viewForBlock } from '../../../actors/pocket/utility/testing/reads.ts';
-import { sha256 } from '../../../wasm/hash/hash.ts';
-import { hexOf, memoize } from '../../simulation/memoize.ts';
+} from '#actors/pocket/utility/testing/ledger.ts';
+import type { HolderRecords } from '#actors/pocket/utility/testing/model/holders/compare.ts';
+import { holderRecordsOf } from '#actors/pocket/utility/testing/model/real-records.ts';
+import { lookUp, viewForBlock } from '#actors/pocket/utility/testing/reads.ts';
+import { paramsAfter } from '#chain/activation/activation.ts';
+import { max, min } from '#chain/encoding/bigint.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { checkpointDigest, checkpointSignBytes } from '#chain/ibc/checkpoint-vote.ts';
+import { amountsByAddress } from '#chain/state/account.ts';
+import { ACTOR_VALIDATOR, type Actor } from '#chain/state/actor.ts';
+import { selectStakeRecords } from '#chain/state/stake-records.ts';
+import { ENTRY_BYTES } from '#chain/state/state-size.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { hexOf, memoize } from '../../kit/memoize.ts';
 import { openChannel } from './channel.ts';
 import { type Election, electionOf, realLeader } from './election.ts';
 import { checkpointAt } from './transactions.ts';

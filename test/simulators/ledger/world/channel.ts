@@ -1,6 +1,6 @@
-import type { IbcChange } from '../../../actors/pocket/chain/ibc/entries.ts';
-import type { IbcMessage } from '../../../actors/pocket/chain/ibc/messages.ts';
-import { type Endpoint, voucherAt, withChannel } from '../../../actors/pocket/utility/testing/ibc/endpoint.ts';
+import { type Endpoint, voucherAt, withChannel } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import type { IbcChange } from '#chain/ibc/entries.ts';
+import type { IbcMessage } from '#chain/ibc/messages.ts';
 import { HOLDER } from './cast.ts';
 
 /** An open IBC channel, through which the adversary has received vouchers. */

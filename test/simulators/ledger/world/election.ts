@@ -1,14 +1,10 @@
-import {
-  drawLeader,
-  EPOCH_ABSENT_AFTER_BLOCKS,
-  epochSchedule,
-} from '../../../actors/pocket/chain/consensus/epoch-schedule.ts';
-import { ABSENT_AFTER_BLOCKS, scheduledLeader } from '../../../actors/pocket/chain/consensus/leader-schedule.ts';
-import { type ValidatorSet, validatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Epoch } from '../../../actors/pocket/chain/state/epoch.ts';
-import type { Validators } from '../../../actors/pocket/persistence/core/validators.ts';
-import { memoize } from '../../simulation/memoize.ts';
+import type { Validators } from '#actors/pocket/persistence/core/validators.ts';
+import { drawLeader, EPOCH_ABSENT_AFTER_BLOCKS, epochSchedule } from '#chain/consensus/epoch-schedule.ts';
+import { ABSENT_AFTER_BLOCKS, scheduledLeader } from '#chain/consensus/leader-schedule.ts';
+import { type ValidatorSet, validatorSet } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Epoch } from '#chain/state/epoch.ts';
+import { memoize } from '../../kit/memoize.ts';
 import type { Weights } from '../oracle/observation.ts';
 import { KEYS } from './cast.ts';
 

@@ -1,10 +1,10 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { MAX_TRANSACTION_BYTES } from '../../../actors/pocket/chain/encoding/sizes.ts';
-import { HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
-import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
-import { genesisText, stakedEntry } from '../../../actors/pocket/utility/testing/fixtures.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { genesisText, stakedEntry } from '#actors/pocket/utility/testing/fixtures.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { MAX_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
+import { HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from '#chain/genesis/genesis.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import {
   APP,
   DELEGATORS,

@@ -1,6 +1,6 @@
-import { GOLDEN_STEP } from '../../../actors/pocket/chain/consensus/sortition.ts';
-import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { GOLDEN_STEP } from '#chain/consensus/sortition.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import type { RandomSource } from '../../kit/random-source.ts';
 import { sum } from '../oracle/facts.ts';
 import { TOO_MANY_ROUNDS } from '../oracle/turns.ts';
 import { MINIMUM_STAKE, POKT } from './cast.ts';

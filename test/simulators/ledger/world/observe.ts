@@ -1,12 +1,12 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../../actors/pocket/chain/state/actor.ts';
-import type { Epoch, Weight } from '../../../actors/pocket/chain/state/epoch.ts';
-import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import { effectiveMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
-import type { Validators } from '../../../actors/pocket/persistence/core/validators.ts';
-import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
-import type { DryRunReply } from '../../../actors/pocket/utility/protocol.ts';
-import { hexOf, memoize } from '../../simulation/memoize.ts';
+import type { Validators } from '#actors/pocket/persistence/core/validators.ts';
+import type { PreparedTransaction } from '#actors/pocket/utility/core/ledger/prepared-transaction.ts';
+import type { DryRunReply } from '#actors/pocket/utility/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_SERVICER, type Actor, NO_HEIGHT } from '#chain/state/actor.ts';
+import type { Epoch, Weight } from '#chain/state/epoch.ts';
+import { signerOf } from '#chain/transactions/message-codecs.ts';
+import { effectiveMessage } from '#chain/transactions/message-kinds.ts';
+import { hexOf, memoize } from '../../kit/memoize.ts';
 import type {
   EpochFacts,
   Forecast,

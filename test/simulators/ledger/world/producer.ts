@@ -1,4 +1,4 @@
-import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
+import { min } from '#chain/encoding/bigint.ts';
 import { isHonestAndRunning } from '../oracle/facts.ts';
 import type { Observation } from '../oracle/observation.ts';
 import { expect } from '../oracle/violation.ts';

@@ -1,21 +1,21 @@
-import { MESSAGE_VOTE, STEP_COMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { HASH_BYTES, SIGNATURE_BYTES } from '../../../actors/pocket/chain/encoding/sizes.ts';
-import type { VoteContent } from '../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
-import type { Statement } from '../../../actors/pocket/chain/transactions/evidence.ts';
-import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import {
+  type PreparedTransaction,
+  prepareTransaction,
+} from '#actors/pocket/utility/core/ledger/prepared-transaction.ts';
+import { NETWORK, type TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { MESSAGE_VOTE, STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { HASH_BYTES, SIGNATURE_BYTES } from '#chain/encoding/sizes.ts';
+import type { VoteContent } from '#chain/ibc/checkpoint-vote.ts';
+import type { Statement } from '#chain/transactions/evidence.ts';
+import { signerOf } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import {
   encodeTransaction,
   evidenceTransaction,
   falseCheckpointTransaction,
   signTransaction,
-} from '../../../actors/pocket/chain/transactions/transaction.ts';
-import {
-  type PreparedTransaction,
-  prepareTransaction,
-} from '../../../actors/pocket/utility/core/prepared-transaction.ts';
-import { NETWORK, type TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
+} from '#chain/transactions/transaction.ts';
 import { KEYS } from './cast.ts';
 
 /** A node verifies the signatures of transactions and votes before the ledger runs, so blank ones do for the ledger. */

@@ -1,5 +1,5 @@
-import { record, uint } from '../../../chain/cbor-writer.ts';
-import type { Point } from '../../../storage/protocol.ts';
+import { record, uint } from '#actors/byron/chain/cbor-writer.ts';
+import type { Point } from '#actors/byron/storage/protocol.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { encodeBlock, readBlock } from './chain-sync.ts';
 import { encodePoint, readPoint } from './point.ts';

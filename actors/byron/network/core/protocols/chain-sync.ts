@@ -1,9 +1,9 @@
-import type { CodedError } from '../../../../../runtime/errors.ts';
-import { CborReader } from '../../../chain/cbor-reader.ts';
-import { embedded, record, uint } from '../../../chain/cbor-writer.ts';
-import { eraName } from '../../../chain/eras.ts';
-import { chainError } from '../../../peering/peer-errors.ts';
-import type { Point, StoredBlock, StoredHeader, TaggedHeader, Tip } from '../../../storage/protocol.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { embedded, record, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { eraName } from '#actors/byron/chain/eras.ts';
+import { chainError } from '#actors/byron/peering/peer-errors.ts';
+import type { Point, StoredBlock, StoredHeader, TaggedHeader, Tip } from '#actors/byron/storage/protocol.ts';
+import type { CodedError } from '#runtime/errors.ts';
 import { DONE, FOREVER, type MiniProtocol, type State } from '../mini-protocol.ts';
 import { encodePoint, encodeTip, readList, readPoint, readTip } from './point.ts';
 

@@ -1,5 +1,5 @@
-import { CborReader } from '../../../chain/cbor-reader.ts';
-import { flag, head, join, record, text, uint } from '../../../chain/cbor-writer.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { flag, head, join, record, text, uint } from '#actors/byron/chain/cbor-writer.ts';
 import { DONE, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 

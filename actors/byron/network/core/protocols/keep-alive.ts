@@ -1,4 +1,4 @@
-import { record, uint } from '../../../chain/cbor-writer.ts';
+import { record, uint } from '#actors/byron/chain/cbor-writer.ts';
 import { DONE, type MiniProtocol } from '../mini-protocol.ts';
 
 export type KeepAliveMessage = { readonly type: 'ping' | 'pong'; readonly cookie: number } | { readonly type: 'done' };

@@ -1,4 +1,4 @@
-import { record, uint } from '../../../chain/cbor-writer.ts';
+import { record, uint } from '#actors/byron/chain/cbor-writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 
 export type LocalSubmissionMessage =

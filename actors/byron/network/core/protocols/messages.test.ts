@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { toHex } from '../../../../../wasm/bytes.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { decodeMessage, type Message, type MiniProtocol, ProtocolStateMachine } from '../mini-protocol.ts';
 import { blockFetch } from './block-fetch.ts';
 import { chainSync, localChainSync } from './chain-sync.ts';
@@ -27,7 +27,7 @@ const protocols = [
   txMonitor,
 ] as unknown as readonly MiniProtocol<Message>[];
 
-const VECTORS = new URL('../../../../../../test/vectors/byron-wire.json.gz', import.meta.url);
+const VECTORS = new URL('../../../../../../test/contracts/vectors/byron-wire.json.gz', import.meta.url);
 const { messages } = JSON.parse(gunzipSync(readFileSync(VECTORS)).toString()) as {
   messages: { protocol: string; number: number; message: string; cbor: string; note: string }[];
 };

@@ -1,7 +1,7 @@
 import ipaddr from 'ipaddr.js';
-import type { CborReader } from '../../../chain/cbor-reader.ts';
-import { list, record, uint } from '../../../chain/cbor-writer.ts';
-import type { PeerAddress } from '../../../peering/address.ts';
+import type { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { list, record, uint } from '#actors/byron/chain/cbor-writer.ts';
+import type { PeerAddress } from '#actors/byron/peering/address.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 

@@ -1,7 +1,7 @@
-import { equalBytes, toHex } from '../../../../../wasm/bytes.ts';
-import type { CborReader } from '../../../chain/cbor-reader.ts';
-import { blob, record, uint } from '../../../chain/cbor-writer.ts';
-import { ORIGIN, type Point, type Tip } from '../../../storage/protocol.ts';
+import type { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { blob, record, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { ORIGIN, type Point, type Tip } from '#actors/byron/storage/protocol.ts';
+import { equalBytes, toHex } from '#wasm/bytes.ts';
 
 export function isOrigin({ hash }: Point): boolean {
   return hash.length === 0;

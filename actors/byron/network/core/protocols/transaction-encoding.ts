@@ -1,8 +1,8 @@
-import { CborReader } from '../../../chain/cbor-reader.ts';
-import { blob, embedded, record, text, uint } from '../../../chain/cbor-writer.ts';
-import { eraName } from '../../../chain/eras.ts';
-import { HASH_BYTES } from '../../../chain/hashes.ts';
-import type { MempoolItem } from '../../../storage/protocol.ts';
+import { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { blob, embedded, record, text, uint } from '#actors/byron/chain/cbor-writer.ts';
+import { eraName } from '#actors/byron/chain/eras.ts';
+import { HASH_BYTES } from '#actors/byron/chain/hashes.ts';
+import type { MempoolItem } from '#actors/byron/storage/protocol.ts';
 
 const BYRON = 0;
 const TRANSACTION = 0;

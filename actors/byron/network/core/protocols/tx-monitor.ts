@@ -1,5 +1,5 @@
-import type { CborReader } from '../../../chain/cbor-reader.ts';
-import { flag, record, uint } from '../../../chain/cbor-writer.ts';
+import type { CborReader } from '#actors/byron/chain/cbor-reader.ts';
+import { flag, record, uint } from '#actors/byron/chain/cbor-writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 
 /** Mempool capacity and usage, in bytes and transactions. */

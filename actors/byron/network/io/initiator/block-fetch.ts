@@ -1,6 +1,6 @@
-import { sleep } from '../../../../../runtime/clock.ts';
-import { hasCode } from '../../../../../runtime/errors.ts';
-import { chainError, protocolViolation } from '../../../peering/peer-errors.ts';
+import { chainError, protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import { sleep } from '#runtime/clock.ts';
+import { hasCode } from '#runtime/errors.ts';
 import { splitIntoRanges } from '../../core/fetch-ranges.ts';
 import { hasHeader, type OfferedHeader } from '../../core/header.ts';
 import { STALL_MS } from '../../core/in-flight-blocks.ts';

@@ -1,7 +1,7 @@
-import { type Clock, sleep } from '../../../../../runtime/clock.ts';
-import type { ChangeNotifier } from '../../../peering/change-notifier.ts';
-import { chainError } from '../../../peering/peer-errors.ts';
-import type { Point, Tip } from '../../../storage/protocol.ts';
+import type { ChangeNotifier } from '#actors/byron/peering/change-notifier.ts';
+import { chainError } from '#actors/byron/peering/peer-errors.ts';
+import type { Point, Tip } from '#actors/byron/storage/protocol.ts';
+import { type Clock, sleep } from '#runtime/clock.ts';
 import type { Candidate } from '../../core/candidate.ts';
 import { readOfferedHeader } from '../../core/header.ts';
 import { type ChainSyncMessage, laterEraError } from '../../core/protocols/chain-sync.ts';

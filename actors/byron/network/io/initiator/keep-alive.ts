@@ -1,5 +1,5 @@
-import { type Clock, sleep } from '../../../../../runtime/clock.ts';
-import { protocolViolation } from '../../../peering/peer-errors.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import { type Clock, sleep } from '#runtime/clock.ts';
 import type { KeepAliveMessage } from '../../core/protocols/keep-alive.ts';
 import type { Channel } from '../mux/channel.ts';
 

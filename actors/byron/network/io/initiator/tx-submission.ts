@@ -1,7 +1,7 @@
-import { equalBytes, toHex } from '../../../../../wasm/bytes.ts';
-import { protocolViolation } from '../../../peering/peer-errors.ts';
-import type { StorageClient } from '../../../peering/storage-client.ts';
-import type { MempoolEntry, MempoolItem } from '../../../storage/protocol.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import type { StorageClient } from '#actors/byron/peering/storage-client.ts';
+import type { MempoolEntry, MempoolItem } from '#actors/byron/storage/protocol.ts';
+import { equalBytes, toHex } from '#wasm/bytes.ts';
 import { decodeId, encodeId, encodeItem, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
 import { type TxSubmissionMessage, UNACKNOWLEDGED_MAX } from '../../core/protocols/tx-submission.ts';
 import type { NetworkContext } from '../context.ts';

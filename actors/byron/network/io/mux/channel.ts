@@ -1,7 +1,7 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { MessageSplitter } from '../../../peering/message-splitter.ts';
-import { protocolViolation } from '../../../peering/peer-errors.ts';
+import { MessageSplitter } from '#actors/byron/peering/message-splitter.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
 import {
   decodeMessage,
   FOREVER,

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import { protocolViolation } from '../../../peering/peer-errors.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { EgressQueue } from '../../core/egress-queue.ts';
 import { encodeFrame, type Frame, FrameReader, type Side } from '../../core/frame.ts';
 import type { Message, MiniProtocol, Role } from '../../core/mini-protocol.ts';

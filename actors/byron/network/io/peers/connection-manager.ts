@@ -1,9 +1,9 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { Logger } from 'pino';
-import { sleep } from '../../../../../runtime/clock.ts';
-import { listenHttp } from '../../../../../runtime/io/http/listen.ts';
-import { formatAddress, idOf, type PeerAddress, reachOf, unmapIpv4 } from '../../../peering/address.ts';
+import { formatAddress, idOf, type PeerAddress, reachOf, unmapIpv4 } from '#actors/byron/peering/address.ts';
+import { sleep } from '#runtime/clock.ts';
+import { listenHttp } from '#runtime/io/http/listen.ts';
 import type { NetworkConfig, NetworkStart } from '../../config.ts';
 import { type Action, Governor, type PeerStatus } from '../../core/governor.ts';
 import type { NegotiatedVersion, VersionData } from '../../core/protocols/handshake.ts';

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { Logger } from 'pino';
-import type { PeerAddress } from '../../../peering/address.ts';
+import type { PeerAddress } from '#actors/byron/peering/address.ts';
 import type { LocalRootGroup } from '../../core/governor.ts';
 import type { AccessPoint, Topology } from '../../core/topology.ts';
 

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { formatAddress, type PeerAddress } from '../../../peering/address.ts';
-import { ChangeNotifier } from '../../../peering/change-notifier.ts';
-import { tracesForPeer } from '../../../traces.ts';
+import { formatAddress, type PeerAddress } from '#actors/byron/peering/address.ts';
+import { ChangeNotifier } from '#actors/byron/peering/change-notifier.ts';
+import { tracesForPeer } from '#actors/byron/traces.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { Candidate } from '../../core/candidate.ts';
 import { blockFetch } from '../../core/protocols/block-fetch.ts';
 import { chainSync } from '../../core/protocols/chain-sync.ts';

@@ -1,5 +1,5 @@
-import type { ReplyOf } from '../../../../../runtime/messaging/protocol.ts';
-import type { Point, StorageProtocol, StoredBlock } from '../../../storage/protocol.ts';
+import type { Point, StorageProtocol, StoredBlock } from '#actors/byron/storage/protocol.ts';
+import type { ReplyOf } from '#runtime/messaging/protocol.ts';
 import type { BlockFetchMessage } from '../../core/protocols/block-fetch.ts';
 import { pointFields } from '../../core/protocols/point.ts';
 import type { NetworkContext } from '../context.ts';

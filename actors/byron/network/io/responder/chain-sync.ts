@@ -1,5 +1,5 @@
-import type { StorageClient } from '../../../peering/storage-client.ts';
-import type { Point } from '../../../storage/protocol.ts';
+import type { StorageClient } from '#actors/byron/peering/storage-client.ts';
+import type { Point } from '#actors/byron/storage/protocol.ts';
 import { type ChainSyncMessage, encodeBlock, encodeHeader } from '../../core/protocols/chain-sync.ts';
 import { pointFields } from '../../core/protocols/point.ts';
 import type { NetworkContext } from '../context.ts';

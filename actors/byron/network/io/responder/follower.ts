@@ -1,5 +1,5 @@
-import type { StorageClient } from '../../../peering/storage-client.ts';
-import { ORIGIN, type Point, type Tip } from '../../../storage/protocol.ts';
+import type { StorageClient } from '#actors/byron/peering/storage-client.ts';
+import { ORIGIN, type Point, type Tip } from '#actors/byron/storage/protocol.ts';
 
 /** The next item for a follower. */
 export interface Entry {

@@ -1,5 +1,5 @@
-import { toHex } from '../../../../../wasm/bytes.ts';
-import { protocolViolation } from '../../../peering/peer-errors.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import { toHex } from '#wasm/bytes.ts';
 import type { LocalSubmissionMessage } from '../../core/protocols/local-submission.ts';
 import { decodeItem, eraMismatch, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
 import type { NetworkContext } from '../context.ts';

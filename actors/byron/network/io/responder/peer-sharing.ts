@@ -1,4 +1,4 @@
-import type { PeerAddress } from '../../../peering/address.ts';
+import type { PeerAddress } from '#actors/byron/peering/address.ts';
 import type { PeerSharingMessage } from '../../core/protocols/peer-sharing.ts';
 import type { Channel } from '../mux/channel.ts';
 

@@ -1,4 +1,4 @@
-import type { LedgerView } from '../../../storage/protocol.ts';
+import type { LedgerView } from '#actors/byron/storage/protocol.ts';
 import type { StateQueryMessage } from '../../core/protocols/state-query.ts';
 import { answerQuery } from '../../core/state-queries.ts';
 import type { NetworkContext } from '../context.ts';

@@ -1,6 +1,6 @@
-import { equalBytes } from '../../../../../wasm/bytes.ts';
-import type { StorageClient } from '../../../peering/storage-client.ts';
-import type { MempoolEntry } from '../../../storage/protocol.ts';
+import type { StorageClient } from '#actors/byron/peering/storage-client.ts';
+import type { MempoolEntry } from '#actors/byron/storage/protocol.ts';
+import { equalBytes } from '#wasm/bytes.ts';
 import { decodeId, encodeItem, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
 import type { MempoolSizes, TxMonitorMessage } from '../../core/protocols/tx-monitor.ts';
 import type { Channel } from '../mux/channel.ts';

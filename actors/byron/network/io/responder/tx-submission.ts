@@ -1,5 +1,5 @@
-import { toHex } from '../../../../../wasm/bytes.ts';
-import { protocolViolation } from '../../../peering/peer-errors.ts';
+import { protocolViolation } from '#actors/byron/peering/peer-errors.ts';
+import { toHex } from '#wasm/bytes.ts';
 import { decodeId, decodeItem, isByronId, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
 import { type OfferedId, type TxSubmissionMessage, UNACKNOWLEDGED_MAX } from '../../core/protocols/tx-submission.ts';
 import type { NetworkContext } from '../context.ts';

@@ -1,7 +1,7 @@
-import { blockHash, locateBlock, verifiedHeader } from '../../../chain/blocks/block.ts';
-import type { Validator } from '../../../chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
+import { blockHash, locateBlock, verifiedHeader } from '#chain/blocks/block.ts';
+import type { Validator } from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
 import type { CoreRequest } from '../effect.ts';
 import {
   ask,

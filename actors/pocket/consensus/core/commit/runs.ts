@@ -1,4 +1,4 @@
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import type { DecidedBlock, RunBlock } from '../effect.ts';
 import { ask, canRequest, findPendingRequest, getKnownBlock, type KnownBlock, type State } from '../state.ts';
 import { isOfCurrentSet } from '../sync/certify.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeQc } from '../../../chain/consensus/consensus.ts';
+import { decodeQc } from '#chain/consensus/consensus.ts';
 import { Chain, member } from '../../testing/chain.ts';
 import { SyncWorld } from '../../testing/sync-world.ts';
 import { certificatesToWitness } from './witness.ts';

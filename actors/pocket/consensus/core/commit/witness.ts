@@ -1,5 +1,5 @@
-import { decodeQc, type QuorumCertificate } from '../../../chain/consensus/consensus.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { decodeQc, type QuorumCertificate } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import type { DecidedBlock } from '../effect.ts';
 import type { State } from '../state.ts';
 

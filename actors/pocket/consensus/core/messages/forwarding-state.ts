@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
-import type { ConsensusMessage } from '../../../chain/consensus/consensus.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 
 /** Enough for all messages of a large network over several views. */
 const MAX_TAKEN = 8_192;

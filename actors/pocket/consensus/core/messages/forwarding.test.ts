@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  type ConsensusMessage,
-  STEP_NEWROUND,
-  STEP_PRECOMMIT,
-  STEP_PREPARE,
-} from '../../../chain/consensus/consensus.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { UNSIGNED_STATE } from '../../../signer/core/rules.ts';
+import { UNSIGNED_STATE } from '#actors/pocket/signer/core/rules.ts';
+import { type ConsensusMessage, STEP_NEWROUND, STEP_PRECOMMIT, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import {
   block,
   certificate,

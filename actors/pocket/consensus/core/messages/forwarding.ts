@@ -1,11 +1,6 @@
-import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
-import {
-  type ConsensusMessage,
-  MESSAGE_PROPOSE,
-  STEP_NEWROUND,
-  STEP_PREPARE,
-} from '../../../chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { type ConsensusMessage, MESSAGE_PROPOSE, STEP_NEWROUND, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import { addBlock } from '../commit/blocks.ts';
 import { drop, emit, type State } from '../state.ts';
 import { blameForger, isRoundJustified } from '../voting/certificates.ts';

@@ -8,7 +8,7 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../../chain/consensus/consensus.ts';
+} from '#chain/consensus/consensus.ts';
 import {
   block,
   certificate,

@@ -5,8 +5,8 @@ import {
   STEP_DECIDE,
   STEP_NEWROUND,
   STEP_PREPARE,
-} from '../../../chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+} from '#chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import { drop, emit, isViewOpen, positionOf, report, type State } from '../state.ts';
 import { onLaterCertificate } from '../sync/catchup.ts';
 import { keepLiveBlock } from '../sync/live-blocks.ts';

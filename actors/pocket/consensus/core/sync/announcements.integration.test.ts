@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { Chain, member } from '../../testing/chain.ts';
 import { eventsOf } from '../../testing/events.ts';
 import { type Announcing, FollowingWorld } from '../../testing/following-world.ts';

@@ -1,5 +1,5 @@
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import type { Announcement } from '../../../chain/sync/announcement.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import type { Announcement } from '#chain/sync/announcement.ts';
 import type { State } from '../state.ts';
 import { isAvailable, isPenalized } from './peers.ts';
 import type { BlockSource, SyncPeer } from './state.ts';

@@ -1,6 +1,6 @@
-import { invariant } from '../../../../../runtime/errors.ts';
-import { STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { invariant } from '#runtime/errors.ts';
 import { addBlock, preferSource } from '../commit/blocks.ts';
 import { decide } from '../commit/decide.ts';
 import type { VerifiedQc } from '../rules.ts';

@@ -1,7 +1,7 @@
-import { STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
-import { validatorSetHash } from '../../../chain/consensus/validators.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
+import { STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { validatorSetHash } from '#chain/consensus/validators.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
 import type { VerifiedQc } from '../rules.ts';
 import type { State } from '../state.ts';
 import type { FetchedBlock } from './state.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { Chain, member } from '../../testing/chain.ts';
 import { type Behaviour, type ScriptedPeer, SyncWorld, type WorldOptions } from '../../testing/sync-world.ts';
 import { findMissingBlock } from './pruned.ts';

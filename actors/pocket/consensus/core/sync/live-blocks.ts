@@ -1,5 +1,5 @@
-import { type ConsensusMessage, STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { type ConsensusMessage, STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import { addBlock } from '../commit/blocks.ts';
 import { decide } from '../commit/decide.ts';
 import type { VerifiedQc } from '../rules.ts';

@@ -1,7 +1,7 @@
-import { invariant } from '../../../../../runtime/errors.ts';
-import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { SyncMetadata } from '../../../chain/sync/sync.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { SyncMetadata } from '#chain/sync/sync.ts';
+import { invariant } from '#runtime/errors.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import { blockSources, otherValidators } from '../commit/blocks.ts';
 import type { FetchOutcome, SyncPeerRequest } from '../effect.ts';
 import { ask, emit, findPendingRequest, report, type State } from '../state.ts';

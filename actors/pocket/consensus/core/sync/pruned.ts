@@ -1,4 +1,4 @@
-import { snapshotUse } from '../../../chain/sync/snapshot-policy.ts';
+import { snapshotUse } from '#chain/sync/snapshot-policy.ts';
 import { report, type State } from '../state.ts';
 import { isDoubted, isSilent } from './peers.ts';
 

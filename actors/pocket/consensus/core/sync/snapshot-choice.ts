@@ -1,4 +1,4 @@
-import { type SnapshotUse, snapshotUse } from '../../../chain/sync/snapshot-policy.ts';
+import { type SnapshotUse, snapshotUse } from '#chain/sync/snapshot-policy.ts';
 import { getKnownBlock, type State } from '../state.ts';
 import { isAvailable, serves } from './peers.ts';
 import { prunedUpTo } from './pruned.ts';

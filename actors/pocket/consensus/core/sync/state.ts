@@ -1,10 +1,10 @@
-import type { Header } from '../../../chain/blocks/block.ts';
-import type { TrustedHeader } from '../../../chain/blocks/light-client.ts';
-import type { ValidatorSet } from '../../../chain/consensus/validators.ts';
-import type { Announcement } from '../../../chain/sync/announcement.ts';
-import type { SnapshotManifest } from '../../../chain/sync/snapshot.ts';
-import type { HistoryPolicy } from '../../../chain/sync/snapshot-policy.ts';
-import type { SyncedHeader } from '../../../chain/sync/sync.ts';
+import type { Header } from '#chain/blocks/block.ts';
+import type { TrustedHeader } from '#chain/blocks/light-client.ts';
+import type { ValidatorSet } from '#chain/consensus/validators.ts';
+import type { Announcement } from '#chain/sync/announcement.ts';
+import type { SnapshotManifest } from '#chain/sync/snapshot.ts';
+import type { HistoryPolicy } from '#chain/sync/snapshot-policy.ts';
+import type { SyncedHeader } from '#chain/sync/sync.ts';
 import type { SyncPeerRequest, SyncPhase } from '../effect.ts';
 import type { VerifiedQc } from '../rules.ts';
 

@@ -1,4 +1,4 @@
-import { isGaining, SYNC_PAUSE_MS, trackAge } from '../../../chain/sync/age-trend.ts';
+import { isGaining, SYNC_PAUSE_MS, trackAge } from '#chain/sync/age-trend.ts';
 import { type State, wallClockMs } from '../state.ts';
 
 /** Rule C11. Peers do not report that they are syncing, so a node that has all their blocks may still be far behind. */

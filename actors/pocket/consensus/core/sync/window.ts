@@ -1,7 +1,7 @@
-import { hasCode, invariant } from '../../../../../runtime/errors.ts';
-import { blockHash, decodeBlock, type Header, verifiedHeader } from '../../../chain/blocks/block.ts';
-import { isInvalidData, nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
-import type { SyncedBlock } from '../../../chain/sync/sync.ts';
+import { blockHash, decodeBlock, type Header, verifiedHeader } from '#chain/blocks/block.ts';
+import { isInvalidData, nullIfInvalid } from '#chain/encoding/invalid-data.ts';
+import type { SyncedBlock } from '#chain/sync/sync.ts';
+import { hasCode, invariant } from '#runtime/errors.ts';
 import { getKnownBlock, report, type State, setTimer } from '../state.ts';
 import { certifyBlock, isOfCurrentSet } from './certify.ts';
 import {

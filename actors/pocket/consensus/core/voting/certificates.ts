@@ -4,12 +4,12 @@ import {
   STEP_COMMIT,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../../chain/consensus/consensus.ts';
-import { decodeTimeoutCertificate } from '../../../chain/consensus/timeout-certificate.ts';
-import type { ValidatorSet } from '../../../chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
-import { SIGNATURE_BYTES } from '../../../chain/encoding/sizes.ts';
+} from '#chain/consensus/consensus.ts';
+import { decodeTimeoutCertificate } from '#chain/consensus/timeout-certificate.ts';
+import type { ValidatorSet } from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
+import { SIGNATURE_BYTES } from '#chain/encoding/sizes.ts';
 import type { ReceivedMessage } from '../messages/forwarding-state.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { emit, type State } from '../state.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MESSAGE_VOTE, STEP_NEWROUND, STEP_PRECOMMIT, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
-import { UNSIGNED_STATE } from '../../../signer/core/rules.ts';
+import { UNSIGNED_STATE } from '#actors/pocket/signer/core/rules.ts';
+import { MESSAGE_VOTE, STEP_NEWROUND, STEP_PRECOMMIT, STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import {
   block,
   certified,

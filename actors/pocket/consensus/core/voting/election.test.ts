@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ConsensusMessage } from '../../../chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import { block, entered, Harness, next, other, prepare, replica, set } from '../../testing/four-validators.ts';
 import type { Rules } from '../rules.ts';
 import type { Settings, State } from '../state.ts';

@@ -1,5 +1,5 @@
-import type { ConsensusMessage } from '../../../chain/consensus/consensus.ts';
-import { FIRST_OPEN_ROUND } from '../../../chain/consensus/leader-schedule.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
+import { FIRST_OPEN_ROUND } from '#chain/consensus/leader-schedule.ts';
 import {
   betterCandidate,
   type Candidate,
@@ -7,8 +7,8 @@ import {
   candidateWeight,
   EXPECTED_CANDIDATES,
   electionInput,
-} from '../../../chain/consensus/sortition.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+} from '#chain/consensus/sortition.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import { ask, canRequest, drop, report, type State } from '../state.ts';
 import { expectedLeader } from './schedule.ts';
 

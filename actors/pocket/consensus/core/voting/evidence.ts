@@ -1,6 +1,6 @@
-import type { ConsensusMessage } from '../../../chain/consensus/consensus.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { type Evidence, evidenceBetween, type Statement, statementOf } from '../../../chain/transactions/evidence.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { type Evidence, evidenceBetween, type Statement, statementOf } from '#chain/transactions/evidence.ts';
 import { emit, report, type State } from '../state.ts';
 
 /**

@@ -1,12 +1,8 @@
-import {
-  EPOCH_ABSENT_AFTER_BLOCKS,
-  type EpochSchedule,
-  epochSchedule,
-} from '../../../chain/consensus/epoch-schedule.ts';
-import { ABSENT_AFTER_BLOCKS } from '../../../chain/consensus/leader-schedule.ts';
-import type { ValidatorSet } from '../../../chain/consensus/validators.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { Tip } from '../../../persistence/protocol.ts';
+import type { Tip } from '#actors/pocket/persistence/protocol.ts';
+import { EPOCH_ABSENT_AFTER_BLOCKS, type EpochSchedule, epochSchedule } from '#chain/consensus/epoch-schedule.ts';
+import { ABSENT_AFTER_BLOCKS } from '#chain/consensus/leader-schedule.ts';
+import type { ValidatorSet } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 
 /** What decides the leaders of one height, beside the validator set. */
 export interface LeaderTable {

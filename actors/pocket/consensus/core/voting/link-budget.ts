@@ -1,5 +1,5 @@
-import { STEP_COMMIT, STEP_DECIDE, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
-import { MAX_IBC_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
+import { STEP_COMMIT, STEP_DECIDE, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import { MAX_IBC_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
 import { getKnownBlock, type State } from '../state.ts';
 import { stepAfter } from './phases.ts';
 import { proposalTimeMs } from './schedule.ts';

@@ -1,5 +1,5 @@
-import { MESSAGE_PROPOSE, STEP_NEWROUND } from '../../../chain/consensus/consensus.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { MESSAGE_PROPOSE, STEP_NEWROUND } from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { isLeader, positionOf, type State } from '../state.ts';
 import { proposalDueMs, proposalTimeMs } from './schedule.ts';
 

@@ -1,4 +1,4 @@
-import { EARLY_BLOCKS } from '../../../chain/consensus/early-blocks.ts';
+import { EARLY_BLOCKS } from '#chain/consensus/early-blocks.ts';
 
 /**
  * Rule V8. The limit on the block rate. Each validator keeps the earliest time of the next block, by its own clock.

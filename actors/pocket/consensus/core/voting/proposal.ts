@@ -1,6 +1,6 @@
-import type { Header } from '../../../chain/blocks/block.ts';
-import type { ConsensusMessage } from '../../../chain/consensus/consensus.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+import type { Header } from '#chain/blocks/block.ts';
+import type { ConsensusMessage } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import { addBlock } from '../commit/blocks.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { type Proposal, type State, wallClockMs } from '../state.ts';

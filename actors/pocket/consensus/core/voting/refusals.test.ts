@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
-import { decodeBlock, encodeBlock, type Header } from '../../../chain/blocks/block.ts';
+import { decodeBlock, encodeBlock, type Header } from '#chain/blocks/block.ts';
 import {
   type ConsensusMessage,
   decodeQc,
@@ -13,9 +13,9 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../../chain/consensus/consensus.ts';
-import { validatorSet } from '../../../chain/consensus/validators.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+} from '#chain/consensus/consensus.ts';
+import { validatorSet } from '#chain/consensus/validators.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import {
   block,
   certificate,

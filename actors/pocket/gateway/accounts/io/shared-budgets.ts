@@ -1,4 +1,4 @@
-import { defineScript, type Valkey } from '../../../../../runtime/io/valkey/valkey.ts';
+import { defineScript, type Valkey } from '#runtime/io/valkey/valkey.ts';
 import type { BudgetPeriod } from '../../core/settings.ts';
 import type { Meter } from '../core/meter.ts';
 import { keyOf, periodOf } from '../core/usage.ts';

@@ -1,4 +1,4 @@
-import { isObject, parseJson, splitJson } from '../../../relay/wire/json-text.ts';
+import { isObject, parseJson, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
 import { isShallow } from '../../core/rpc/json-depth.ts';
 import { memberText } from '../../core/rpc/rpc-exchange.ts';
 

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 
 /** Beyond this, the client or the session that has been idle for longest is forgotten. */
 const MAX_ENTRIES = 50_000;

@@ -1,7 +1,7 @@
-import type { HttpHeader } from '../../../chain/relays/relay.ts';
-import type { ParsedRequest, RpcCall } from '../../../relay/wire/json-rpc.ts';
-import { isObject } from '../../../relay/wire/json-text.ts';
-import { words } from '../../../relay/wire/name-patterns.ts';
+import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
+import { words } from '#actors/pocket/relay/wire/name-patterns.ts';
+import type { HttpHeader } from '#chain/relays/relay.ts';
 import { parseBlockNumber } from '../rpc/block-number.ts';
 import { findMethod } from '../rpc/methods.ts';
 

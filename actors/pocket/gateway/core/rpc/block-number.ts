@@ -1,4 +1,4 @@
-import { isObject } from '../../../relay/wire/json-text.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
 
 /** A block's position in the chain. */
 export interface BlockId {

@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
+import { isObject, type JsonObject } from '#actors/pocket/relay/wire/json-text.ts';
 import * as wordings from './error-wordings.ts';
 import { findMethod } from './methods.ts';
 

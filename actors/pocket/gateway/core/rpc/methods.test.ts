@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseRpcBody } from '../../../relay/wire/json-rpc.ts';
-import { words } from '../../../relay/wire/name-patterns.ts';
+import { parseRpcBody } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { words } from '#actors/pocket/relay/wire/name-patterns.ts';
 import { findNamedBlock, isBuiltInRead } from './methods.ts';
 
 /** The less common methods of each node. `writes` change it, sign with its keys, or use its files or a filter. */

@@ -1,6 +1,6 @@
-import type { RpcBody, RpcCall } from '../../../relay/wire/json-rpc.ts';
-import { isObject } from '../../../relay/wire/json-text.ts';
-import { NamePatterns, words } from '../../../relay/wire/name-patterns.ts';
+import type { RpcBody, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
+import { NamePatterns, words } from '#actors/pocket/relay/wire/name-patterns.ts';
 import { parseBlockNumber, parseHash } from './block-number.ts';
 
 /** The method table. docs/internals/gateway.md describes the classes. A method that is not here is a write. */

@@ -1,6 +1,6 @@
-import type { HttpResponse } from '../../../chain/relays/relay.ts';
-import type { ParsedRequest } from '../../../relay/wire/json-rpc.ts';
-import { words } from '../../../relay/wire/name-patterns.ts';
+import type { ParsedRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { words } from '#actors/pocket/relay/wire/name-patterns.ts';
+import type { HttpResponse } from '#chain/relays/relay.ts';
 import { BACKEND_ERRORS, classifyError } from './error-kind.ts';
 import { readResponses } from './rpc-exchange.ts';
 

@@ -1,5 +1,4 @@
-import type { HttpResponse } from '../../../chain/relays/relay.ts';
-import type { ParsedRequest, RpcCall } from '../../../relay/wire/json-rpc.ts';
+import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import {
   decodeText,
   hasTooManyValues,
@@ -7,7 +6,8 @@ import {
   type JsonObject,
   parseJson,
   splitJson,
-} from '../../../relay/wire/json-text.ts';
+} from '#actors/pocket/relay/wire/json-text.ts';
+import type { HttpResponse } from '#chain/relays/relay.ts';
 import { shortenList } from '../long-list.ts';
 
 /** Splits JSON-RPC requests and responses by call, and joins them again. Results keep their source text. */

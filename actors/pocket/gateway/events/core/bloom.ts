@@ -1,6 +1,6 @@
 import { keccak_256 } from '@noble/hashes/sha3.js';
-import { fromHex, normalizeHex } from '../../../chain/encoding/hex.ts';
-import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
+import { isObject, type JsonObject } from '#actors/pocket/relay/wire/json-text.ts';
+import { fromHex, normalizeHex } from '#chain/encoding/hex.ts';
 
 const BLOOM = /^0x[0-9a-f]{512}$/i;
 const ADDRESS_OR_TOPIC = /^0x(?:[0-9a-f]{40}|[0-9a-f]{64})$/i;

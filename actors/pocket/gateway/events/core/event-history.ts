@@ -1,4 +1,4 @@
-import { max, min } from '../../../chain/encoding/bigint.ts';
+import { max, min } from '#chain/encoding/bigint.ts';
 import type { BlockId } from '../../core/rpc/block-number.ts';
 import { withMembers } from '../../core/rpc/rpc-exchange.ts';
 import { REORG_DEPTH } from '../../tracker/core/backend-view.ts';

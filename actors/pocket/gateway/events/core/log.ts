@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
+import { isObject, type JsonObject } from '#actors/pocket/relay/wire/json-text.ts';
 import { parseBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
 
 const FNV = { offset: 0x81_1c_9d_c5, prime: 0x01_00_01_93 };

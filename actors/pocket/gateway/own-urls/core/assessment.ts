@@ -1,5 +1,5 @@
 /** Decides which of the operator's URLs get calls, from rounds in which all of them are checked. */
-import { min } from '../../../chain/encoding/bigint.ts';
+import { min } from '#chain/encoding/bigint.ts';
 import type { Finding } from './check.ts';
 import type { Chain } from './protocols.ts';
 

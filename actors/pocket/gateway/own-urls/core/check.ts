@@ -1,4 +1,4 @@
-import { decodeText, isObject, parseJson } from '../../../relay/wire/json-text.ts';
+import { decodeText, isObject, parseJson } from '#actors/pocket/relay/wire/json-text.ts';
 import { classifyError } from '../../core/rpc/error-kind.ts';
 import { type Chain, type Protocol, readChain } from './protocols.ts';
 

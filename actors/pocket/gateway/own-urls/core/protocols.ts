@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
+import { isObject, type JsonObject } from '#actors/pocket/relay/wire/json-text.ts';
 import { parseBlockNumber, parseHeight, parseQuantity } from '../../core/rpc/block-number.ts';
 
 /** A family of chains whose nodes can tell which chain they are on, and how far. */

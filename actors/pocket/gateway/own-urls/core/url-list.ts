@@ -1,4 +1,4 @@
-import { isSameUrl, maskUrl } from '../../../../../runtime/formats/url-text.ts';
+import { isSameUrl, maskUrl } from '#runtime/formats/url-text.ts';
 
 interface Urls {
   readonly url: string;

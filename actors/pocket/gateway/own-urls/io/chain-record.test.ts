@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { ChainRecord } from './chain-record.ts';
 
 const [A, B, C] = ['a', 'b', 'c'].map((name) => `https://${name}.example/SECRET`) as [string, string, string];

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { writeFileAtomically } from '../../../../../runtime/util/atomic-write.ts';
-import { parseJson } from '../../../relay/wire/json-text.ts';
+import { parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import type { Chain } from '../core/protocols.ts';
 
 const recordSchema = z.object({

@@ -1,7 +1,7 @@
 import type { WebSocket } from 'ws';
-import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import type { BackendClient } from '../../../relay/backend/backend-client.ts';
-import { formatRpcCall } from '../../../relay/wire/json-rpc.ts';
+import type { BackendClient } from '#actors/pocket/relay/backend/backend-client.ts';
+import { formatRpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { type Failure, type Finding, findChain, type Reply, readReply, toStatusFailure } from '../core/check.ts';
 import type { Protocol } from '../core/protocols.ts';
 

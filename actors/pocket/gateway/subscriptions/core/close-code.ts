@@ -1,4 +1,4 @@
-import { isCloseCode, NO_STATUS, type SocketClose } from '../../../relay/wire/socket-close.ts';
+import { isCloseCode, NO_STATUS, type SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
 import type { SocketEnd } from '../../transport/types.ts';
 
 /** WebSocket close codes (RFC 6455, section 7.4, and the IANA registry). */

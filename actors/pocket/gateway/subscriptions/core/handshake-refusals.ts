@@ -1,4 +1,4 @@
-import type { HttpResponse } from '../../../chain/relays/relay.ts';
+import type { HttpResponse } from '#chain/relays/relay.ts';
 import { readClientResponse } from '../../core/client-response.ts';
 
 /** These are about the path. Other statuses may be about one backend's credentials, load or proxy. */

@@ -1,4 +1,4 @@
-import { isObject } from '../../../relay/wire/json-text.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
 import { type BlockId, parseBlockId, parseBlockNumber } from '../../core/rpc/block-number.ts';
 import type { Anchor, EventHistory } from '../../events/core/event-history.ts';
 import { type Log, parseLog } from '../../events/core/log.ts';

@@ -1,4 +1,4 @@
-import type { RpcBody, RpcCall } from '../../../relay/wire/json-rpc.ts';
+import type { RpcBody, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { isShallow } from '../../core/rpc/json-depth.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
-import { isObject } from '../../../relay/wire/json-text.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import { parseHash } from '../../core/rpc/block-number.ts';
 
 const MAX_HASHES = 4_096;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { parseSubscription } from './subscription.ts';
 
 const canFetch = (...params: unknown[]): boolean => parseSubscription({ params } as RpcCall).topic !== undefined;

@@ -1,5 +1,5 @@
-import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
-import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { isObject, type JsonObject } from '#actors/pocket/relay/wire/json-text.ts';
 import { parseBlockNumber } from '../../core/rpc/block-number.ts';
 
 const KINDS = ['newHeads', 'logs', 'newPendingTransactions'] as const;

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { Delivery } from '../../delivery.ts';
 import type { Backend } from '../../route-picker.ts';
 import { before, exceeds, lower, reaches } from '../core/height.ts';

@@ -1,6 +1,6 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
-import { max } from '../../../chain/encoding/bigint.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 import type { Account } from '../../accounts/account.ts';
 import type { Backend } from '../../route-picker.ts';
 import { reaches } from '../core/height.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '../../../relay/wire/json-text.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
 import { formatBlockNumber } from '../../core/rpc/block-number.ts';
 import { findMethod } from '../../core/rpc/methods.ts';
 import type { Backend } from '../../route-picker.ts';

@@ -1,5 +1,5 @@
-import { max } from '../../../chain/encoding/bigint.ts';
-import { isObject } from '../../../relay/wire/json-text.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
+import { max } from '#chain/encoding/bigint.ts';
 import type { Account } from '../../accounts/account.ts';
 import { formatBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
 import { findMethod } from '../../core/rpc/methods.ts';

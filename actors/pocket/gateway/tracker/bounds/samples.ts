@@ -1,4 +1,4 @@
-import { isObject, parseJson, splitJson } from '../../../relay/wire/json-text.ts';
+import { isObject, parseJson, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
 import { formatBlockNumber, parseBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
 import type { Height } from '../core/height.ts';
 import { type HistoryNeed, LOGS, TRANSACTIONS, toLogSample } from '../core/history.ts';

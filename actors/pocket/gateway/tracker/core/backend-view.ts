@@ -1,4 +1,4 @@
-import { min } from '../../../chain/encoding/bigint.ts';
+import { min } from '#chain/encoding/bigint.ts';
 import type { Tag } from '../../core/rpc/methods.ts';
 import { before, type Height, lower } from './height.ts';
 import { HistoryRecord } from './history-record.ts';

@@ -1,5 +1,5 @@
-import { invariant } from '../../../../../runtime/errors.ts';
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
+import { invariant } from '#runtime/errors.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import type { BlockId } from '../../core/rpc/block-number.ts';
 import type { Tag } from '../../core/rpc/methods.ts';
 import { BackendView, NEVER, REORG_DEPTH } from './backend-view.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '../../../relay/wire/json-text.ts';
+import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
 import { formatBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
 import { exceeds, type Height } from './height.ts';
 import type { Sample } from './history-record.ts';

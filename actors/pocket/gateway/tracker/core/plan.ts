@@ -1,4 +1,4 @@
-import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import type { Tag } from '../../core/rpc/methods.ts';
 import type { BackendView } from './backend-view.ts';
 import { type Height, lower, reaches } from './height.ts';

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import type { Height } from './height.ts';
 
 /** A call that is forgotten gets the checks of a first one again. */

@@ -1,5 +1,5 @@
-import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
-import { isObject, type JsonObject, splitJson } from '../../../relay/wire/json-text.ts';
+import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { isObject, type JsonObject, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
 import { formatBlockNumber, type MinBlock } from '../../core/rpc/block-number.ts';
 import {
   findMethod,

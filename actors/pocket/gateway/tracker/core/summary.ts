@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
+import { isObject, type JsonObject } from '#actors/pocket/relay/wire/json-text.ts';
 import { type BlockId, parseBlockId, parseBlockNumber, parseHash, parseQuantity } from '../../core/rpc/block-number.ts';
 import { classifyError, type ErrorKind, findError } from '../../core/rpc/error-kind.ts';
 import { isOnChain, type Subject } from './requirement.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { parseRpcBody } from '../../../relay/wire/json-rpc.ts';
+import { parseRpcBody } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { word } from '../../testing/forking-chain.ts';
 import { ChainTracker } from './chain-tracker.ts';
 import { findSubject, pinParams, toRequirement } from './requirement.ts';

@@ -1,4 +1,4 @@
-import { invariant } from '../../../../../runtime/errors.ts';
+import { invariant } from '#runtime/errors.ts';
 import { exceeds, type Height, lower, reaches } from './height.ts';
 import { isFinalityTag, type Requirement } from './requirement.ts';
 import type { Rule } from './rules.ts';

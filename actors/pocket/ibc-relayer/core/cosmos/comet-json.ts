@@ -2,8 +2,8 @@
 import { create } from '@bufbuild/protobuf';
 import { base64 } from '@scure/base';
 import * as z from 'zod';
-import { BlockIDFlag, SignedHeaderSchema, ValidatorSchema } from '../../../chain/gen/ibc/cometbft_pb.ts';
-import { type ProtoTime, toNs } from '../../../chain/ibc/tendermint/time.ts';
+import { BlockIDFlag, SignedHeaderSchema, ValidatorSchema } from '#chain/gen/ibc/cometbft_pb.ts';
+import { type ProtoTime, toNs } from '#chain/ibc/tendermint/time.ts';
 import type { CommittedHeader, Head } from '../chain.ts';
 import { hexBytes, parsedWith, uint64 } from '../untrusted.ts';
 

@@ -1,7 +1,7 @@
 /** Reads ibc-go's events. One transaction may have events of many channels, and malformed ones are skipped. */
 import { create } from '@bufbuild/protobuf';
 import * as z from 'zod';
-import { type Packet, PacketSchema } from '../../../chain/gen/ibc/channel_pb.ts';
+import { type Packet, PacketSchema } from '#chain/gen/ibc/channel_pb.ts';
 import { ID_FORMATS } from '../../config.ts';
 import type { CreatedIds } from '../chain.ts';
 import { hexBytes, uint64 } from '../untrusted.ts';

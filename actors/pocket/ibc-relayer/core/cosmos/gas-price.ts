@@ -1,4 +1,4 @@
-import { divideUp, min } from '../../../chain/encoding/bigint.ts';
+import { divideUp, min } from '#chain/encoding/bigint.ts';
 import { GAS_PRICE } from '../../config.ts';
 
 /** The Cosmos SDK's decimals have 18 places. */

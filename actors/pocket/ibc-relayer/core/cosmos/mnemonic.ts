@@ -1,6 +1,6 @@
 import { HARDENED_OFFSET, HDKey } from '@scure/bip32';
 import { mnemonicToSeedSync } from '@scure/bip39';
-import { normalizeMnemonic } from '../../../keys/mnemonic.ts';
+import { normalizeMnemonic } from '#keys/mnemonic.ts';
 
 /** The first account of most Cosmos wallets. */
 export const DEFAULT_HD_PATH = "m/44'/118'/0'/0/0";

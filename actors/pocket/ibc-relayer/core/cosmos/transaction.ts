@@ -1,13 +1,7 @@
 import { create, toBinary } from '@bufbuild/protobuf';
 import { secp256k1 } from '@noble/curves/secp256k1.js';
-import {
-  AuthInfoSchema,
-  PubKeySchema,
-  SignDocSchema,
-  TxBodySchema,
-  TxRawSchema,
-} from '../../../chain/gen/cosmos/sdk_pb.ts';
-import type { Packed } from '../../../chain/ibc/messages.ts';
+import { AuthInfoSchema, PubKeySchema, SignDocSchema, TxBodySchema, TxRawSchema } from '#chain/gen/cosmos/sdk_pb.ts';
+import type { Packed } from '#chain/ibc/messages.ts';
 import { feeFor, parseGasPrice } from './gas-price.ts';
 
 const SIGN_MODE_DIRECT = 1;

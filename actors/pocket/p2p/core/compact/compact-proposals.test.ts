@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { BLOCK_HASH, testDraft, testProposal, testTransactions } from '../../testing/proposals.ts';
 import { MAX_STORE_BYTES } from './batch-store.ts';
 import { CompactProposals } from './compact-proposals.ts';

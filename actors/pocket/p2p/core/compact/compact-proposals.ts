@@ -1,4 +1,4 @@
-import type { ByteList } from '../../../chain/encoding/byte-list.ts';
+import type { ByteList } from '#chain/encoding/byte-list.ts';
 import { BatchStore } from './batch-store.ts';
 import type { CompactHost } from './host.ts';
 import type { Packet } from './packets.ts';

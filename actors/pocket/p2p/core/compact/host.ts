@@ -1,5 +1,5 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
-import type { Random } from '../../../../../runtime/random.ts';
+import type { Clock } from '#runtime/clock.ts';
+import type { Random } from '#runtime/random.ts';
 
 /**
  * What became of a compact proposal. Its batches were `known`, arrived while it was `awaited`, or were `requested`.

@@ -10,11 +10,12 @@
  *
  * A run is: batch id, first u16, count u16, offset u32, length u32.
  */
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { concatBytes, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
-import { encodeUint64 } from '../../../chain/encoding/bigint.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+
+import { encodeUint64 } from '#chain/encoding/bigint.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { concatBytes, equalRanges, viewOf } from '#wasm/slices.ts';
 
 /** A zero, with which no protobuf message starts, and "REF". */
 const MARK = Uint8Array.of(0, 0x52, 0x45, 0x46);

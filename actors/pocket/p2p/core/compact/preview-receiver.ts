@@ -1,4 +1,4 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import type { BatchStore } from './batch-store.ts';
 import type { CompactHost } from './host.ts';
 import { expandCompact, type Preview } from './packets.ts';

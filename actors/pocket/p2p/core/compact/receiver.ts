@@ -1,5 +1,5 @@
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { BatchStore } from './batch-store.ts';
 import type { CompactHost } from './host.ts';
 import { type Compact, encodeMissing, expandCompact } from './packets.ts';

@@ -1,9 +1,9 @@
-import { viewOf } from '../../../../../wasm/slices.ts';
-import { type Body, splitBlock, splitBody } from '../../../chain/blocks/body.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
-import { readCanonical } from '../../../chain/encoding/wire-reader.ts';
-import { HotstuffMessageSchema } from '../../../chain/gen/consensus_pb.ts';
+import { type Body, splitBlock, splitBody } from '#chain/blocks/body.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
+import { readCanonical } from '#chain/encoding/wire-reader.ts';
+import { HotstuffMessageSchema } from '#chain/gen/consensus_pb.ts';
+import { viewOf } from '#wasm/slices.ts';
 import { bytesOf, type StoredBatch, type Transactions } from './batch-store.ts';
 import { MAX_RUNS, RUN_BYTES, type Run } from './packets.ts';
 

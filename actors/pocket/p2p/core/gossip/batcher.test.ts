@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
 import { AMPLE_TRANSACTIONS, BATCH_DELAY_MS, Batcher, EARLY_GAP_MS } from './batcher.ts';
 
 const LIST = joinByteList([new Uint8Array(100)]);

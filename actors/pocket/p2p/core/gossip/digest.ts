@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 const digests = new WeakMap<Uint8Array, Uint8Array>();
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 import { TrickleSchedule } from './trickle-schedule.ts';
 
 const TRANSACTION = Uint8Array.of(1, 2, 3);

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { MIN_OFFERED_BYTES } from '../offers.ts';
 
 /** The position of a kind is its number on the wire. docs/protocol/p2p.md gives the fields of each. */

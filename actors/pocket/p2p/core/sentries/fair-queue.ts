@@ -1,4 +1,4 @@
-import { invariant } from '../../../../../runtime/errors.ts';
+import { invariant } from '#runtime/errors.ts';
 import { FRAME_FILL_BYTES, type SendQueueLimits } from '../send-queue.ts';
 import { type Envelope, envelopeBytes } from './envelope.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../../../../runtime/errors.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasCode } from '#runtime/errors.ts';
 import { FRAME_FILL_BYTES } from '../send-queue.ts';
 import {
   decodeBroadcastDetail,

@@ -1,6 +1,6 @@
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 /** What a peer proved in its hello. Addresses are hex. */
 export interface Credentials {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Frame } from '../../../../../runtime/formats/frame.ts';
-import { encodeSyncResponse, type SyncResponse } from '../../../chain/sync/sync.ts';
+import { encodeSyncResponse, type SyncResponse } from '#chain/sync/sync.ts';
+import type { Frame } from '#runtime/formats/frame.ts';
 import { FRAME_SYNC, FRAME_TIP } from '../frame-kinds.ts';
 import { encodeSyncReply } from '../sync-response.ts';
 import { AnnouncementReader, encodeTip } from './announcement.ts';

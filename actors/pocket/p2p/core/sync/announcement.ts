@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { Frame } from '../../../../../runtime/formats/frame.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import type { Announcement } from '../../../chain/sync/announcement.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import type { Announcement } from '#chain/sync/announcement.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { Frame } from '#runtime/formats/frame.ts';
 import { FRAME_SYNC, FRAME_TIP } from '../frame-kinds.ts';
 import { decodeBlockReply } from '../sync-response.ts';
 

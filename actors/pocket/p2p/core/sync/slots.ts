@@ -1,4 +1,4 @@
-import { invariant } from '../../../../../runtime/errors.ts';
+import { invariant } from '#runtime/errors.ts';
 import { MAX_SERVED_BYTES } from '../sync-response.ts';
 
 interface Usage {

@@ -1,4 +1,4 @@
-import { fromHex } from '../../../chain/encoding/hex.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
 import { encodeFragment } from '../fragmentation.ts';
 import { type Body, type ControlFrame, encodeControl } from './frames.ts';
 import type { OnProgress } from './host.ts';

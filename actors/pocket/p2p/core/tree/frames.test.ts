@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { FRAME_HEADER_BYTES, FrameReader } from '../../../../../runtime/formats/frame.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { FRAME_HEADER_BYTES, FrameReader } from '#runtime/formats/frame.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { encodeFragment } from '../fragmentation.ts';
 import { TreeFrameQueue } from './frame-queue.ts';
 import { type Announce, type Body, encodeControl, type TreeFrame, TreeFrameDecoder } from './frames.ts';

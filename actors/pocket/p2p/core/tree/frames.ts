@@ -8,11 +8,12 @@
  *   WANT      id
  *   BRIEF     id of the certificate, its offset u32, the message without it
  */
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { encodeFrame } from '#runtime/formats/frame.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { MessageReassembler } from '../fragmentation.ts';
 import { FRAME_ANNOUNCE, FRAME_BODY, FRAME_BRIEF, FRAME_HAVE, FRAME_WANT } from '../frame-kinds.ts';
 

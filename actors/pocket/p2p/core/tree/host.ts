@@ -1,5 +1,5 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
-import type { Random } from '../../../../../runtime/random.ts';
+import type { Clock } from '#runtime/clock.ts';
+import type { Random } from '#runtime/random.ts';
 import type { BodySource } from '../../protocol.ts';
 import type { Body, TreeControl } from './frames.ts';
 

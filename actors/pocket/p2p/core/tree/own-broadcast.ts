@@ -1,5 +1,5 @@
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { BroadcastRecord } from '../../protocol.ts';
 import type { TreeHost } from './host.ts';
 import { type PlannedNode, planTree } from './plan.ts';

@@ -1,6 +1,6 @@
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { concatBytes } from '../../../../../wasm/slices.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { concatBytes } from '#wasm/slices.ts';
 
 /** Each distance gives two neighbours. With a third of the nodes silent, more than eight do not repair faster. */
 const NEIGHBOUR_DISTANCES = 4;

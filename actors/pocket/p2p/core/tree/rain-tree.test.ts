@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import type { Announce, Body, TreeControl } from './frames.ts';
 import type { OnProgress, TreeEvent } from './host.ts';
 import { RainTree } from './rain-tree.ts';

@@ -1,4 +1,4 @@
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import type { BroadcastRecord } from '../../protocol.ts';
 import { EarlyFrames } from './early-frames.ts';
 import type { Announce, Body, TreeControl } from './frames.ts';

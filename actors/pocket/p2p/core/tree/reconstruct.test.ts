@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { fromHex } from '../../../chain/encoding/hex.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
 import { planTree } from './plan.ts';
 import { reconstructTree } from './reconstruct.ts';
 

@@ -1,4 +1,4 @@
-import { fromHex } from '../../../chain/encoding/hex.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
 import type { BroadcastRecord, PlannedTree } from '../../protocol.ts';
 import { planTree } from './plan.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import { MAX_QC_BYTES } from '../../../chain/encoding/sizes.ts';
+import { MAX_QC_BYTES } from '#chain/encoding/sizes.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import type { Body, Brief, TreeFrame } from './frames.ts';
 import { CertificateReferences, type ReferenceOutcome } from './references.ts';
 

@@ -1,9 +1,9 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { concatBytes } from '../../../../../wasm/slices.ts';
-import { MAX_QC_BYTES } from '../../../chain/consensus/consensus.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { MAX_QC_BYTES } from '#chain/consensus/consensus.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { concatBytes } from '#wasm/slices.ts';
 import { MIN_REFERENCED_BYTES } from '../../protocol.ts';
 import { type Body, type Brief, MAX_BRIEF_BYTES, type TreeFrame } from './frames.ts';
 

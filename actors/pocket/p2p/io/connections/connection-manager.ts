@@ -1,8 +1,8 @@
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../../runtime/errors.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { findAddressProblem } from '../../core/address.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settle } from 'node:timers/promises';
-import { seededRandom } from '../../../../../runtime/random.ts';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import { recordLog } from '../../../../../test/support/recorded-log.ts';
+import { seededRandom } from '#runtime/random.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import { recordLog } from '#test/support/recorded-log.ts';
 import { Dialer, type DialerOptions, DialTargets } from './dialer.ts';
 
 test('an unreachable peer is a warning once, and only if it takes longer than a start', async () => {

@@ -1,10 +1,10 @@
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { encodeFrame, type Frame } from '../../../../../runtime/formats/frame.ts';
-import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
-import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { encodeFrame, type Frame } from '#runtime/formats/frame.ts';
+import { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';
 import { MessageReassembler } from '../../core/fragmentation.ts';
 import {
   FRAME_FORWARD_REQUEST,

@@ -1,11 +1,11 @@
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { encodeFrame, type Frame } from '../../../../../runtime/formats/frame.ts';
-import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
-import type { Random } from '../../../../../runtime/random.ts';
-import { backoffMs } from '../../../../../runtime/util/backoff.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { encodeFrame, type Frame } from '#runtime/formats/frame.ts';
+import { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';
+import type { Random } from '#runtime/random.ts';
+import { backoffMs } from '#runtime/util/backoff.ts';
 import { FRAME_FORWARD_REQUEST, FRAME_OFFER, FRAME_PULL, FRAME_VERDICT } from '../../core/frame-kinds.ts';
 import { decodeVerdict, MAX_HANDSHAKE_BYTES, type Verdict } from '../../core/handshake.ts';
 import { encodeOffer, type Offer } from '../../core/offers.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
-import { refusingPort } from '../../../../../runtime/testing/refusing-port.ts';
+import { refusingPort } from '#runtime/testing/refusing-port.ts';
 import { until } from '../../testing/network.ts';
 import { startPeer } from '../../testing/scripted-peer.ts';
 import { prunePeerStore } from './prune-peer-store.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../../../../runtime/clock.ts';
-import { findFreePort } from '../../../../../runtime/testing/free-port.ts';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { findFreePort } from '#runtime/testing/free-port.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { clockWithDelays, startNode, until, untilValidators } from '../../testing/network.ts';
 import { Redialler } from './redialler.ts';
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 
 /** Lets the returning peer finish its handshakes, and its neighbours come back with it. */
 const DELAY_MS = 1_000;

@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { parseJson } from '../../../../../runtime/formats/text.ts';
-import { readText } from '../../../../../runtime/io/files/file.ts';
-import { syncDirectory, writeFileAtomically } from '../../../../../runtime/util/atomic-write.ts';
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { syncDirectory, writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import { NO_RULES, type PeerRules, peerRulesSchema } from '../../core/peer-rules.ts';
 
 const INVALID = 'PEER_RULES_INVALID';

@@ -1,4 +1,4 @@
-import { fromHex, normalizeHex, toHex } from '../../../chain/encoding/hex.ts';
+import { fromHex, normalizeHex, toHex } from '#chain/encoding/hex.ts';
 import { assignRole, type Credentials } from '../../core/sentries/roles.ts';
 import { Session } from './session.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { findFreePort } from '../../../../../runtime/testing/free-port.ts';
-import { recordLog } from '../../../../../test/support/recorded-log.ts';
+import { findFreePort } from '#runtime/testing/free-port.ts';
+import { recordLog } from '#test/support/recorded-log.ts';
 import { SharedIdDetector } from '../../core/duplicates.ts';
 import { startNode, type TestNodeOptions, until } from '../../testing/network.ts';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { pino } from 'pino';
-import { seededRandom } from '../../../../../runtime/random.ts';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
+import { seededRandom } from '#runtime/random.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { seedOf, testSigner } from '../../testing/network.ts';
 import { CertificateManager } from './certificate-manager.ts';
 

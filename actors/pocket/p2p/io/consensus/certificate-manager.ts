@@ -1,11 +1,11 @@
 import type { Logger } from 'pino';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
-import type { Random } from '../../../../../runtime/random.ts';
-import { backoffMs } from '../../../../../runtime/util/backoff.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { SignerProtocol } from '../../../signer/protocol.ts';
+import type { SignerProtocol } from '#actors/pocket/signer/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { hasCode, toErrorRecord } from '#runtime/errors.ts';
+import type { Random } from '#runtime/random.ts';
+import { backoffMs } from '#runtime/util/backoff.ts';
 
 /** Fraction of a certificate's lifetime after which it is renewed. The last third allows for a signer restart. */
 const RENEW_AT = 2 / 3;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
 import {
   addressOfValidator,
   clockWithDelays,

@@ -1,4 +1,4 @@
-import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 import { CompactProposals } from '../../core/compact/compact-proposals.ts';
 import { decodePacket, isPacket } from '../../core/compact/packets.ts';
 import { MAX_TRACKED_PEERS } from '../../core/score.ts';

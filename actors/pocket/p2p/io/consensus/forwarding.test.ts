@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { addressOfValidator, hexOf } from '../../testing/network.ts';
 import type { Session } from '../connections/session.ts';
 import { Forwarding, type ForwardingOptions } from './forwarding.ts';

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { Clock } from '#runtime/clock.ts';
 import { findMissedValidators, findWantedAuthors, selectForwarders, selectSubscribers } from '../../core/forwarders.ts';
 import { isLarge } from '../../core/send-queue.ts';
 import type { Session } from '../connections/session.ts';

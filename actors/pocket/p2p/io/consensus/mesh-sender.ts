@@ -1,4 +1,4 @@
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import { MIN_OFFERED_BYTES, Offers } from '../../core/offers.ts';
 import type { Session } from '../connections/session.ts';
 import { CompactStreams, type CompactStreamsOptions, MIN_COMPACTED_BYTES } from './compact-streams.ts';

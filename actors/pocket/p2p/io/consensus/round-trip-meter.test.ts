@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DelayedLink } from '../../../../../test/generations/link.ts';
+import { DelayedLink } from '#test/scenarios/node-turnover/link.ts';
 import { hexOf, startNode, type TestNodeOptions, until, untilValidators } from '../../testing/network.ts';
 
 test('validators behind a long link are distant, also for a hidden one, until they disconnect', async (t) => {

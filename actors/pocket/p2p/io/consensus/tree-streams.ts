@@ -1,7 +1,7 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
-import type { Random } from '../../../../../runtime/random.ts';
-import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { Clock } from '#runtime/clock.ts';
+import type { Random } from '#runtime/random.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 import { MAX_TRACKED_PEERS } from '../../core/score.ts';
 import { FRAME_FILL_BYTES } from '../../core/send-queue.ts';
 import type { TreeFrame } from '../../core/tree/frames.ts';

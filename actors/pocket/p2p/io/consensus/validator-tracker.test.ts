@@ -1,12 +1,12 @@
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
-import type { Validator } from '../../../chain/consensus/validators.ts';
-import { encodeSyncRequest } from '../../../chain/sync/sync.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { Validator } from '#chain/consensus/validators.ts';
+import { encodeSyncRequest } from '#chain/sync/sync.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import {
   addressOfValidator,
   hexOf,

@@ -1,12 +1,12 @@
 import type { Logger } from 'pino';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import type { Random } from '../../../../../runtime/random.ts';
-import { backoffMs } from '../../../../../runtime/util/backoff.ts';
-import type { Validator, ValidatorSet } from '../../../chain/consensus/validators.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { Validator, ValidatorSet } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import type { Random } from '#runtime/random.ts';
+import { backoffMs } from '#runtime/util/backoff.ts';
 
 export interface ValidatorTrackerOptions {
   readonly persistence: Peer<PersistenceProtocol>;

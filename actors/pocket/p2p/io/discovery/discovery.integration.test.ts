@@ -3,9 +3,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { pino } from 'pino';
-import { findFreePort } from '../../../../../runtime/testing/free-port.ts';
-import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
-import { slowLine } from '../../../../../test/support/faults/slow-line.ts';
+import { findFreePort } from '#runtime/testing/free-port.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { slowLine } from '#test/support/faults/slow-line.ts';
 import {
   hexOf,
   seedOf,

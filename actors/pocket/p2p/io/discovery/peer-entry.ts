@@ -1,7 +1,7 @@
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import { PeerRecord, RecordEnvelope } from '@libp2p/peer-record';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { decodeCertificate, verifyCertificate } from '../../../chain/consensus/certificate.ts';
+import { decodeCertificate, verifyCertificate } from '#chain/consensus/certificate.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { PeerEntry } from '../../core/peer-book.ts';
 
 /** About twice the size of a record with a dozen addresses. */

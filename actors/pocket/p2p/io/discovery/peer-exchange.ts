@@ -1,10 +1,10 @@
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
-import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { encodeFrame } from '#runtime/formats/frame.ts';
+import { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';
 import { FRAME_PEERS } from '../../core/frame-kinds.ts';
 import { decodeList } from '../../core/list.ts';
 import { MAX_RECORD_BYTES } from './peer-entry.ts';

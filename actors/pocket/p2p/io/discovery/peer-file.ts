@@ -1,7 +1,7 @@
 import { readFile, rename, stat, writeFile } from 'node:fs/promises';
 import type { Logger } from 'pino';
 import * as z from 'zod';
-import { hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
+import { hasCode, toErrorRecord } from '#runtime/errors.ts';
 import type { PeerEntry } from '../../core/peer-book.ts';
 import { openEntry } from './peer-entry.ts';
 

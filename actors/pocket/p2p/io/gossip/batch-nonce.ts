@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { concatBytes, equalRanges } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { type ByteList, joinByteList } from '../../../chain/encoding/byte-list.ts';
-import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../chain/encoding/sizes.ts';
-import { encodeTransaction } from '../../../chain/transactions/transaction.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { type ByteList, joinByteList } from '#chain/encoding/byte-list.ts';
+import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '#chain/encoding/sizes.ts';
+import { encodeTransaction } from '#chain/transactions/transaction.ts';
+import { concatBytes, equalRanges } from '#wasm/slices.ts';
 
 const PLACEHOLDER = '#'.repeat(16);
 /** No chain reaches this height, and it still fits in a plain transfer. */

@@ -1,8 +1,8 @@
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
-import { MAX_CHECKPOINT_VOTE_BYTES } from '../../../chain/ibc/checkpoint-vote.ts';
+import { MAX_CHECKPOINT_VOTE_BYTES } from '#chain/ibc/checkpoint-vote.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
 import type { Verdict } from '../../protocol.ts';
 import type { Host } from '../libp2p-host.ts';

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import { multiaddr } from '@multiformats/multiaddr';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { EARLY_BLOCKS } from '../../../chain/consensus/early-blocks.ts';
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { EARLY_BLOCKS } from '#chain/consensus/early-blocks.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { AMPLE_TRANSACTIONS, BATCH_DELAY_MS } from '../../core/gossip/batcher.ts';
 import {
   addressOfValidator,

@@ -1,7 +1,7 @@
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { GossipSub } from '@libp2p/gossipsub';
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
-import { type MemberTypes, privateMembers } from '../../../../../runtime/io/libp2p/private-members.ts';
+import { type MemberTypes, privateMembers } from '#runtime/io/libp2p/private-members.ts';
 
 interface GossipMessage {
   readonly topic: string;

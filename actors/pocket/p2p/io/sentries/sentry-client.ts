@@ -1,6 +1,6 @@
 import type { Connection } from '@libp2p/interface';
-import type { HealthCause } from '../../../api/health-reason.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
+import type { HealthCause } from '#api/health-reason.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
 import { type Envelope, encodeBroadcastDetail, encodeViewDetail, envelope } from '../../core/sentries/envelope.ts';
 import type { PersistentPeer } from '../connections/dialer.ts';
 import type { ConsensusSender } from '../consensus/mesh-sender.ts';

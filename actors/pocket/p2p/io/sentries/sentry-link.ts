@@ -1,8 +1,8 @@
 import type { Stream } from '@libp2p/interface';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { Frame } from '../../../../../runtime/formats/frame.ts';
-import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
+import type { Frame } from '#runtime/formats/frame.ts';
+import { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';
 import { MessageReassembler } from '../../core/fragmentation.ts';
 import { FRAME_MESSAGES, FRAME_PART } from '../../core/frame-kinds.ts';
 import { decodeList } from '../../core/list.ts';

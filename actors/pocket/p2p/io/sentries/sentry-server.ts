@@ -1,9 +1,9 @@
 import type { Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
-import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import { decodeCertificate, verifyCertificate } from '../../../chain/consensus/certificate.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
+import { decodeCertificate, verifyCertificate } from '#chain/consensus/certificate.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import { MAX_CARRIED } from '../../core/handshake.ts';
 import { decodeBroadcastDetail, decodeViewDetail, type Envelope, envelope } from '../../core/sentries/envelope.ts';
 import type { Session } from '../connections/session.ts';

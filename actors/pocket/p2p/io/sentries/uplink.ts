@@ -1,10 +1,10 @@
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import type { Random } from '../../../../../runtime/random.ts';
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
-import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import type { SignerProtocol } from '../../../signer/protocol.ts';
+import type { SignerProtocol } from '#actors/pocket/signer/protocol.ts';
+import { equalBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import type { Random } from '#runtime/random.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import { printable } from '../../core/handshake.ts';
 import { type Envelope, envelope } from '../../core/sentries/envelope.ts';
 import { deriveName } from '../../core/sentries/roles.ts';

@@ -1,12 +1,12 @@
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { Stream } from '@libp2p/interface';
-import { systemClock } from '../../../../../runtime/clock.ts';
-import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import type { Announcement } from '../../../chain/sync/announcement.ts';
-import { encodeSyncRequest } from '../../../chain/sync/sync.ts';
+import type { Announcement } from '#chain/sync/announcement.ts';
+import { encodeSyncRequest } from '#chain/sync/sync.ts';
+import { systemClock } from '#runtime/clock.ts';
+import { encodeFrame } from '#runtime/formats/frame.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { FRAME_TIP } from '../../core/frame-kinds.ts';
 import { encodeTip } from '../../core/sync/announcement.ts';
 import { BlockServer, Follower, SERVER } from '../../testing/followers.ts';

@@ -1,9 +1,9 @@
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { encodeFrame, FRAME_HEADER_BYTES } from '../../../../../runtime/formats/frame.ts';
-import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
-import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { encodeFrame, FRAME_HEADER_BYTES } from '#runtime/formats/frame.ts';
+import { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';
+import { RateLimiter } from '#runtime/util/rate-limiter.ts';
 import { FRAME_TIP } from '../../core/frame-kinds.ts';
 import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
 import { encodeTip } from '../../core/sync/announcement.ts';

@@ -1,10 +1,10 @@
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
-import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
-import { MAX_SYNC_RESPONSE_BYTES } from '../../../chain/sync/sync.ts';
+import { MAX_SYNC_RESPONSE_BYTES } from '#chain/sync/sync.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { encodeFrame } from '#runtime/formats/frame.ts';
+import { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { decodeSyncReply } from '../../core/sync-response.ts';
 import type { P2pMetrics } from '../metrics.ts';

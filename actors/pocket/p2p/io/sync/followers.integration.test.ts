@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../../chain/sync/sync.ts';
+import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '#chain/sync/sync.ts';
 import { type DistantFollowers, SERVER, startFollowers } from '../../testing/followers.ts';
 import { clockWithDelays, until } from '../../testing/network.ts';
 

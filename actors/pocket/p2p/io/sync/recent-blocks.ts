@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
-import { encodeSyncResponse } from '../../../chain/sync/sync.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import { encodeSyncResponse } from '#chain/sync/sync.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { encodeFrame } from '#runtime/formats/frame.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { encodeSyncReply, MAX_SERVED_BYTES } from '../../core/sync-response.ts';
 

@@ -1,12 +1,7 @@
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import {
-  MAX_SYNC_SNAPSHOTS,
-  type SyncMetadata,
-  type SyncRequest,
-  type SyncResponse,
-} from '../../../chain/sync/sync.ts';
-import type { CheckpointerProtocol } from '../../../checkpointer/protocol.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
+import type { CheckpointerProtocol } from '#actors/pocket/checkpointer/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import { MAX_SYNC_SNAPSHOTS, type SyncMetadata, type SyncRequest, type SyncResponse } from '#chain/sync/sync.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
 import { MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-response.ts';
 
 /** Reads the responses to sync requests from the other actors. */

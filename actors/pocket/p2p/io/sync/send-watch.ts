@@ -1,5 +1,5 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
-import type { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
+import type { Clock } from '#runtime/clock.ts';
+import type { FramedStream } from '#runtime/io/libp2p/framed-stream.ts';
 import { LONGEST_ANSWER_MS, MIN_PROGRESS_BYTES } from './client.ts';
 
 /** The time that a peer has to read each MIN_PROGRESS_BYTES. */

@@ -1,9 +1,8 @@
-import '../../../../../runtime/util/promise-with-resolvers.ts';
+import '#runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
 import {
   decodeSyncResponse,
   encodeSyncRequest,
@@ -11,8 +10,9 @@ import {
   MAX_SYNC_SNAPSHOTS,
   type SyncRequest,
   type SyncResponse,
-} from '../../../chain/sync/sync.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
+} from '#chain/sync/sync.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { encodeFrame } from '#runtime/formats/frame.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { encodeSyncReply, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-response.ts';
 import {

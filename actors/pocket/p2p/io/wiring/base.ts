@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import type { Connection } from '@libp2p/interface';
-import { genesisValidators } from '../../../chain/genesis/genesis.ts';
+import { genesisValidators } from '#chain/genesis/genesis.ts';
 import { DialTargets } from '../connections/dialer.ts';
 import { createConnectionGater } from '../connections/gater.ts';
 import { RuleBook } from '../connections/rule-book.ts';

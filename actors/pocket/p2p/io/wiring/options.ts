@@ -1,15 +1,15 @@
 import type { PrivateKey } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import type { Random } from '../../../../../runtime/random.ts';
-import type { ByteList } from '../../../chain/encoding/byte-list.ts';
-import type { Genesis } from '../../../chain/genesis/genesis.ts';
-import type { Announcement } from '../../../chain/sync/announcement.ts';
-import type { CheckpointerProtocol } from '../../../checkpointer/protocol.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
-import type { SignerProtocol } from '../../../signer/protocol.ts';
+import type { CheckpointerProtocol } from '#actors/pocket/checkpointer/protocol.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { SignerProtocol } from '#actors/pocket/signer/protocol.ts';
+import type { ByteList } from '#chain/encoding/byte-list.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import type { Announcement } from '#chain/sync/announcement.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import type { Clock } from '#runtime/clock.ts';
+import type { Random } from '#runtime/random.ts';
 import type { P2pConfig } from '../../config.ts';
 import type { ConsensusStreamsEvents } from '../consensus/streams.ts';
 

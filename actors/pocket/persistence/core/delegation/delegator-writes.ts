@@ -1,8 +1,8 @@
-import type { Steps } from '../../../../../runtime/util/steps.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { DELEGATORS_PER_STEP } from '../../../chain/state/delegation/delegator.ts';
-import { validatorsOfDelegator } from '../../../chain/state/delegation/outline.ts';
-import { encodedDelegatorBytes } from '../../../chain/state/state-size.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { DELEGATORS_PER_STEP } from '#chain/state/delegation/delegator.ts';
+import { validatorsOfDelegator } from '#chain/state/delegation/outline.ts';
+import { encodedDelegatorBytes } from '#chain/state/state-size.ts';
+import type { Steps } from '#runtime/util/steps.ts';
 import type { ValueChange } from '../../protocol.ts';
 import type { PositionKey } from './position-keys.ts';
 

@@ -1,5 +1,5 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { Delegator } from '../../../chain/state/delegation/delegator.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Delegator } from '#chain/state/delegation/delegator.ts';
 
 /** The hex addresses that identify a position. */
 export interface PositionKey {

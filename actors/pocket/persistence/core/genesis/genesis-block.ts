@@ -1,7 +1,7 @@
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../../../chain/blocks/block.ts';
-import { validatorSetHash } from '../../../chain/consensus/validators.ts';
-import { type FullGenesis, genesisJson, genesisValidators } from '../../../chain/genesis/genesis.ts';
+import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '#chain/blocks/block.ts';
+import { validatorSetHash } from '#chain/consensus/validators.ts';
+import { type FullGenesis, genesisJson, genesisValidators } from '#chain/genesis/genesis.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { StateTries } from '../tries.ts';
 
 /** Block 0. */

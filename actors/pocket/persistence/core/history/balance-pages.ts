@@ -1,8 +1,8 @@
-import { fitted, KeyTable } from '../../../../../wasm/key-table.ts';
-import { copyBytes, copyWords, viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { AMOUNT_BYTES, BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
-import { HEIGHT_BYTES } from '../../../chain/transactions/receipts.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { AMOUNT_BYTES, BALANCE_BYTES, type BalanceList } from '#chain/state/balance-list.ts';
+import { HEIGHT_BYTES } from '#chain/transactions/receipts.ts';
+import { fitted, KeyTable } from '#wasm/key-table.ts';
+import { copyBytes, copyWords, viewOf } from '#wasm/slices.ts';
 import { PAGE_BALANCES } from './layout.ts';
 import { sortRowsInSteps } from './sort-rows.ts';
 import type { Page } from './transaction-pages.ts';

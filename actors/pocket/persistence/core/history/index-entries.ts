@@ -1,9 +1,9 @@
-import { fitted } from '../../../../../wasm/key-table.ts';
-import { copyWords, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
-import { PARTIES_BYTES, type PartyRows, thirdPartiesOf } from '../../../chain/transactions/receipts.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { BALANCE_BYTES, type BalanceList } from '#chain/state/balance-list.ts';
+import { PARTIES_BYTES, type PartyRows, thirdPartiesOf } from '#chain/transactions/receipts.ts';
+import { fitted } from '#wasm/key-table.ts';
+import { copyWords, equalRanges, viewOf } from '#wasm/slices.ts';
 import {
   ADDRESS_KEY,
   BALANCE_KIND,

@@ -1,6 +1,6 @@
-import { fitted } from '../../../../../wasm/key-table.ts';
-import { copyWords, viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { fitted } from '#wasm/key-table.ts';
+import { copyWords, viewOf } from '#wasm/slices.ts';
 import { ENTRY_BYTES, type Entries, EntryList, isPairAt } from './index-entries.ts';
 import {
   COUNT_BYTES,

@@ -2,9 +2,9 @@
  * The numbers of the packed history that both the encoders and the SQL (`io/schema/layout.ts`) use. They describe
  * stored bytes, so they change only with a migration.
  */
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { HEIGHT_BYTES } from '../../../chain/transactions/receipts.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { HEIGHT_BYTES } from '#chain/transactions/receipts.ts';
 
 // The items in a full row of `block_page`.
 export const PAGE_TRANSACTIONS = 128;

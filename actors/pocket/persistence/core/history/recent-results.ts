@@ -1,8 +1,8 @@
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { max, min } from '../../../chain/encoding/bigint.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { BalanceChange } from '../../../chain/state/balance-changes.ts';
-import { PARTIES_BYTES, type PackedReceipts } from '../../../chain/transactions/receipts.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { max, min } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { BalanceChange } from '#chain/state/balance-changes.ts';
+import { PARTIES_BYTES, type PackedReceipts } from '#chain/transactions/receipts.ts';
 import type { BlockResults, ExtraCharges } from '../../reader-protocol.ts';
 import { MIN_KEEP_BLOCKS } from '../retention.ts';
 import type { ExecutedBlock } from '../staging.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '../../../../../runtime/random.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { RowSorter, sortRowsInSteps } from './sort-rows.ts';
 
 const random = seededRandom(1n);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { seededRandom } from '../../../../../runtime/random.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { IndexModel } from '../../testing/index-model.ts';
 import { encodeTailBlock } from './tail-block.ts';
 

@@ -1,11 +1,11 @@
-import { invariant } from '../../../../../runtime/errors.ts';
-import { sha256Batch } from '../../../../../wasm/hash/sha256-batch.ts';
-import { KeyTable } from '../../../../../wasm/key-table.ts';
-import { copyBytes, copyWords, equalRanges, equalWords, viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
-import { thirdPartiesOf } from '../../../chain/transactions/receipts.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { BALANCE_BYTES, type BalanceList } from '#chain/state/balance-list.ts';
+import { thirdPartiesOf } from '#chain/transactions/receipts.ts';
+import { invariant } from '#runtime/errors.ts';
+import { sha256Batch } from '#wasm/hash/sha256-batch.ts';
+import { KeyTable } from '#wasm/key-table.ts';
+import { copyBytes, copyWords, equalRanges, equalWords, viewOf } from '#wasm/slices.ts';
 import { type EntryList, forEachParty, type IndexedBlock } from './index-entries.ts';
 import { ADDRESS_KEY, HASH_KEY, HASH_PREFIX_BYTES, NUMBER_BYTES, SLOTS, TAG_BYTES } from './layout.ts';
 

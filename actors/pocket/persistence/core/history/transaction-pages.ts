@@ -1,8 +1,6 @@
-import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
-import { copyBytes, copyWords, equalWords, type Slices, viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { FROM_AT, TO_AT } from '../../../chain/transactions/plain-transfer.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { FROM_AT, TO_AT } from '#chain/transactions/plain-transfer.ts';
 import {
   HEIGHT_BYTES,
   PARTIES_BYTES,
@@ -10,8 +8,10 @@ import {
   type ReceiptDetail,
   type ReceiptRow,
   storedError,
-} from '../../../chain/transactions/receipts.ts';
-import { signedPart } from '../../../chain/transactions/transaction.ts';
+} from '#chain/transactions/receipts.ts';
+import { signedPart } from '#chain/transactions/transaction.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
+import { copyBytes, copyWords, equalWords, type Slices, viewOf } from '#wasm/slices.ts';
 import {
   IS_DETAILED,
   IS_LONG,

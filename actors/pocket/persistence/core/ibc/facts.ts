@@ -1,7 +1,7 @@
-import { NATIVE_DENOM, parseTransferData, senderAddress, voucherDenom } from '../../../chain/ibc/packet.ts';
-import { decodeRateLimit } from '../../../chain/ibc/rate-limit.ts';
-import { isZeroHeight } from '../../../chain/ibc/tendermint/height.ts';
-import { NS_PER_MS, toNs } from '../../../chain/ibc/tendermint/time.ts';
+import { NATIVE_DENOM, parseTransferData, senderAddress, voucherDenom } from '#chain/ibc/packet.ts';
+import { decodeRateLimit } from '#chain/ibc/rate-limit.ts';
+import { isZeroHeight } from '#chain/ibc/tendermint/height.ts';
+import { NS_PER_MS, toNs } from '#chain/ibc/tendermint/time.ts';
 import {
   decodeChannel,
   decodeClientState,
@@ -9,7 +9,7 @@ import {
   decodeConsensusState,
   decodeDenom,
   decodePacket,
-} from '../../../chain/ibc/values.ts';
+} from '#chain/ibc/values.ts';
 
 /** The states of a connection or channel, by their number. */
 const STATES = ['UNINITIALIZED', 'INIT', 'TRYOPEN', 'OPEN', 'CLOSED'];

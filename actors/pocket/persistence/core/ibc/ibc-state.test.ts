@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { IbcChange } from '../../../chain/ibc/entries.ts';
-import { consensusStatePrefix, packetKey } from '../../../chain/ibc/paths.ts';
+import type { IbcChange } from '#chain/ibc/entries.ts';
+import { consensusStatePrefix, packetKey } from '#chain/ibc/paths.ts';
 import { IbcState } from './ibc-state.ts';
 
 const PREFIXES = [consensusStatePrefix('07-tendermint-1', 0n), consensusStatePrefix('07-tendermint-10', 4n)];

@@ -1,6 +1,6 @@
-import { type IbcChange, type IbcEntry, type IbcKey, type IbcTree, ibcTrieKey } from '../../../chain/ibc/entries.ts';
-import { RECEIPT } from '../../../chain/ibc/values.ts';
-import { ENTRY_BYTES, ibcEntryBytes, isIbcValueInMemory } from '../../../chain/state/state-size.ts';
+import { type IbcChange, type IbcEntry, type IbcKey, type IbcTree, ibcTrieKey } from '#chain/ibc/entries.ts';
+import { RECEIPT } from '#chain/ibc/values.ts';
+import { ENTRY_BYTES, ibcEntryBytes, isIbcValueInMemory } from '#chain/state/state-size.ts';
 import type { IbcRequest, IbcSeries } from '../../protocol.ts';
 import type { StateTries } from '../tries.ts';
 

@@ -1,5 +1,5 @@
-import { NATIVE_DENOM, parseTransferData, pathPrefix, sourceOf, voucherDenom } from '../../../chain/ibc/packet.ts';
-import { decodeDenom, decodePacket, decodeTokenAmount } from '../../../chain/ibc/values.ts';
+import { NATIVE_DENOM, parseTransferData, pathPrefix, sourceOf, voucherDenom } from '#chain/ibc/packet.ts';
+import { decodeDenom, decodePacket, decodeTokenAmount } from '#chain/ibc/values.ts';
 
 /** What one entry adds to the tokens of a denomination that are held. What backs them counts as negative. */
 interface Holding {

@@ -1,4 +1,4 @@
-import { fitted } from '../../../../../wasm/key-table.ts';
+import { fitted } from '#wasm/key-table.ts';
 
 /** A set of entry numbers of a `KeyTable`, at one byte for each entry. */
 export class EntrySet {

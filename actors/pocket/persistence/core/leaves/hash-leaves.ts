@@ -1,9 +1,9 @@
-import type { Steps } from '../../../../../runtime/util/steps.ts';
-import { hashSlices } from '../../../../../wasm/hash/hash-slices.ts';
-import type { KeyTable } from '../../../../../wasm/key-table.ts';
-import { SparseMerkleTrie, type TrieKernel } from '../../../../../wasm/trie/trie.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import type { Steps } from '#runtime/util/steps.ts';
+import { hashSlices } from '#wasm/hash/hash-slices.ts';
+import type { KeyTable } from '#wasm/key-table.ts';
+import { SparseMerkleTrie, type TrieKernel } from '#wasm/trie/trie.ts';
 import type { LeafTable } from './leaf-table.ts';
 
 /** About 10 ms of hashing, and 100 ms for the largest delegators. */

@@ -1,6 +1,6 @@
-import { fitted, KeyTable } from '../../../../../wasm/key-table.ts';
-import { viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { fitted, KeyTable } from '#wasm/key-table.ts';
+import { viewOf } from '#wasm/slices.ts';
 import { EntrySet } from './entry-set.ts';
 import { type LeafRows, ROW_HEAD_BYTES, valueBytesAt } from './leaf-rows.ts';
 

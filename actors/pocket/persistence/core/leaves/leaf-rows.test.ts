@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { finishSteps } from '../../../../../runtime/util/steps.ts';
-import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { decodeDelegator } from '../../../chain/state/delegation/delegator.ts';
-import { recordBytes } from '../../../chain/state/state-size.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { decodeDelegator } from '#chain/state/delegation/delegator.ts';
+import { recordBytes } from '#chain/state/state-size.ts';
+import { finishSteps } from '#runtime/util/steps.ts';
+import { SparseMerkleTrie } from '#wasm/trie/trie.ts';
 import { delegatorValue, holder } from '../../testing/holders.ts';
 import { DelegatorMap } from '../delegation/delegator-map.ts';
 import { sizeOfDelegators } from '../state-size.ts';

@@ -1,7 +1,7 @@
-import { ABSENT } from '../../../../../wasm/key-table.ts';
-import { viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { MAX_VALUE_BYTES } from '../../../chain/encoding/sizes.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { MAX_VALUE_BYTES } from '#chain/encoding/sizes.ts';
+import { ABSENT } from '#wasm/key-table.ts';
+import { viewOf } from '#wasm/slices.ts';
 import type { LeafTable } from './leaf-table.ts';
 
 /** Concatenated rows of an address (20), the big-endian length of its value (4) and the value. */

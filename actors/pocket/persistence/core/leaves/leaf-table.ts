@@ -1,5 +1,5 @@
-import type { KeyTable } from '../../../../../wasm/key-table.ts';
-import type { TrieChanges } from '../../../../../wasm/trie/trie.ts';
+import type { KeyTable } from '#wasm/key-table.ts';
+import type { TrieChanges } from '#wasm/trie/trie.ts';
 import type { EntrySet } from './entry-set.ts';
 
 /** The tries that can have millions of leaves, and whose values are all in memory. */

@@ -1,8 +1,8 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
-import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
-import { needsRetarget, type Service } from '../../../chain/state/relays/service.ts';
-import type { SessionStart } from '../../../chain/state/relays/session-start.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_SERVICER, type Actor, NO_HEIGHT } from '#chain/state/actor.ts';
+import { RECORD_KINDS, type RecordTree, type RecordTypes } from '#chain/state/records.ts';
+import { needsRetarget, type Service } from '#chain/state/relays/service.ts';
+import type { SessionStart } from '#chain/state/relays/session-start.ts';
 import type { ActorKey } from '../../protocol.ts';
 import { actorMapKey, type RelayLayer } from './layer.ts';
 import type { RelayState } from './relay-state.ts';

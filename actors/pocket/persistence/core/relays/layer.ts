@@ -1,7 +1,7 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_VALIDATOR, type Actor } from '../../../chain/state/actor.ts';
-import { isRecordTree, RECORD_KINDS, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
-import { decodeSessionStart, type SessionStart } from '../../../chain/state/relays/session-start.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_VALIDATOR, type Actor } from '#chain/state/actor.ts';
+import { isRecordTree, RECORD_KINDS, type RecordTree, type RecordTypes } from '#chain/state/records.ts';
+import { decodeSessionStart, type SessionStart } from '#chain/state/relays/session-start.ts';
 import type { ActorKey, ChangeSet } from '../../protocol.ts';
 
 /** One map for each record trie, by hex key. */

@@ -1,13 +1,13 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
-import { applicationSessionId, sessionStartedAt } from '../../../chain/relays/session.ts';
-import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, type Actor, termAt } from '../../../chain/state/actor.ts';
-import { type ClaimId, claimKey } from '../../../chain/state/relays/claim.ts';
-import { type ReportId, reportKey } from '../../../chain/state/relays/report.ts';
-import { datedCardsKey } from '../../../chain/state/relays/report-cards.ts';
-import { defaultService, type Service, serviceKey, settingsAt } from '../../../chain/state/relays/service.ts';
-import type { SessionStart } from '../../../chain/state/relays/session-start.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import type { RelayRules } from '#chain/relays/relay-rules.ts';
+import { applicationSessionId, sessionStartedAt } from '#chain/relays/session.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, type Actor, termAt } from '#chain/state/actor.ts';
+import { type ClaimId, claimKey } from '#chain/state/relays/claim.ts';
+import { type ReportId, reportKey } from '#chain/state/relays/report.ts';
+import { datedCardsKey } from '#chain/state/relays/report-cards.ts';
+import { defaultService, type Service, serviceKey, settingsAt } from '#chain/state/relays/service.ts';
+import type { SessionStart } from '#chain/state/relays/session-start.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type {
   FishermanSessions,
   GroupRequest,

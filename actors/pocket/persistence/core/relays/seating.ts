@@ -1,12 +1,12 @@
-import { compareBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
-import { applicationSessionId, assignSeats, rankServicers } from '../../../chain/relays/session.ts';
-import { sessionRules } from '../../../chain/relays/session-rules.ts';
-import { ACTOR_APP, ACTOR_FISHERMAN, type Actor, termAt } from '../../../chain/state/actor.ts';
-import { listsAddress } from '../../../chain/state/param-value.ts';
-import type { ClaimId } from '../../../chain/state/relays/claim.ts';
-import type { SessionStart } from '../../../chain/state/relays/session-start.ts';
+import { compareBytes, toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import type { RelayRules } from '#chain/relays/relay-rules.ts';
+import { applicationSessionId, assignSeats, rankServicers } from '#chain/relays/session.ts';
+import { sessionRules } from '#chain/relays/session-rules.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, type Actor, termAt } from '#chain/state/actor.ts';
+import { listsAddress } from '#chain/state/param-value.ts';
+import type { ClaimId } from '#chain/state/relays/claim.ts';
+import type { SessionStart } from '#chain/state/relays/session-start.ts';
 import type { BranchState } from './branch-state.ts';
 import type { Assignments, Lines } from './relay-state.ts';
 

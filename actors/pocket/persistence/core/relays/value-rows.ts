@@ -1,12 +1,12 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
-import { sessionRules } from '../../../chain/relays/session-rules.ts';
-import { sessionWindows } from '../../../chain/relays/windows.ts';
-import { type Delegator, decodeDelegator } from '../../../chain/state/delegation/delegator.ts';
-import { isRecordTree, locateRecord, RECORD_KINDS, type RecordTree } from '../../../chain/state/records.ts';
-import { decodeSessionStart, sessionKey } from '../../../chain/state/relays/session-start.ts';
-import { decodeReplayGroup, replayGroupKey } from '../../../chain/state/replay-group.ts';
-import type { StateValue } from '../../../chain/state/state-values.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { RelayRules } from '#chain/relays/relay-rules.ts';
+import { sessionRules } from '#chain/relays/session-rules.ts';
+import { sessionWindows } from '#chain/relays/windows.ts';
+import { type Delegator, decodeDelegator } from '#chain/state/delegation/delegator.ts';
+import { isRecordTree, locateRecord, RECORD_KINDS, type RecordTree } from '#chain/state/records.ts';
+import { decodeSessionStart, sessionKey } from '#chain/state/relays/session-start.ts';
+import { decodeReplayGroup, replayGroupKey } from '#chain/state/replay-group.ts';
+import type { StateValue } from '#chain/state/state-values.ts';
 import type { ValueChange } from '../../protocol.ts';
 import type { RelayLayer } from './layer.ts';
 

@@ -1,5 +1,3 @@
-import { invariant } from '../../../../../runtime/errors.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import {
   encodeSnapshotChunk,
   MAX_SNAPSHOT_CHUNK_BYTES,
@@ -7,7 +5,9 @@ import {
   type SnapshotChunkInfo,
   type SnapshotTree,
   snapshotValueBytes,
-} from '../../../chain/sync/snapshot.ts';
+} from '#chain/sync/snapshot.ts';
+import { invariant } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 /** A chunk as it is written to disk and listed in the manifest. */
 export interface CutChunk {

@@ -1,14 +1,14 @@
-import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
-import type { TrieEntry } from '../../../../../wasm/trie/trie.ts';
-import { decodeSnapshotEntry, ibcTrieKey, isIbcTree } from '../../../chain/ibc/entries.ts';
-import { decodeAccount } from '../../../chain/state/account.ts';
-import { decodeActor } from '../../../chain/state/actor.ts';
-import { decodeParam } from '../../../chain/state/params.ts';
-import { isRecordTree, locateRecord } from '../../../chain/state/records.ts';
-import { decodeSessionStart, sessionKey } from '../../../chain/state/relays/session-start.ts';
-import { replayGroupKey } from '../../../chain/state/replay-group.ts';
-import type { SnapshotTree } from '../../../chain/sync/snapshot.ts';
-import { decodeTransaction, replayKey } from '../../../chain/transactions/transaction.ts';
+import { decodeSnapshotEntry, ibcTrieKey, isIbcTree } from '#chain/ibc/entries.ts';
+import { decodeAccount } from '#chain/state/account.ts';
+import { decodeActor } from '#chain/state/actor.ts';
+import { decodeParam } from '#chain/state/params.ts';
+import { isRecordTree, locateRecord } from '#chain/state/records.ts';
+import { decodeSessionStart, sessionKey } from '#chain/state/relays/session-start.ts';
+import { replayGroupKey } from '#chain/state/replay-group.ts';
+import type { SnapshotTree } from '#chain/sync/snapshot.ts';
+import { decodeTransaction, replayKey } from '#chain/transactions/transaction.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
+import type { TrieEntry } from '#wasm/trie/trie.ts';
 
 /**
  * The trie entry for a value of a snapshot chunk.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeParam } from '../../../chain/state/params.ts';
-import { encodeSnapshotChunk } from '../../../chain/sync/snapshot.ts';
+import { encodeParam } from '#chain/state/params.ts';
+import { encodeSnapshotChunk } from '#chain/sync/snapshot.ts';
 import { SnapshotReader } from './snapshot-rows.ts';
 
 function readParam(name: string, value: string, height = 0n): unknown[] {

@@ -1,6 +1,6 @@
-import { viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { BALANCE_BYTES, type BalanceList } from '#chain/state/balance-list.ts';
+import { viewOf } from '#wasm/slices.ts';
 import type { BalanceTable } from '../balance-table.ts';
 
 /** Five times the accounts that the API lists. */

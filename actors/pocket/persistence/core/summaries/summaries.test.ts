@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '../../../../../runtime/random.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { AMOUNT_BYTES, type BalanceList, packBalances, unpackBalances } from '../../../chain/state/balance-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { AMOUNT_BYTES, type BalanceList, packBalances, unpackBalances } from '#chain/state/balance-list.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { BalanceTable } from '../balance-table.ts';
 import { totalsAfter } from './account-totals.ts';
 import { BalanceRanking } from './balance-ranking.ts';

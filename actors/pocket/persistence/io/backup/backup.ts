@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
 
 /** A backup has a header, and each table in PostgreSQL's binary COPY format. It is a directory or a stream. */
 export const BACKUP_FORMAT = 1;

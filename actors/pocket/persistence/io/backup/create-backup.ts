@@ -1,4 +1,4 @@
-import { hasCode } from '../../../../../runtime/errors.ts';
+import { hasCode } from '#runtime/errors.ts';
 import type { Database, Transaction } from '../database.ts';
 import { readMigrations, requireKnownMigrations } from '../migrate.ts';
 import type { TableLayout } from '../migrations/table-layouts.ts';

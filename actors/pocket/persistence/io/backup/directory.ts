@@ -3,11 +3,11 @@ import { createReadStream, existsSync, statSync } from 'node:fs';
 import { mkdir, open, readdir, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
-import { parseJson } from '../../../../../runtime/formats/text.ts';
-import { type ContentDigest, checkStream } from '../../../../../runtime/io/files/checked-stream.ts';
-import { readText } from '../../../../../runtime/io/files/file.ts';
-import { syncDirectory, writeFileAtomically } from '../../../../../runtime/util/atomic-write.ts';
-import { isDesktopFile } from '../../../../../runtime/util/list-directory.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { type ContentDigest, checkStream } from '#runtime/io/files/checked-stream.ts';
+import { readText } from '#runtime/io/files/file.ts';
+import { syncDirectory, writeFileAtomically } from '#runtime/util/atomic-write.ts';
+import { isDesktopFile } from '#runtime/util/list-directory.ts';
 import {
   type BackupSource,
   type BackupTable,

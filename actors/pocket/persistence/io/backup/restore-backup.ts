@@ -1,4 +1,4 @@
-import type { PinnedText } from '../../../../../runtime/io/files/pinned-text.ts';
+import type { PinnedText } from '#runtime/io/files/pinned-text.ts';
 import type { Database, Transaction } from '../database.ts';
 import { createSchemaLike, type SchemaOptions } from '../migrate.ts';
 import { requireGenesis } from '../open-chain.ts';

@@ -4,9 +4,9 @@ import { dirname, resolve } from 'node:path';
 import { pipeline, type Readable, type Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import { constants, createGunzip, gzip } from 'node:zlib';
-import { CodedError, orNull, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { parseJson } from '../../../../../runtime/formats/text.ts';
-import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
+import { CodedError, orNull, toErrorRecord } from '#runtime/errors.ts';
+import { parseJson } from '#runtime/formats/text.ts';
+import { syncDirectory } from '#runtime/util/atomic-write.ts';
 import {
   type BackupHeader,
   type BackupSource,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { readMigrations, requireKnownMigrations } from '../migrate.ts';
 import { type TableLayout, tableLayoutsAt } from '../migrations/table-layouts.ts';
 import type { Sql } from '../pool.ts';

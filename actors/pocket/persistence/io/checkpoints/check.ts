@@ -1,16 +1,16 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { verifyAll } from '../../../../../wasm/ed25519/ed25519.ts';
-import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
 import {
   checkpointOf,
   decodeCheckpointSet,
   decodeSignedHeader,
   encodeSignedHeader,
   isCheckpointQuorum,
-} from '../../../chain/ibc/checkpoint.ts';
-import { votesOfCommit } from '../../../chain/ibc/checkpoint-vote.ts';
+} from '#chain/ibc/checkpoint.ts';
+import { votesOfCommit } from '#chain/ibc/checkpoint-vote.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { verifyAll } from '#wasm/ed25519/ed25519.ts';
 import type { Transaction } from '../database.ts';
 import { HeightRows } from '../height-rows.ts';
 

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pruneAll, RealLedger } from '../../../../../test/support/real-ledger.ts';
-import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { decodeValidatorSet } from '../../../chain/consensus/validators.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
+import { genesisText, NETWORK, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { decodeValidatorSet } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 import {
   type Checkpoint,
   checkpointOf,
   checkpointSet,
   encodeCheckpointSet,
   encodeSignedHeader,
-} from '../../../chain/ibc/checkpoint.ts';
-import type { CheckpointVote } from '../../../chain/ibc/checkpoint-vote.ts';
-import { testVote } from '../../../chain/ibc/testing/checkpoints.ts';
-import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
-import { genesisText, NETWORK, type TestKey, testKey } from '../../../utility/testing/fixtures.ts';
+} from '#chain/ibc/checkpoint.ts';
+import type { CheckpointVote } from '#chain/ibc/checkpoint-vote.ts';
+import { testVote } from '#chain/ibc/testing/checkpoints.ts';
+import { falseCheckpointTransaction } from '#chain/transactions/transaction.ts';
+import { pruneAll, RealLedger } from '#test/support/real-ledger.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { deleteIbcCheckpoints } from './write.ts';

@@ -1,9 +1,9 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { decodeValidatorSet, type ValidatorSet } from '../../../chain/consensus/validators.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { hasFeature } from '../../../chain/governance/protocol-state.ts';
-import { checkpointSet, encodeCheckpointSet } from '../../../chain/ibc/checkpoint.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { decodeValidatorSet, type ValidatorSet } from '#chain/consensus/validators.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { hasFeature } from '#chain/governance/protocol-state.ts';
+import { checkpointSet, encodeCheckpointSet } from '#chain/ibc/checkpoint.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { ValidatorRules } from '../../core/validators.ts';
 import { readValidators } from '../load-state.ts';
 import type { Sql } from '../pool.ts';

@@ -1,5 +1,5 @@
-import { min } from '../../../chain/encoding/bigint.ts';
-import { decodeCheckpointSet, headerOfSigned } from '../../../chain/ibc/checkpoint.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { decodeCheckpointSet, headerOfSigned } from '#chain/ibc/checkpoint.ts';
 import type { Sql } from '../pool.ts';
 
 /** About 14 hours of blocks. Older checkpoints stay only if they change the validator set, as clients need those. */

@@ -1,4 +1,4 @@
-import { tallyJson } from '../../../chain/state/referenda/referendum-json.ts';
+import { tallyJson } from '#chain/state/referenda/referendum-json.ts';
 import { openedPositions, type PositionKey } from '../../core/delegation/position-keys.ts';
 import type { ValueRow } from '../../core/relays/value-rows.ts';
 import type { StagedBlock } from '../../core/staging.ts';

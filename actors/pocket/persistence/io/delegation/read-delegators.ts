@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { LatestRows } from '../../core/leaves/latest-rows.ts';
 import type { LeafRows } from '../../core/leaves/leaf-rows.ts';
 import type { Transaction } from '../database.ts';

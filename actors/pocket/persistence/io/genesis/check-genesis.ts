@@ -1,4 +1,4 @@
-import type { FullGenesis } from '../../../chain/genesis/genesis.ts';
+import type { FullGenesis } from '#chain/genesis/genesis.ts';
 import { GenesisState } from '../../core/genesis/genesis-state.ts';
 import { readGenesisParts } from './read-state-file.ts';
 

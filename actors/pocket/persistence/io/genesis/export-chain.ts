@@ -1,25 +1,19 @@
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { ExportedDelegations } from '../../../chain/genesis/export-delegations.ts';
-import { type ExportOptions, exportGenesis } from '../../../chain/genesis/export-genesis.ts';
-import { ExportLosses } from '../../../chain/genesis/export-losses.ts';
-import {
-  type FullGenesis,
-  type Genesis,
-  type GenesisLists,
-  joinLists,
-  NO_LISTS,
-} from '../../../chain/genesis/genesis.ts';
-import { normalizeGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { encodeStateLines } from '../../../chain/genesis/state-file.ts';
-import { type Params, protocolVersion } from '../../../chain/governance/protocol-state.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import { IBC_TREES } from '../../../chain/ibc/entries.ts';
-import { CHECKPOINTS_PREFIX } from '../../../chain/ibc/paths.ts';
-import { type Account, sumAmounts } from '../../../chain/state/account.ts';
-import { withInitialLimit } from '../../../chain/state/state-size.ts';
+import { equalBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
+import { ExportedDelegations } from '#chain/genesis/export-delegations.ts';
+import { type ExportOptions, exportGenesis } from '#chain/genesis/export-genesis.ts';
+import { ExportLosses } from '#chain/genesis/export-losses.ts';
+import { type FullGenesis, type Genesis, type GenesisLists, joinLists, NO_LISTS } from '#chain/genesis/genesis.ts';
+import { normalizeGenesis } from '#chain/genesis/parse-genesis.ts';
+import { encodeStateLines } from '#chain/genesis/state-file.ts';
+import { type Params, protocolVersion } from '#chain/governance/protocol-state.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { IBC_TREES } from '#chain/ibc/entries.ts';
+import { CHECKPOINTS_PREFIX } from '#chain/ibc/paths.ts';
+import { type Account, sumAmounts } from '#chain/state/account.ts';
+import { withInitialLimit } from '#chain/state/state-size.ts';
 import { sizeOfActors, sizeOfLists } from '../../core/state-size.ts';
 import type { Transaction } from '../database.ts';
 import { readIbcEntriesAt } from '../ibc/ibc-rows.ts';

@@ -1,10 +1,10 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { ExportedState } from '../../../chain/genesis/export-genesis.ts';
-import { isOwnerParam } from '../../../chain/state/params.ts';
-import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
-import { completeCards } from '../../../chain/state/relays/report-cards.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { ExportedState } from '#chain/genesis/export-genesis.ts';
+import { isOwnerParam } from '#chain/state/params.ts';
+import { RECORD_KINDS, type RecordTree, type RecordTypes } from '#chain/state/records.ts';
+import { completeCards } from '#chain/state/relays/report-cards.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Transaction } from '../database.ts';
 import { decodeActorRow, readActorRowsAt, readValuesAt } from '../load-state.ts';
 import type { Sql } from '../pool.ts';

@@ -1,8 +1,8 @@
 import { createReadStream } from 'node:fs';
-import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { type ContentDigest, checkStream } from '../../../../../runtime/io/files/checked-stream.ts';
-import type { FullGenesis, GenesisLists } from '../../../chain/genesis/genesis.ts';
-import { decodeStateLines, MAX_STATE_LINE_BYTES } from '../../../chain/genesis/state-file.ts';
+import type { FullGenesis, GenesisLists } from '#chain/genesis/genesis.ts';
+import { decodeStateLines, MAX_STATE_LINE_BYTES } from '#chain/genesis/state-file.ts';
+import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { type ContentDigest, checkStream } from '#runtime/io/files/checked-stream.ts';
 
 const NEWLINE = 0x0a;
 /** About 3,000 accounts or 1,500 delegators, and under 100 ms of work. */

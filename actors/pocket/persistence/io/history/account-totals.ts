@@ -1,4 +1,4 @@
-import { max } from '../../../chain/encoding/bigint.ts';
+import { max } from '#chain/encoding/bigint.ts';
 import { BalanceTable } from '../../core/balance-table.ts';
 import { decodeBalancePages } from '../../core/history/balance-pages.ts';
 import type { Transaction } from '../database.ts';

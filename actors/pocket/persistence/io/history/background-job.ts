@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { SerialQueue } from '../../../../../runtime/util/serial-queue.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import { IndexPageBuilder } from '../../core/history/index-pages.ts';
 import type { Database } from '../database.ts';
 import type { Runner } from '../sql/statement.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../../../test/support/command.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { until } from '#test/support/command.ts';
 import { withDatabase } from '../../testing/earlier-rows.ts';
 import { restore } from '../../testing/fixtures.ts';
 import { advance, decide, type TestActor, testGenesis } from '../../testing/harness.ts';

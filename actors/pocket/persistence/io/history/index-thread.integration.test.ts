@@ -1,7 +1,7 @@
 // @own-process: it watches every new thread.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../../../test/support/command.ts';
+import { until } from '#test/support/command.ts';
 import { decide } from '../../testing/harness.ts';
 import { similarAddress } from '../../testing/index-model.ts';
 import { suiteDatabases } from '../../testing/suite.ts';

@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import type { Logger } from 'pino';
-import { EXTENSION } from '../../../../../runtime/built.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
+import { EXTENSION } from '#runtime/built.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { IndexTask } from './tasks.ts';
 
 /** With fewer cores, the actors, signature checks and PostgreSQL leave none free under load. */

@@ -1,8 +1,8 @@
 /** The entry point of `IndexThread`. Any error ends the thread. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { pino } from 'pino';
-import { requireSameBuild } from '../../../../../runtime/build-identity.ts';
-import { systemClock as clock } from '../../../../../runtime/clock.ts';
+import { requireSameBuild } from '#runtime/build-identity.ts';
+import { systemClock as clock } from '#runtime/clock.ts';
 import { IndexPageBuilder } from '../../core/history/index-pages.ts';
 import { Database } from '../database.ts';
 import type { Runner } from '../sql/statement.ts';

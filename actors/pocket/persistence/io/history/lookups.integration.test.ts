@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '../../../../../runtime/random.ts';
-import { runSteps } from '../../../../../runtime/util/steps.ts';
-import { until } from '../../../../../test/support/command.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { seededRandom } from '#runtime/random.ts';
+import { runSteps } from '#runtime/util/steps.ts';
+import { until } from '#test/support/command.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { IndexPageBuilder } from '../../core/history/index-pages.ts';
 import { planMerge } from '../../core/history/merge-plan.ts';
 import { encodeTailBlock, type TailBlock } from '../../core/history/tail-block.ts';

@@ -1,4 +1,4 @@
-import { runSteps } from '../../../../../runtime/util/steps.ts';
+import { runSteps } from '#runtime/util/steps.ts';
 import { decodeIndexPage, IndexPageBuilder, type SortedPage } from '../../core/history/index-pages.ts';
 import { type MergeTask, planMerge, type Segment } from '../../core/history/merge-plan.ts';
 import type { Database } from '../database.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 
 /** The shortest pause between slices of work. A pause also lasts at least as long as the slice before it. */
 const MIN_PAUSE_MS = 2;

@@ -1,4 +1,4 @@
-import { max } from '../../../chain/encoding/bigint.ts';
+import { max } from '#chain/encoding/bigint.ts';
 import { type DatedBalances, decodeBalancePages, withHeight } from '../../core/history/balance-pages.ts';
 import type { SortedPage } from '../../core/history/index-pages.ts';
 import {

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
-import { runSteps } from '../../../../../runtime/util/steps.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { BALANCE_BYTES } from '../../../chain/state/balance-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { BALANCE_BYTES } from '#chain/state/balance-list.ts';
+import { runSteps } from '#runtime/util/steps.ts';
 import { decodeBalancePages } from '../../core/history/balance-pages.ts';
 import type { IndexPageBuilder } from '../../core/history/index-pages.ts';
 import { addTailEntries, encodeTailBlock, type TailBlock } from '../../core/history/tail-block.ts';

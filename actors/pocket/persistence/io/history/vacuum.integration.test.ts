@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../../../test/support/command.ts';
+import { until } from '#test/support/command.ts';
 import { migrateSchema } from '../../testing/earlier-rows.ts';
 import { suiteServer } from '../../testing/suite.ts';
 import { setVacuumOptions } from './vacuum.ts';

@@ -1,4 +1,4 @@
-import type { IbcChange, IbcEntry, IbcTree } from '../../../chain/ibc/entries.ts';
+import type { IbcChange, IbcEntry, IbcTree } from '#chain/ibc/entries.ts';
 import { ibcFacts } from '../../core/ibc/facts.ts';
 import type { Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import { runSteps } from '../../../../../runtime/util/steps.ts';
-import { encodeBody, splitBody } from '../../../chain/blocks/body.ts';
-import { packBalances } from '../../../chain/state/balance-list.ts';
-import { packReceipts, type ReceiptRow } from '../../../chain/transactions/receipts.ts';
+import { encodeBody, splitBody } from '#chain/blocks/body.ts';
+import { packBalances } from '#chain/state/balance-list.ts';
+import { packReceipts, type ReceiptRow } from '#chain/transactions/receipts.ts';
+import { runSteps } from '#runtime/util/steps.ts';
 import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
 import { IndexPageBuilder } from '../../core/history/index-pages.ts';
 import type { AccountRow } from '../../protocol.ts';

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
-import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { changesValidators } from '../../../chain/blocks/validator-changes.ts';
-import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { changesValidators } from '#chain/blocks/validator-changes.ts';
+import { encodeValidatorSet } from '#chain/consensus/validators.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { ACTOR_VALIDATOR } from '#chain/state/actor.ts';
 import { type ValidatorRules, validatorRules } from '../../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
 import { readValidators } from '../load-state.ts';

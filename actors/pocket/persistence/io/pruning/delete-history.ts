@@ -1,9 +1,9 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
-import { min } from '../../../chain/encoding/bigint.ts';
-import type { Genesis } from '../../../chain/genesis/genesis.ts';
-import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { encodeValidatorSet } from '#chain/consensus/validators.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { REFERENDUM_INDEX_KEY } from '#chain/state/referenda/referendum.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type ValidatorRules, validatorRules } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
 import { pruneHolderRows } from '../delegation/holder-tables.ts';

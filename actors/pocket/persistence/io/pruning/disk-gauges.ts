@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 import type { Database } from '../database.ts';
 import { readExtent } from '../read-chain.ts';

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import type { CodedError } from '../../../../../runtime/errors.ts';
-import type { HealthCause } from '../../../api/health-reason.ts';
+import type { HealthCause } from '#api/health-reason.ts';
+import type { Clock } from '#runtime/clock.ts';
+import type { CodedError } from '#runtime/errors.ts';
 import { reserveGrowth } from '../../core/disk-space.ts';
 import { findDiskFault, growReserve, measureDisk, releaseReserve } from './disk-reserve.ts';
 

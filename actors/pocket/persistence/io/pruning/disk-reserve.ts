@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { constants, rmSync } from 'node:fs';
 import { lstat, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { errorCode, NO_SPACE } from '../../../../../runtime/io/postgres/errors.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { errorCode, NO_SPACE } from '#runtime/io/postgres/errors.ts';
 import { bytesToFree, type DiskSpace } from '../../core/disk-space.ts';
 import { readVolume } from './disk-usage.ts';
 

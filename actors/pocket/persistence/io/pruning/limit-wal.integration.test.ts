@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { systemClock } from '../../../../../runtime/clock.ts';
+import { systemClock } from '#runtime/clock.ts';
 import { connect, testServer } from '../../testing/harness.ts';
 import { withShortWal } from './limit-wal.ts';
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 import { createPool, type Sql } from '../pool.ts';
 import { readVolume } from './disk-usage.ts';
 

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { CodedError } from '../../../../../runtime/errors.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { PERSISTENCE_ERRORS } from '../../errors.ts';
 import { Database } from '../database.ts';
 import { createPool, type Sql } from '../pool.ts';

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import type { Genesis } from '../../../chain/genesis/genesis.ts';
-import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { ACTOR_SERVICER } from '#chain/state/actor.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { DatabaseConfig } from '../../config.ts';
 import { planRetention, type RetentionInputs, type RetentionPlan } from '../../core/retention.ts';
 import { HOLDER_TABLES } from '../delegation/holder-rows.ts';

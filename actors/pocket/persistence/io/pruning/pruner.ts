@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { max } from '../../../chain/encoding/bigint.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import type { Clock } from '#runtime/clock.ts';
 import { pruningStep } from '../../core/retention.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 import { emptyReplayRows } from '../replay-rows.ts';

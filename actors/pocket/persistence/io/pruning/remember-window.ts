@@ -1,4 +1,4 @@
-import { max } from '../../../chain/encoding/bigint.ts';
+import { max } from '#chain/encoding/bigint.ts';
 import type { WindowEntry } from '../../core/replay-window.ts';
 import type { Transaction } from '../database.ts';
 import { windowInPages } from '../history/read-pages.ts';

@@ -1,5 +1,5 @@
-import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import { scramVerifier } from '../../../../../runtime/io/postgres/scram.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { scramVerifier } from '#runtime/io/postgres/scram.ts';
 import type { Transaction } from '../database.ts';
 import { lockSchema } from '../schema-lock.ts';
 import { isTableOwner } from '../server/owners.ts';

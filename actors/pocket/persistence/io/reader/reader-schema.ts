@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Transaction } from '../database.ts';
 
 /**

@@ -1,8 +1,8 @@
-import { hasValidBeaconProof, type ValidatorKeys } from '../../../chain/blocks/beacon.ts';
-import { changesValidators } from '../../../chain/blocks/validator-changes.ts';
-import { decodeValidatorSet } from '../../../chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
+import { hasValidBeaconProof, type ValidatorKeys } from '#chain/blocks/beacon.ts';
+import { changesValidators } from '#chain/blocks/validator-changes.ts';
+import { decodeValidatorSet } from '#chain/consensus/validators.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_VALIDATOR } from '#chain/state/actor.ts';
 import { findDifferingTrees } from '../../core/header.ts';
 import { type BlockRow, findBlockFaults, isIndexed, type StoredHeader, tryDecode } from '../../core/stored-block.ts';
 import type { StateTries } from '../../core/tries.ts';

@@ -1,7 +1,7 @@
-import { viewOf } from '../../../../../wasm/slices.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import type { BalanceList } from '../../../chain/state/balance-list.ts';
-import { packReceipts, type ReceiptRow } from '../../../chain/transactions/receipts.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { BalanceList } from '#chain/state/balance-list.ts';
+import { packReceipts, type ReceiptRow } from '#chain/transactions/receipts.ts';
+import { viewOf } from '#wasm/slices.ts';
 import { decodeBalancePages } from '../../core/history/balance-pages.ts';
 import { ENTRY_BYTES, type Entries, EntryList, heightAt } from '../../core/history/index-entries.ts';
 import { decodeIndexPage, type SortedPage } from '../../core/history/index-pages.ts';

@@ -1,5 +1,5 @@
-import { RECORD_KINDS, RECORD_TREES } from '../../../chain/state/records.ts';
-import { ENTRY_BYTES, recordBytes } from '../../../chain/state/state-size.ts';
+import { RECORD_KINDS, RECORD_TREES } from '#chain/state/records.ts';
+import { ENTRY_BYTES, recordBytes } from '#chain/state/state-size.ts';
 import { groupOfRow } from '../../core/replay-changes.ts';
 import { sizeOfActors, sizeOfIbc, sizeOfReplayKeys } from '../../core/state-size.ts';
 import { readLatestIbcEntries } from '../ibc/ibc-rows.ts';

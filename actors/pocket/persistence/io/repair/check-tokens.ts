@@ -1,5 +1,5 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { POOL_IBC_ESCROW } from '#chain/state/pools.ts';
 import { TokenAudit } from '../../core/ibc/token-audit.ts';
 import type { Transaction } from '../database.ts';
 import { HeightRows } from '../height-rows.ts';

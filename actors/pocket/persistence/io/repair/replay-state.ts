@@ -1,4 +1,4 @@
-import type { BalanceList } from '../../../chain/state/balance-list.ts';
+import type { BalanceList } from '#chain/state/balance-list.ts';
 import { BalanceEntries } from '../../core/balance-entries.ts';
 import { withoutHeights } from '../../core/history/balance-pages.ts';
 import { packWindowEntries, transactionChanges } from '../../core/replay-changes.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type postgres from 'postgres';
-import { proveBeacon } from '../../../chain/blocks/beacon.ts';
-import { decodeHeader, encodeHeader } from '../../../chain/blocks/block.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { ACTOR_APP, ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
+import { proveBeacon } from '#chain/blocks/beacon.ts';
+import { decodeHeader, encodeHeader } from '#chain/blocks/block.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { ACTOR_APP, ACTOR_VALIDATOR } from '#chain/state/actor.ts';
 import { damageBalance } from '../../testing/damage.ts';
 import { withDatabase } from '../../testing/earlier-rows.ts';
 import { comparable, pay, staked } from '../../testing/fixtures.ts';

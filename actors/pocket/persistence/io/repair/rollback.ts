@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { isQuorumOf } from '../../../chain/consensus/validators.ts';
-import type { Genesis } from '../../../chain/genesis/genesis.ts';
+import { isQuorumOf } from '#chain/consensus/validators.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { TipState } from '../../core/chain-state.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { MAX_JOURNAL } from '../../protocol.ts';

@@ -1,4 +1,4 @@
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
 import { ADDRESS_KEY_BYTES, COUNT_BYTES, HEAD_BYTES } from '../../core/history/layout.ts';
 import { ANY_HEIGHT, addressKey, SEND, timeAt } from './fragments.ts';
 import { FENCE, keyCount } from './layout.ts';

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Transaction } from '../database.ts';
 import { MIGRATIONS } from '../migrations/index.ts';
 import { checksumOf } from '../migrations/migration.ts';

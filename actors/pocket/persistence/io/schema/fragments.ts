@@ -1,4 +1,4 @@
-import { ACTOR_TYPE_NAMES } from '../../../chain/state/actor.ts';
+import { ACTOR_TYPE_NAMES } from '#chain/state/actor.ts';
 
 /** The greatest `bigint`. */
 export const ANY_HEIGHT = '9223372036854775807';

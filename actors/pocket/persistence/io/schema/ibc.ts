@@ -1,4 +1,4 @@
-import { DEFAULT_TOKEN } from '../../../chain/encoding/token-name.ts';
+import { DEFAULT_TOKEN } from '#chain/encoding/token-name.ts';
 import { ANY_HEIGHT, genesisSetting } from './fragments.ts';
 
 /** The condition that a key has a prefix, as a range of the index. No key has a character above `~`. */

@@ -1,4 +1,4 @@
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
 import {
   ADDRESS_KEY_BYTES,
   BALANCE_KIND,

@@ -1,14 +1,14 @@
 import { type DescField, type DescFile, type DescMessage, ScalarType } from '@bufbuild/protobuf';
-import { invariant } from '../../../../../runtime/errors.ts';
-import { file_governance } from '../../../chain/gen/governance_pb.ts';
-import { file_group, ProposedMessageSchema } from '../../../chain/gen/group_pb.ts';
-import { file_holder } from '../../../chain/gen/holder_pb.ts';
-import { file_ibc_channel } from '../../../chain/gen/ibc/channel_pb.ts';
-import { file_ibc_client } from '../../../chain/gen/ibc/client_pb.ts';
-import { file_ibc_connection } from '../../../chain/gen/ibc/connection_pb.ts';
-import { file_ibc_transfer, MessageIbcSchema } from '../../../chain/gen/ibc/transfer_pb.ts';
-import { file_message } from '../../../chain/gen/message_pb.ts';
-import { file_service } from '../../../chain/gen/service_pb.ts';
+import { file_governance } from '#chain/gen/governance_pb.ts';
+import { file_group, ProposedMessageSchema } from '#chain/gen/group_pb.ts';
+import { file_holder } from '#chain/gen/holder_pb.ts';
+import { file_ibc_channel } from '#chain/gen/ibc/channel_pb.ts';
+import { file_ibc_client } from '#chain/gen/ibc/client_pb.ts';
+import { file_ibc_connection } from '#chain/gen/ibc/connection_pb.ts';
+import { file_ibc_transfer, MessageIbcSchema } from '#chain/gen/ibc/transfer_pb.ts';
+import { file_message } from '#chain/gen/message_pb.ts';
+import { file_service } from '#chain/gen/service_pb.ts';
+import { invariant } from '#runtime/errors.ts';
 
 /** The `.proto` files that declare messages of transactions. A test fails if one is missing. */
 const FILES: readonly DescFile[] = [

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DoubleValueSchema, FileOptionsSchema, SourceCodeInfoSchema, StructSchema } from '@bufbuild/protobuf/wkt';
-import { until } from '../../../../../test/support/command.ts';
-import { recordLog } from '../../../../../test/support/recorded-log.ts';
+import { until } from '#test/support/command.ts';
+import { recordLog } from '#test/support/recorded-log.ts';
 import { migrateSchema, withDatabase } from '../../testing/earlier-rows.ts';
 import { silent } from '../../testing/harness.ts';
 import { suiteServer } from '../../testing/suite.ts';

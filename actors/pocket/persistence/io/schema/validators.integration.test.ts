@@ -1,23 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { firstEpoch } from '../../../chain/consensus/epochs.ts';
-import { activeValidators, type VoteWeight } from '../../../chain/consensus/validators.ts';
-import { VOTE_WEIGHT_IN_FORCE } from '../../../chain/consensus/voting-rules.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
-import {
-  genesisJson,
-  HEADER_BYTES,
-  HEADER_BYTES_PER_VALIDATOR,
-  maxValidators,
-} from '../../../chain/genesis/genesis.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import type { Actor } from '../../../chain/state/actor.ts';
-import { emptyBond, SLASH_COVER_BLOCKS } from '../../../chain/state/bond.ts';
-import { EPOCH_KEY } from '../../../chain/state/epoch.ts';
-import { bondJson, epochJson } from '../../../chain/state/record-json.ts';
-import { genesisText, testKey } from '../../../utility/testing/fixtures.ts';
+import { genesisText, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { firstEpoch } from '#chain/consensus/epochs.ts';
+import { activeValidators, type VoteWeight } from '#chain/consensus/validators.ts';
+import { VOTE_WEIGHT_IN_FORCE } from '#chain/consensus/voting-rules.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { MAX_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
+import { genesisJson, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR, maxValidators } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import type { Actor } from '#chain/state/actor.ts';
+import { emptyBond, SLASH_COVER_BLOCKS } from '#chain/state/bond.ts';
+import { EPOCH_KEY } from '#chain/state/epoch.ts';
+import { bondJson, epochJson } from '#chain/state/record-json.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
 
 const GENESIS = parseGenesis(genesisText([1, 2, 3, 4, 5].map(testKey), []));

@@ -1,13 +1,13 @@
-import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
-import { VOTE_WEIGHT_IN_FORCE } from '../../../chain/consensus/voting-rules.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
-import { HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from '../../../chain/genesis/genesis.ts';
-import { missedBlocksLimit } from '../../../chain/governance/downtime.ts';
-import { PROTOCOL_VERSION } from '../../../chain/governance/protocol-state.ts';
-import { RULES_SINCE } from '../../../chain/governance/versions.ts';
-import { SLASH_COVER_BLOCKS } from '../../../chain/state/bond.ts';
-import { EPOCH_KEY } from '../../../chain/state/epoch.ts';
+import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
+import { VOTE_WEIGHT_IN_FORCE } from '#chain/consensus/voting-rules.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { MAX_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
+import { HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from '#chain/genesis/genesis.ts';
+import { missedBlocksLimit } from '#chain/governance/downtime.ts';
+import { PROTOCOL_VERSION } from '#chain/governance/protocol-state.ts';
+import { RULES_SINCE } from '#chain/governance/versions.ts';
+import { SLASH_COVER_BLOCKS } from '#chain/state/bond.ts';
+import { EPOCH_KEY } from '#chain/state/epoch.ts';
 import { genesisSetting, TIP, unlessPruned } from './fragments.ts';
 
 const KEY = `'\\x${toHex(EPOCH_KEY)}'::bytea`;

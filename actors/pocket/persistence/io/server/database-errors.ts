@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { errorCode, NO_SPACE, Refusal } from '../../../../../runtime/io/postgres/errors.ts';
-import type { HealthCause } from '../../../api/health-reason.ts';
+import type { HealthCause } from '#api/health-reason.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { errorCode, NO_SPACE, Refusal } from '#runtime/io/postgres/errors.ts';
 
 /** Codes of Node, postgres.js and the server for a connection that is gone or never existed. */
 const CONNECTION_CODES = new Set([

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { hasCode } from '../../../../../runtime/errors.ts';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import { until } from '../../../../../test/support/command.ts';
-import { POOL_DAO } from '../../../chain/state/pools.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { hasCode } from '#runtime/errors.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import { until } from '#test/support/command.ts';
 import type { ChainState } from '../../core/chain-state.ts';
 import { SharedTip } from '../../shared-tip.ts';
 import { commit, comparable, pay } from '../../testing/fixtures.ts';

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
-import type { HealthCause } from '../../../api/health-reason.ts';
+import type { HealthCause } from '#api/health-reason.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { hasCode, toErrorRecord } from '#runtime/errors.ts';
 import type { ChainState } from '../../core/chain-state.ts';
 import type { SharedTip } from '../../shared-tip.ts';
 import type { Database } from '../database.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
-import { keptText } from '../../../../../runtime/io/files/testing/kept-text.ts';
+import { keptText } from '#runtime/io/files/testing/kept-text.ts';
 import { migrateSchema, withDatabase } from '../../testing/earlier-rows.ts';
 import { pay } from '../../testing/fixtures.ts';
 import { advance, silent, startActor, testGenesis } from '../../testing/harness.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Sql } from '../pool.ts';
 
 /** Required settings that a session cannot change. */

@@ -1,10 +1,11 @@
 /** Reads blocks and headers for peers. A reply ends before a damaged one, because a peer would take it for a forgery. */
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { bodyRoot, decodeHeader } from '../../../chain/blocks/block.ts';
-import { encodeBody, joinBlock } from '../../../chain/blocks/body.ts';
-import { CHANGES_OFFSET } from '../../../chain/blocks/validator-changes.ts';
-import { max } from '../../../chain/encoding/bigint.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+
+import { bodyRoot, decodeHeader } from '#chain/blocks/block.ts';
+import { encodeBody, joinBlock } from '#chain/blocks/body.ts';
+import { CHANGES_OFFSET } from '#chain/blocks/validator-changes.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { decodeTransactionPage, type Page } from '../../core/history/transaction-pages.ts';
 import { certificateOf, type HeaderRow, hasNextValidators } from '../../core/served-header.ts';
 import type { StoredBlock, StoredHeader } from '../../protocol.ts';

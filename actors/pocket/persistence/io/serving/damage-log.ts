@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 
 /** The heights that are remembered of each kind. A forgotten one is reported again. */

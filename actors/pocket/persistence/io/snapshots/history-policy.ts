@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { type HistoryPolicy, snapshotUse } from '../../../chain/sync/snapshot-policy.ts';
+import { type HistoryPolicy, snapshotUse } from '#chain/sync/snapshot-policy.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { DatabaseConfig } from '../../config.ts';
 import type { Sql } from '../pool.ts';
 

@@ -1,20 +1,20 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
-import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { max } from '../../../chain/encoding/bigint.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import type { Genesis } from '../../../chain/genesis/genesis.ts';
-import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import type { RelayRules } from '#chain/relays/relay-rules.ts';
 import {
   decodeSnapshotChunk,
   decodeSnapshotManifest,
   isSnapshotChunk,
   type SnapshotChunkInfo,
   type SnapshotManifest,
-} from '../../../chain/sync/snapshot.ts';
-import { decodeSyncResponse, encodeSyncResponse } from '../../../chain/sync/sync.ts';
+} from '#chain/sync/snapshot.ts';
+import { decodeSyncResponse, encodeSyncResponse } from '#chain/sync/sync.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { syncDirectory } from '#runtime/util/atomic-write.ts';
 import { snapshotTrieEntry } from '../../core/snapshots/snapshot-keys.ts';
 import { StateTries } from '../../core/tries.ts';
 import type { StoredHeader } from '../../protocol.ts';

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { orNull } from '../../../../../runtime/errors.ts';
-import type { SnapshotChunkInfo, SnapshotManifest } from '../../../chain/sync/snapshot.ts';
+import type { SnapshotChunkInfo, SnapshotManifest } from '#chain/sync/snapshot.ts';
+import { orNull } from '#runtime/errors.ts';
 
 /** The layout of a snapshot directory, which is the same for created and downloaded snapshots. */
 

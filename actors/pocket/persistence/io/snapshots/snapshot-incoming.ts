@@ -1,14 +1,14 @@
 import { mkdir, rename, rm } from 'node:fs/promises';
-import { CodedError, invariant } from '../../../../../runtime/errors.ts';
-import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
 import {
   decodeSnapshotManifest,
   isSnapshotChunk,
   type SnapshotChunkInfo,
   type SnapshotManifest,
-} from '../../../chain/sync/snapshot.ts';
+} from '#chain/sync/snapshot.ts';
+import { CodedError, invariant } from '#runtime/errors.ts';
+import { syncDirectory } from '#runtime/util/atomic-write.ts';
 import { chunkFile, manifestFile, readIfExists, writeDurable } from './snapshot-files.ts';
 
 /**

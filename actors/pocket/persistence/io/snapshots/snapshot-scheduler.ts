@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { max } from '../../../chain/encoding/bigint.ts';
-import type { Genesis } from '../../../chain/genesis/genesis.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import type { Genesis } from '#chain/genesis/genesis.ts';
+import type { Clock } from '#runtime/clock.ts';
 import { SnapshotTiming } from '../../core/snapshots/snapshot-timing.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 import type { Database } from '../database.ts';

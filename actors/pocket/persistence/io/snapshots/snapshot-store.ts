@@ -1,20 +1,20 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { orNull } from '../../../../../runtime/errors.ts';
-import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { decodeQc, verifyVotes } from '../../../chain/consensus/consensus.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
+import { decodeQc, verifyVotes } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
 import {
   decodeSnapshotManifest,
   encodeSnapshotManifest,
   isSnapshotChunk,
   type SnapshotChunkInfo,
   type SnapshotManifest,
-} from '../../../chain/sync/snapshot.ts';
+} from '#chain/sync/snapshot.ts';
+import { orNull } from '#runtime/errors.ts';
+import { syncDirectory } from '#runtime/util/atomic-write.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import type { CutChunk } from '../../core/snapshots/snapshot-chunks.ts';
 import { chunkFile, manifestFile, writeDurable } from './snapshot-files.ts';
 

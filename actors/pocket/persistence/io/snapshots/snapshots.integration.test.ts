@@ -3,32 +3,16 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { afterEach, before, describe, it } from 'node:test';
 import fc from 'fast-check';
-import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
-import { bundledProgram, until } from '../../../../../test/support/command.ts';
-import { RunningProcess } from '../../../../../test/support/running-command.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import {
-  blockHash,
-  bodyRoot,
-  decodeBlock,
-  decodeHeader,
-  encodeHeader,
-  type Header,
-} from '../../../chain/blocks/block.ts';
-import { trustHeader, verifyHeader } from '../../../chain/blocks/light-client.ts';
-import { type ConsensusMessage, decodeQc, MESSAGE_VOTE, STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
-import {
-  decodeValidatorSet,
-  encodeValidatorSet,
-  validatorSet,
-  validatorSetHash,
-} from '../../../chain/consensus/validators.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { genesisValidators } from '../../../chain/genesis/genesis.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { encodeAccount } from '../../../chain/state/account.ts';
-import { ACTOR_APP, ACTOR_VALIDATOR, type Actor } from '../../../chain/state/actor.ts';
-import { POOL_DAO } from '../../../chain/state/pools.ts';
+import { blockHash, bodyRoot, decodeBlock, decodeHeader, encodeHeader, type Header } from '#chain/blocks/block.ts';
+import { trustHeader, verifyHeader } from '#chain/blocks/light-client.ts';
+import { type ConsensusMessage, decodeQc, MESSAGE_VOTE, STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { decodeValidatorSet, encodeValidatorSet, validatorSet, validatorSetHash } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { genesisValidators } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { encodeAccount } from '#chain/state/account.ts';
+import { ACTOR_APP, ACTOR_VALIDATOR, type Actor } from '#chain/state/actor.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
 import {
   decodeSnapshotChunk,
   decodeSnapshotManifest,
@@ -36,9 +20,13 @@ import {
   encodeSnapshotManifest,
   type SnapshotChunk,
   type SnapshotManifest,
-} from '../../../chain/sync/snapshot.ts';
-import { evidenceOf } from '../../../chain/transactions/evidence.ts';
-import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
+} from '#chain/sync/snapshot.ts';
+import { evidenceOf } from '#chain/transactions/evidence.ts';
+import { evidenceTransaction } from '#chain/transactions/transaction.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { bundledProgram, until } from '#test/support/command.ts';
+import { RunningProcess } from '#test/support/running-command.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { indexEntry } from '../../core/index-entry.ts';
 import { StateTries } from '../../core/tries.ts';
 import { commit, comparable, download, pay, restore, staked, untilSnapshot } from '../../testing/fixtures.ts';

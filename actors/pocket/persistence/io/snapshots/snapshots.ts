@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../../runtime/util/serial-queue.ts';
-import { blockHash } from '../../../chain/blocks/block.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
-import { decodeSnapshotManifest } from '../../../chain/sync/snapshot.ts';
-import type { HistoryPolicy } from '../../../chain/sync/snapshot-policy.ts';
+import { blockHash } from '#chain/blocks/block.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { RelayRules } from '#chain/relays/relay-rules.ts';
+import { decodeSnapshotManifest } from '#chain/sync/snapshot.ts';
+import type { HistoryPolicy } from '#chain/sync/snapshot-policy.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import type { DatabaseConfig } from '../../config.ts';
 import type { StoredHeader } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';

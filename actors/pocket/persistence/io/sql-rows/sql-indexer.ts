@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { BALANCE_BYTES } from '../../../chain/state/balance-list.ts';
+import { BALANCE_BYTES } from '#chain/state/balance-list.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { DatabaseConfig } from '../../config.ts';
 import { AccountRowPolicy } from '../../core/history/account-row-policy.ts';
 import type { ExecutedBlock } from '../../core/staging.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { encodeTransaction } from '../../../chain/transactions/transaction.ts';
+import { encodeTransaction } from '#chain/transactions/transaction.ts';
 import { pay } from '../../testing/fixtures.ts';
 import { address, draft, qcOf } from '../../testing/harness.ts';
 import { suiteDatabases } from '../../testing/suite.ts';

@@ -3,7 +3,7 @@ import { Socket } from 'node:net';
 import { getDefaultHighWaterMark } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { until } from '../../../../../test/support/command.ts';
+import { until } from '#test/support/command.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
 
 const databases = await suiteDatabases();

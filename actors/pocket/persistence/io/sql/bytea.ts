@@ -1,4 +1,4 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 
 /**
  * The text of a bytea[] value: pass it as a text parameter and cast, `${byteaArray(list)}::text::bytea[]`

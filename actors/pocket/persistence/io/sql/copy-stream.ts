@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
-import { AbandonedStatement } from '../../../../../runtime/io/postgres/errors.ts';
+import { AbandonedStatement } from '#runtime/io/postgres/errors.ts';
 import type { Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
 

@@ -1,5 +1,5 @@
 import { finished } from 'node:stream/promises';
-import { AbandonedStatement } from '../../../../../runtime/io/postgres/errors.ts';
+import { AbandonedStatement } from '#runtime/io/postgres/errors.ts';
 import type { Transaction } from '../database.ts';
 
 /** The signature, flags and extension length of a binary COPY. They come with its first row. */

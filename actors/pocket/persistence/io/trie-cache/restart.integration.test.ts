@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pino } from 'pino';
-import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { encodeReplayGroup, MAX_GROUP_KEYS } from '../../../chain/state/replay-group.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { encodeReplayGroup, MAX_GROUP_KEYS } from '#chain/state/replay-group.ts';
+import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { DelegatorMap } from '../../core/delegation/delegator-map.ts';
 import { replayRow } from '../../core/relays/value-rows.ts';
 import { comparable, restore } from '../../testing/fixtures.ts';

@@ -1,8 +1,8 @@
-import { blockHash, decodeHeader } from '../../../chain/blocks/block.ts';
-import { changesValidators, decodeNextValidators } from '../../../chain/blocks/validator-changes.ts';
-import { decodeQc, STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
+import { blockHash, decodeHeader } from '#chain/blocks/block.ts';
+import { changesValidators, decodeNextValidators } from '#chain/blocks/validator-changes.ts';
+import { decodeQc, STEP_COMMIT } from '#chain/consensus/consensus.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
 import type { Transaction } from '../database.ts';
 
 /** Rows per query. A row of a large network has tens of kilobytes. */

@@ -1,9 +1,9 @@
-import { decodeHeader, type Header } from '../../../chain/blocks/block.ts';
-import { trustHeader, verifyHeader } from '../../../chain/blocks/light-client.ts';
-import { changesValidators, decodeNextValidators } from '../../../chain/blocks/validator-changes.ts';
-import { decodeValidatorSet, type ValidatorSet } from '../../../chain/consensus/validators.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { type Genesis, genesisValidators } from '../../../chain/genesis/genesis.ts';
+import { decodeHeader, type Header } from '#chain/blocks/block.ts';
+import { trustHeader, verifyHeader } from '#chain/blocks/light-client.ts';
+import { changesValidators, decodeNextValidators } from '#chain/blocks/validator-changes.ts';
+import { decodeValidatorSet, type ValidatorSet } from '#chain/consensus/validators.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { type Genesis, genesisValidators } from '#chain/genesis/genesis.ts';
 import { certificateOf, type HeaderRow, hasNextValidators } from '../../core/served-header.ts';
 import type { ChangeGap, StoredHeader } from '../../protocol.ts';
 import type { Transaction } from '../database.ts';

@@ -1,4 +1,4 @@
-import { decodeHeader } from '../../../chain/blocks/block.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
 import type { HeaderRow } from '../../core/served-header.ts';
 import type { StoredHeader } from '../../protocol.ts';
 import type { Sql } from '../pool.ts';

@@ -1,4 +1,4 @@
-import { decodeHeader } from '../../../chain/blocks/block.ts';
+import { decodeHeader } from '#chain/blocks/block.ts';
 import type { StoredHeader } from '../../protocol.ts';
 import type { Transaction } from '../database.ts';
 import type { CopyTarget } from '../sql/copy.ts';

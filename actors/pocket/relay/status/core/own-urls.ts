@@ -1,4 +1,4 @@
-import type { UrlStatus } from '../../../api/routes/relays/relay-status.ts';
+import type { UrlStatus } from '#api/routes/relays/relay-status.ts';
 import { readSeries, type Series } from './counters.ts';
 
 /** The URLs of `gateway local`, from the gateway's metrics. Any other gateway has none. */

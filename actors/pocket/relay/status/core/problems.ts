@@ -1,4 +1,4 @@
-import { type HealthReason, renderReason } from '../../../api/health-reason.ts';
+import { type HealthReason, renderReason } from '#api/health-reason.ts';
 import type {
   GatewayReadiness,
   RelayProblem,
@@ -6,7 +6,7 @@ import type {
   RoleState,
   ServicerReadiness,
   UrlStatus,
-} from '../../../api/routes/relays/relay-status.ts';
+} from '#api/routes/relays/relay-status.ts';
 import { getBackendAdvice } from './backend-advice.ts';
 
 /** The sections of the troubleshooting page. */

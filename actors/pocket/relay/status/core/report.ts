@@ -8,8 +8,8 @@ import {
   type ServicerStatus,
   servicerReadinessSchema,
   type Traffic,
-} from '../../../api/routes/relays/relay-status.ts';
-import { ANSWER } from '../../../chain/relays/relay.ts';
+} from '#api/routes/relays/relay-status.ts';
+import { ANSWER } from '#chain/relays/relay.ts';
 import { parseJson } from '../../wire/json-text.ts';
 import { readSeries, type Series, sumBy } from './counters.ts';
 import { readOwnUrls } from './own-urls.ts';

@@ -1,4 +1,4 @@
-import { max, min } from '../../../chain/encoding/bigint.ts';
+import { max, min } from '#chain/encoding/bigint.ts';
 
 /** The positions from `low` to `high`, both included, and the order in which they are read. */
 export interface Range {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseReason, renderReason } from '../../../api/health-reason.ts';
+import { parseReason, renderReason } from '#api/health-reason.ts';
 import { getAdvice, listProblems } from './advice.ts';
 
 /** Reasons as release 1.0.0 words them, by the section and the first words of their advice. */

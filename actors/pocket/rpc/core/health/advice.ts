@@ -1,4 +1,4 @@
-import { type HealthReason, parseReason } from '../../../api/health-reason.ts';
+import { type HealthReason, parseReason } from '#api/health-reason.ts';
 import { HALT_CAUSES } from './halt-causes.ts';
 
 /** The suggested fix for a health reason, and where the manual explains it. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ActorHealth } from '../../../../../runtime/supervision/main-protocol.ts';
-import { renderReason } from '../../../api/health-reason.ts';
+import { renderReason } from '#api/health-reason.ts';
+import type { ActorHealth } from '#runtime/supervision/main-protocol.ts';
 import { listProblems } from './advice.ts';
 import { canServeQueries, computeHealth, type ProbeResults } from './health.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { probe } from './probe.ts';
 
 test('a response that is read just after a late timer counts, and silence does not', async () => {

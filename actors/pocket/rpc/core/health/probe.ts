@@ -1,5 +1,5 @@
-import { afterAwake, type Clock } from '../../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../../runtime/errors.ts';
+import { afterAwake, type Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
 import type { ProbeResult } from './health.ts';
 
 /** The request itself must outlast any pause of this thread, or its response would be dropped. */

@@ -1,4 +1,4 @@
-import type { HealthCause } from '../../../api/health-reason.ts';
+import type { HealthCause } from '#api/health-reason.ts';
 
 /** The node's own validator in the latest committed state. Heights are -1 where they do not apply. */
 export interface OwnValidator {

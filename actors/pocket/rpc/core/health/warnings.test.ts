@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DEFAULT_OWNER } from '../../../chain/state/params.ts';
-import { testKey } from '../../../utility/testing/fixtures.ts';
-import { policyOf, TestGroup } from '../../../utility/testing/groups.ts';
+import { testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { policyOf, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
+import { DEFAULT_OWNER } from '#chain/state/params.ts';
 import { networkWarnings } from './warnings.ts';
 
 const KEY = testKey(1);

@@ -1,12 +1,12 @@
-import { mayBePublicHost } from '../../../../../runtime/formats/ip-address.ts';
-import type { Validator } from '../../../chain/consensus/validators.ts';
-import { allowListInForce, openNetworkWarning, shortEpochWarning } from '../../../chain/consensus/voting-rules.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
-import { type Params, pendingUpgrade, protocolVersion } from '../../../chain/governance/protocol-state.ts';
-import { hasRule, RULES_SINCE } from '../../../chain/governance/versions.ts';
-import { isGroupAddress } from '../../../chain/state/groups/group.ts';
-import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '../../../chain/state/params.ts';
-import { serviceHost } from '../../../chain/transactions/service-url.ts';
+import type { Validator } from '#chain/consensus/validators.ts';
+import { allowListInForce, openNetworkWarning, shortEpochWarning } from '#chain/consensus/voting-rules.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { type Params, pendingUpgrade, protocolVersion } from '#chain/governance/protocol-state.ts';
+import { hasRule, RULES_SINCE } from '#chain/governance/versions.ts';
+import { isGroupAddress } from '#chain/state/groups/group.ts';
+import { ACL_OWNER, DEFAULT_OWNER, ownerParamsIn } from '#chain/state/params.ts';
+import { serviceHost } from '#chain/transactions/service-url.ts';
+import { mayBePublicHost } from '#runtime/formats/ip-address.ts';
 
 const PAGE = 'docs/operate/troubleshooting.md#warnings';
 

@@ -1,14 +1,14 @@
 import { fromBinary } from '@bufbuild/protobuf';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { getCheckpoint, getCheckpointValidators, submitEvidence } from '../../../api/routes/checkpoints.ts';
-import type { ParsedRequestOf } from '../../../api/routes/route.ts';
-import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
-import { addressOf } from '../../../chain/encoding/address.ts';
-import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { SignedHeaderSchema, ValidatorSetSchema } from '../../../chain/gen/ibc/cometbft_pb.ts';
-import { decodeCheckpointSet, decodeSignedHeader } from '../../../chain/ibc/checkpoint.ts';
-import { type CheckpointVote, findVoteProblem, votesOfCommit } from '../../../chain/ibc/checkpoint-vote.ts';
-import { NS_PER_MS, toNs } from '../../../chain/ibc/tendermint/time.ts';
+import type { getCheckpoint, getCheckpointValidators, submitEvidence } from '#api/routes/checkpoints.ts';
+import type { ParsedRequestOf } from '#api/routes/route.ts';
+import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { equalBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
+import { SignedHeaderSchema, ValidatorSetSchema } from '#chain/gen/ibc/cometbft_pb.ts';
+import { decodeCheckpointSet, decodeSignedHeader } from '#chain/ibc/checkpoint.ts';
+import { type CheckpointVote, findVoteProblem, votesOfCommit } from '#chain/ibc/checkpoint-vote.ts';
+import { NS_PER_MS, toNs } from '#chain/ibc/tendermint/time.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Reply } from '../json.ts';
 
 export function checkpointJson(signedHeader: Uint8Array): Reply<typeof getCheckpoint> {

@@ -1,7 +1,7 @@
-import type { RateLimit } from '../../../api/routes/ibc.ts';
-import { NATIVE_DENOM, nativePath } from '../../../chain/ibc/packet.ts';
-import { availableOf, type Direction, decodeRateLimit, rateLimitAt, usedOf } from '../../../chain/ibc/rate-limit.ts';
-import { decodeDenom } from '../../../chain/ibc/values.ts';
+import type { RateLimit } from '#api/routes/ibc.ts';
+import { NATIVE_DENOM, nativePath } from '#chain/ibc/packet.ts';
+import { availableOf, type Direction, decodeRateLimit, rateLimitAt, usedOf } from '#chain/ibc/rate-limit.ts';
+import { decodeDenom } from '#chain/ibc/values.ts';
 import type { Serializable } from '../json.ts';
 
 export interface RateLimitRow {

@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { isForwarded, isHostAllowed, isOriginAllowed, type RequestHeaders } from '../../../api/origin-check.ts';
+import { isForwarded, isHostAllowed, isOriginAllowed, type RequestHeaders } from '#api/origin-check.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** Rejects foreign web pages. @param allowed `rpc.cors_origins` @throws ORIGIN_FORBIDDEN */
 export function checkOrigin(headers: RequestHeaders, allowed: readonly string[]): void {

@@ -1,4 +1,4 @@
-import type { NodeEvent } from '../../../api/routes/events.ts';
+import type { NodeEvent } from '#api/routes/events.ts';
 import type { Serializable } from '../json.ts';
 
 /** Number of blocks over which throughput and block interval are averaged. */

@@ -1,4 +1,4 @@
-import { type EventFilter, type EventName, isChainEvent } from '../../../api/routes/events.ts';
+import { type EventFilter, type EventName, isChainEvent } from '#api/routes/events.ts';
 
 /** The events that one client subscribed to. */
 export interface Subscription {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { CommitWatch, OVERDUE_BLOCKS, type WaitEnd, type Watched } from './commit-watch.ts';
 
 const BLOCK_MS = 500;

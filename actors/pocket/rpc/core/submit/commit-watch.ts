@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 import type { RecentTransactions } from '../tip/recent-transactions.ts';
 
 /** Most transactions are committed within this many blocks. */

@@ -1,11 +1,11 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { DryRunResult } from '../../../api/routes/transactions/dry-run.ts';
-import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
-import { MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
-import { isEvidence, isSubmission } from '../../../chain/transactions/message-kinds.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { decodeSignBytes, encodeWithBlankSignature } from '../../../chain/transactions/transaction.ts';
-import type { DryRunReply } from '../../../utility/protocol.ts';
+import type { DryRunReply } from '#actors/pocket/utility/protocol.ts';
+import type { DryRunResult } from '#api/routes/transactions/dry-run.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
+import { MAX_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
+import { isEvidence, isSubmission } from '#chain/transactions/message-kinds.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { decodeSignBytes, encodeWithBlankSignature } from '#chain/transactions/transaction.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Serializable } from '../json.ts';
 import { renderCost, renderPayments } from '../payments.ts';
 

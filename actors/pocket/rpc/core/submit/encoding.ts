@@ -1,11 +1,11 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { SearchedHeights } from '../../../api/routes/fields.ts';
-import { MAX_BATCH, NOT_HEX, type SubmitResult } from '../../../api/routes/transactions/broadcast.ts';
-import { type ByteList, LENGTH_BYTES } from '../../../chain/encoding/byte-list.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { RESULT_COMMITTED, RESULT_EXPIRED, RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
-import type { SubmitReply } from '../../../utility/protocol.ts';
+import type { SubmitReply } from '#actors/pocket/utility/protocol.ts';
+import type { SearchedHeights } from '#api/routes/fields.ts';
+import { MAX_BATCH, NOT_HEX, type SubmitResult } from '#api/routes/transactions/broadcast.ts';
+import { type ByteList, LENGTH_BYTES } from '#chain/encoding/byte-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { RESULT_COMMITTED, RESULT_EXPIRED, RESULT_OK } from '#chain/transactions/submission-codes.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** Decodes the items of `raw_hex_bytes` into one buffer. @throws HEX_INVALID */
 export function packHex(texts: readonly unknown[]): ByteList {

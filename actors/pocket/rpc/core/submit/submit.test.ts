@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import { toArrays } from '../../../../../wasm/slices.ts';
-import { EARLY_BLOCKS } from '../../../chain/consensus/early-blocks.ts';
-import { splitByteList } from '../../../chain/encoding/byte-list.ts';
-import { joinHashes } from '../../../chain/encoding/hash-list.ts';
-import { type SubmitReply, submitResults } from '../../../utility/protocol.ts';
+import { type SubmitReply, submitResults } from '#actors/pocket/utility/protocol.ts';
+import { EARLY_BLOCKS } from '#chain/consensus/early-blocks.ts';
+import { splitByteList } from '#chain/encoding/byte-list.ts';
+import { joinHashes } from '#chain/encoding/hash-list.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
+import { toArrays } from '#wasm/slices.ts';
 import { packHex, resultsJson } from './encoding.ts';
 import { Gatherer } from './gatherer.ts';
 

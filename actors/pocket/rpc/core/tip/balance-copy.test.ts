@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
-import { packBalances } from '../../../chain/state/balance-list.ts';
-import { BalanceTable } from '../../../persistence/core/balance-table.ts';
-import { SharedTip } from '../../../persistence/shared-tip.ts';
+import { BalanceTable } from '#actors/pocket/persistence/core/balance-table.ts';
+import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { packBalances } from '#chain/state/balance-list.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { BalanceCopy, BUSY } from './balance-copy.ts';
 
 /** Two pages. */

@@ -1,12 +1,12 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { ABSENT, KeyTable } from '../../../../../wasm/key-table.ts';
-import { copyWords, viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { max } from '../../../chain/encoding/bigint.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
-import { AMOUNT_BYTES, amountAt, BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
-import type { BalancePage } from '../../../persistence/protocol.ts';
-import type { SharedTip } from '../../../persistence/shared-tip.ts';
+import type { BalancePage } from '#actors/pocket/persistence/protocol.ts';
+import type { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { AMOUNT_BYTES, amountAt, BALANCE_BYTES, type BalanceList } from '#chain/state/balance-list.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { ABSENT, KeyTable } from '#wasm/key-table.ts';
+import { copyWords, viewOf } from '#wasm/slices.ts';
 
 /** A copy is made at this many requests within the period, and dropped after a period with fewer. */
 export const BUSY = { reads: 1_000, periodMs: 60_000 };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { SharedTip } from '../../../persistence/shared-tip.ts';
+import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
 import { BalanceReader } from './balance-reader.ts';
 
 /** The balance of an address is its first byte. The test decides when and how each request ends. */

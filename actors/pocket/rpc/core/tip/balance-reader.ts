@@ -1,7 +1,7 @@
-import { concatBytes } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import type { TipBalances } from '../../../persistence/protocol.ts';
-import type { SharedTip } from '../../../persistence/shared-tip.ts';
+import type { TipBalances } from '#actors/pocket/persistence/protocol.ts';
+import type { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { concatBytes } from '#wasm/slices.ts';
 
 /** A request ends at this many addresses. They take persistence less than a millisecond. */
 const MAX_BATCH = 1_024;

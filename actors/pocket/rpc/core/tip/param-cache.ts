@@ -1,5 +1,5 @@
-import type { Param } from '../../../chain/state/state-values.ts';
-import type { SharedTip } from '../../../persistence/shared-tip.ts';
+import type { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import type { Param } from '#chain/state/state-values.ts';
 import type { Fees } from '../render.ts';
 
 /** Consecutive heights whose states have the same parameters, and what has been read of them. */

@@ -1,16 +1,16 @@
-import { ABSENT, KeyTable } from '../../../../../wasm/key-table.ts';
-import { type Slices, sliceAt } from '../../../../../wasm/slices.ts';
-import { splitBody } from '../../../chain/blocks/body.ts';
-import type { HashList } from '../../../chain/encoding/hash-list.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import type { BlockResults } from '#actors/pocket/persistence/protocol.ts';
+import { splitBody } from '#chain/blocks/body.ts';
+import type { HashList } from '#chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
 import {
   type PackedReceipts,
   parseCreated,
   type ReceiptDetail,
   storedError,
   transferReceiptAt,
-} from '../../../chain/transactions/receipts.ts';
-import type { BlockResults } from '../../../persistence/protocol.ts';
+} from '#chain/transactions/receipts.ts';
+import { ABSENT, KeyTable } from '#wasm/key-table.ts';
+import { type Slices, sliceAt } from '#wasm/slices.ts';
 import type { IndexedTransaction } from '../render.ts';
 
 const NO_CHARGES = { stateGrowth: 0n, serviceFee: 0n };

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { isValidMemo } from '../../../chain/encoding/memo.ts';
-import { encodeTransaction, transactionHash } from '../../../chain/transactions/transaction.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { isValidMemo } from '#chain/encoding/memo.ts';
+import { encodeTransaction, transactionHash } from '#chain/transactions/transaction.ts';
 import { toJson } from '../json.ts';
 import { renderIndexed } from '../render.ts';
 import { TransferTemplate } from './transfer-template.ts';

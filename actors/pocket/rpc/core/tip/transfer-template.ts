@@ -1,5 +1,5 @@
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../chain/encoding/sizes.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '#chain/encoding/sizes.ts';
 import {
   FROM_AT,
   KEY_AT,
@@ -8,7 +8,7 @@ import {
   PlainTransferReader,
   SIGNATURE_AT,
   TO_AT,
-} from '../../../chain/transactions/plain-transfer.ts';
+} from '#chain/transactions/plain-transfer.ts';
 import type { Fees } from '../render.ts';
 import type { CommittedTransfer } from './recent-transactions.ts';
 

@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { pruneAll } from '../../../../../test/support/real-ledger.ts';
-import { REWARD_CHANGES, type ValidatorPerformance } from '../../../api/routes/holders/explorer.ts';
-import { MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
-import { HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from '../../../chain/genesis/genesis.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { connect } from '../../../persistence/testing/harness.ts';
-import { doubleSign, stakeOf } from '../../../utility/testing/chain.ts';
-import { NETWORK, sendOf, type TestKey } from '../../../utility/testing/fixtures.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { doubleSign, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import { NETWORK, sendOf, type TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   A,
   ALICE,
@@ -22,7 +17,12 @@ import {
   submitOf,
   undelegateOf,
   withdrawOf,
-} from '../../../utility/testing/holders.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { REWARD_CHANGES, type ValidatorPerformance } from '#api/routes/holders/explorer.ts';
+import { MAX_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
+import { HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from '#chain/genesis/genesis.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { pruneAll } from '#test/support/real-ledger.ts';
 import { signedBy, startLedgerApi } from '../../testing/ledger-api.ts';
 import { healthyPeers, refused, startNode, type TestNode } from '../../testing/node.ts';
 

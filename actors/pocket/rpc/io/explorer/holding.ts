@@ -1,6 +1,6 @@
-import { type getHolding, REWARD_CHANGES } from '../../../api/routes/holders/explorer.ts';
-import { ACTOR_TYPE_NAMES } from '../../../chain/state/actor.ts';
-import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
+import { type getHolding, REWARD_CHANGES } from '#api/routes/holders/explorer.ts';
+import { ACTOR_TYPE_NAMES } from '#chain/state/actor.ts';
+import { REFERENDUM_INDEX_KEY } from '#chain/state/referenda/referendum.ts';
 import { BLOCK_INDEX } from '../../core/balance-changes/entries.ts';
 import type { Reply } from '../../core/json.ts';
 import type { Database, Sql } from '../database.ts';

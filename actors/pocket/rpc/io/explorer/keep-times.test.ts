@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
+import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { cached } from '../../core/cached.ts';
 import { keepBatchedMs } from './keep-times.ts';
 

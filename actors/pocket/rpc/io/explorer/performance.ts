@@ -1,5 +1,5 @@
-import { type listValidatorPerformance, PERFORMANCE_DAYS } from '../../../api/routes/holders/explorer.ts';
-import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
+import { type listValidatorPerformance, PERFORMANCE_DAYS } from '#api/routes/holders/explorer.ts';
+import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
 import type { Reply } from '../../core/json.ts';
 import type { Database, Sql } from '../database.ts';
 import { firstRow } from '../queries/rows.ts';

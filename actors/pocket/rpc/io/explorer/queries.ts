@@ -4,8 +4,8 @@ import type {
   getValidatorStake,
   listGroupSummaries,
   listVotingPowers,
-} from '../../../api/routes/holders/explorer.ts';
-import type { ParsedRequestOf } from '../../../api/routes/route.ts';
+} from '#api/routes/holders/explorer.ts';
+import type { ParsedRequestOf } from '#api/routes/route.ts';
 import type { Reply, Serializable } from '../../core/json.ts';
 import type { Database } from '../database.ts';
 import { firstRow } from '../queries/rows.ts';

@@ -9,9 +9,9 @@ import {
   listValidatorPerformance,
   listVotingPowers,
   TOP_ACCOUNTS,
-} from '../../../api/routes/holders/explorer.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { unpackBalances } from '../../../chain/state/balance-list.ts';
+} from '#api/routes/holders/explorer.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { unpackBalances } from '#chain/state/balance-list.ts';
 import { cached } from '../../core/cached.ts';
 import { repeatIfPruned } from '../../core/repeat-if-pruned.ts';
 import type { ApiContext } from '../context.ts';

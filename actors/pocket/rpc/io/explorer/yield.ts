@@ -1,7 +1,7 @@
-import { PROTOCOL_VERSION } from '../../../chain/governance/protocol-state.ts';
-import { RULES_SINCE } from '../../../chain/governance/versions.ts';
-import { MAX_COMMISSION } from '../../../chain/state/delegation/profile.ts';
-import { SHARES_PER_UPOKT } from '../../../chain/state/delegation/shares.ts';
+import { PROTOCOL_VERSION } from '#chain/governance/protocol-state.ts';
+import { RULES_SINCE } from '#chain/governance/versions.ts';
+import { MAX_COMMISSION } from '#chain/state/delegation/profile.ts';
+import { SHARES_PER_UPOKT } from '#chain/state/delegation/shares.ts';
 import { BLOCK_INDEX } from '../../core/balance-changes/entries.ts';
 import type { Sql } from '../database.ts';
 

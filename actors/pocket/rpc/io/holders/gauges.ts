@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import type { Clock } from '../../../../../runtime/clock.ts';
+import type { Clock } from '#runtime/clock.ts';
 import { holderMetrics } from '../../metrics.ts';
 import type { Queries } from '../queries/queries.ts';
 import { onScrape } from '../scrape.ts';

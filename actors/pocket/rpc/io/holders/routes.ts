@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { getReferendum, listReferenda, listReferendumVotes } from '../../../api/routes/governance/referenda.ts';
-import { listDelegations } from '../../../api/routes/holders/delegations.ts';
+import { getReferendum, listReferenda, listReferendumVotes } from '#api/routes/governance/referenda.ts';
+import { listDelegations } from '#api/routes/holders/delegations.ts';
 import { cursorRangeOf, cutPage } from '../../core/cursor.ts';
 import { pageOf, rangeOf } from '../../core/paging.ts';
 import type { Queries } from '../queries/queries.ts';

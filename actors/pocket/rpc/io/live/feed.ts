@@ -1,7 +1,7 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { SerialQueue } from '../../../../../runtime/util/serial-queue.ts';
-import type { ValidatorStake, ValidatorsEvent } from '../../../api/routes/events.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+import type { ValidatorStake, ValidatorsEvent } from '#api/routes/events.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Queries } from '../queries/queries.ts';
 import { HeightEvents } from './height-events.ts';

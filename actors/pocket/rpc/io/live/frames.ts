@@ -1,4 +1,4 @@
-import type { LiveEvent } from '../../../api/routes/events.ts';
+import type { LiveEvent } from '#api/routes/events.ts';
 import type { Serializable } from '../../core/json.ts';
 import { toJson } from '../../core/json.ts';
 

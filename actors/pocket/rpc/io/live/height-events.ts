@@ -1,4 +1,3 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
 import {
   type BalanceChangeEvent,
   type BlockEvent,
@@ -7,12 +6,13 @@ import {
   matchesFilter,
   type TransactionEvent,
   type ValidatorsEvent,
-} from '../../../api/routes/events.ts';
-import type { BalanceEntry } from '../../../api/routes/holders/balance-changes.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { amountOf } from '../../../chain/transactions/message-codecs.ts';
-import { voucherOf } from '../../../chain/transactions/messages.ts';
-import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
+} from '#api/routes/events.ts';
+import type { BalanceEntry } from '#api/routes/holders/balance-changes.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { amountOf } from '#chain/transactions/message-codecs.ts';
+import { voucherOf } from '#chain/transactions/messages.ts';
+import { decodeTransaction } from '#chain/transactions/transaction.ts';
+import type { Clock } from '#runtime/clock.ts';
 import { cached } from '../../core/cached.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Subscription } from '../../core/live/subscription.ts';

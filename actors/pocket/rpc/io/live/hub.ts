@@ -1,7 +1,7 @@
-import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import type { ActorEvent } from '../../../../../runtime/supervision/main-protocol.ts';
-import type { EventName, LiveEvent } from '../../../api/routes/events.ts';
-import type { ConsensusState } from '../../../consensus/protocol.ts';
+import type { ConsensusState } from '#actors/pocket/consensus/protocol.ts';
+import type { EventName, LiveEvent } from '#api/routes/events.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import type { ActorEvent } from '#runtime/supervision/main-protocol.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Subscription } from '../../core/live/subscription.ts';
 import { RPC_ERRORS } from '../../errors.ts';

@@ -1,7 +1,7 @@
-import type { ActorStatus } from '../../../../../runtime/supervision/child-spec.ts';
-import type { ActorStats } from '../../../api/routes/diagnostics.ts';
-import type { NodeEvent } from '../../../api/routes/events.ts';
-import type { ConsensusState } from '../../../consensus/protocol.ts';
+import type { ConsensusState } from '#actors/pocket/consensus/protocol.ts';
+import type { ActorStats } from '#api/routes/diagnostics.ts';
+import type { NodeEvent } from '#api/routes/events.ts';
+import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
 import { cached } from '../../core/cached.ts';
 import type { Serializable } from '../../core/json.ts';
 import { CpuUsage } from '../../core/live/cpu-usage.ts';

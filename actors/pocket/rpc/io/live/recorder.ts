@@ -1,5 +1,5 @@
-import type { HistorySample } from '../../../api/routes/diagnostics.ts';
-import type { ConsensusState } from '../../../consensus/protocol.ts';
+import type { ConsensusState } from '#actors/pocket/consensus/protocol.ts';
+import type { HistorySample } from '#api/routes/diagnostics.ts';
 import { cached } from '../../core/cached.ts';
 import type { Serializable } from '../../core/json.ts';
 import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';

@@ -1,9 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { DIAGNOSTIC_EVENTS, subscribeEvents } from '../../../api/routes/events.ts';
-import { EXTENSION_HEADER, type ParsedRequestOf } from '../../../api/routes/route.ts';
-import { checkTypeFilter } from '../../../chain/transactions/message-codecs.ts';
+import { DIAGNOSTIC_EVENTS, subscribeEvents } from '#api/routes/events.ts';
+import { EXTENSION_HEADER, type ParsedRequestOf } from '#api/routes/route.ts';
+import { checkTypeFilter } from '#chain/transactions/message-codecs.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { RpcConfig } from '../../config.ts';
 import { Limiter } from '../../core/limiter.ts';
 import { checkDiagnosticAccess, checkOrigin } from '../../core/live/origin-check.ts';

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import type { EventName } from '../../../api/routes/events.ts';
+import type { EventName } from '#api/routes/events.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { hasChainEvents, type Subscription } from '../../core/live/subscription.ts';
 import { RPC_ERRORS } from '../../errors.ts';
 import type { Feed } from './feed.ts';

@@ -1,8 +1,8 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { FastifyInstance } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { isWebSocketHandshake, onUpgrade } from '../../../../../runtime/io/http/upgrades.ts';
-import { subscribeEvents } from '../../../api/routes/events.ts';
+import { subscribeEvents } from '#api/routes/events.ts';
+import { isWebSocketHandshake, onUpgrade } from '#runtime/io/http/upgrades.ts';
 
 /** Maximum size of a client message. Client messages are ignored. */
 const MAX_MESSAGE_BYTES = 4_096;

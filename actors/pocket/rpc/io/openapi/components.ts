@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { invariant } from '../../../../../runtime/errors.ts';
-import { toPascalCase } from '../../../api/routes/route.ts';
+import { toPascalCase } from '#api/routes/route.ts';
+import { invariant } from '#runtime/errors.ts';
 import type { Components, JsonSchema, Operation, Response } from './types.ts';
 
 /**

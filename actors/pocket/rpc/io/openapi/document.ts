@@ -1,7 +1,7 @@
 import swagger from '@fastify/swagger';
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
-import { BINARY_TYPE, HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../../api/routes/route.ts';
+import { BINARY_TYPE, HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '#api/routes/route.ts';
 import { shareComponents } from './components.ts';
 import { openResponse } from './open-responses.ts';
 import { EXAMPLES } from './recorded-examples.ts';

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { BlockEvent } from '../../../api/routes/events.ts';
-import { decodeHeader, type Header } from '../../../chain/blocks/block.ts';
-import { decodeQc } from '../../../chain/consensus/consensus.ts';
+import type { BlockEvent } from '#api/routes/events.ts';
+import { decodeHeader, type Header } from '#chain/blocks/block.ts';
+import { decodeQc } from '#chain/consensus/consensus.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Database } from '../database.ts';
 import { type HeightQueries, prunedHint, unknownHeight } from './heights.ts';

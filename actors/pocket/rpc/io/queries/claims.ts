@@ -1,4 +1,4 @@
-import type { Claim } from '../../../api/routes/relays/relays.ts';
+import type { Claim } from '#api/routes/relays/relays.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Database, Sql } from '../database.ts';
 import { firstRow } from './rows.ts';

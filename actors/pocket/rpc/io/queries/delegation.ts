@@ -1,5 +1,5 @@
-import type { Delegation } from '../../../api/routes/holders/delegations.ts';
-import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
+import type { Delegation } from '#api/routes/holders/delegations.ts';
+import { REFERENDUM_INDEX_KEY } from '#chain/state/referenda/referendum.ts';
 import type { Database } from '../database.ts';
 
 /** A page skips about this many positions that are closed, or not yet open. A validator can have had millions. */

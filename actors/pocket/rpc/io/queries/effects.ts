@@ -1,8 +1,8 @@
-import type { Effects } from '../../../api/routes/transactions/effects.ts';
-import type { CommittedTx } from '../../../api/routes/transactions/transactions.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { decodeDelegator, type Position } from '../../../chain/state/delegation/delegator.ts';
-import { messageTypes } from '../../../chain/transactions/message-codecs.ts';
+import type { Effects } from '#api/routes/transactions/effects.ts';
+import type { CommittedTx } from '#api/routes/transactions/transactions.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { decodeDelegator, type Position } from '#chain/state/delegation/delegator.ts';
+import { messageTypes } from '#chain/transactions/message-codecs.ts';
 import { type Change, renderCause, transferChanges } from '../../core/balance-changes/entries.ts';
 import type { Serializable } from '../../core/json.ts';
 import { type Fees, type IndexedTransaction, renderIndexed } from '../../core/render.ts';

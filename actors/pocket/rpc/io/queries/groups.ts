@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { GroupJson, ProposalJson } from '../../../chain/state/groups/group-json.ts';
+import type { GroupJson, ProposalJson } from '#chain/state/groups/group-json.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Database, Sql } from '../database.ts';
 import { type Listed, listRows, type PageRange } from './list-rows.ts';
 

@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { SharedTip } from '../../../persistence/shared-tip.ts';
+import type { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { LatestBlock } from '../../core/health/health.ts';
 import type { PaceBlock } from '../../core/live/pace.ts';
 import type { Database } from '../database.ts';

@@ -1,9 +1,9 @@
-import type { BlockSummary } from '../../../api/routes/blocks.ts';
-import type { BalanceChange } from '../../../api/routes/holders/accounts.ts';
-import { decodeHeader, type Header } from '../../../chain/blocks/block.ts';
-import { min } from '../../../chain/encoding/bigint.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { checkPageSize, MAX_PAGE_IBC_BYTES } from '../../../chain/transactions/page-limit.ts';
+import type { BlockSummary } from '#api/routes/blocks.ts';
+import type { BalanceChange } from '#api/routes/holders/accounts.ts';
+import { decodeHeader, type Header } from '#chain/blocks/block.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { checkPageSize, MAX_PAGE_IBC_BYTES } from '#chain/transactions/page-limit.ts';
 import type { Position } from '../../core/cursor.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Fees, IndexedTransaction } from '../../core/render.ts';

@@ -1,6 +1,6 @@
-import type { getIbcSummary, listIbcEntries, listRateLimits, TokenBalances } from '../../../api/routes/ibc.ts';
-import type { ParsedRequestOf } from '../../../api/routes/route.ts';
-import { RATE_LIMITS_PREFIX, rateLimitKey } from '../../../chain/ibc/paths.ts';
+import type { getIbcSummary, listIbcEntries, listRateLimits, TokenBalances } from '#api/routes/ibc.ts';
+import type { ParsedRequestOf } from '#api/routes/route.ts';
+import { RATE_LIMITS_PREFIX, rateLimitKey } from '#chain/ibc/paths.ts';
 import { type RateLimitRow, renderRateLimit } from '../../core/ibc/rate-limits.ts';
 import type { Reply } from '../../core/json.ts';
 import type { Database } from '../database.ts';

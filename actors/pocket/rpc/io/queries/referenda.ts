@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { CastVote, Referendum, ValidatorVote } from '../../../api/routes/governance/referenda.ts';
-import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
-import type { ReferendumIndexJson } from '../../../chain/state/referenda/referendum-json.ts';
+import type { CastVote, Referendum, ValidatorVote } from '#api/routes/governance/referenda.ts';
+import { REFERENDUM_INDEX_KEY } from '#chain/state/referenda/referendum.ts';
+import type { ReferendumIndexJson } from '#chain/state/referenda/referendum-json.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Position } from '../../core/cursor.ts';
 import { type ReferendumRow, renderReferendum } from '../../core/referenda.ts';
 import type { Database, Sql } from '../database.ts';

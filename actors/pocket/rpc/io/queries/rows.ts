@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /** The result of a statement that always has a row, such as a count. Its absence must never read as 0 or as empty. */
 export function firstRow<Row>([row]: readonly Row[]): Row {

@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { ReportCard } from '../../../api/routes/relays/services.ts';
-import type { ReportJson, ServiceJson } from '../../../chain/state/record-json.ts';
+import type { ReportCard } from '#api/routes/relays/services.ts';
+import type { ReportJson, ServiceJson } from '#chain/state/record-json.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Database, Sql } from '../database.ts';
 import { type Listed, listRows, type PageRange } from './list-rows.ts';
 

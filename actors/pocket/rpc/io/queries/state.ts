@@ -1,9 +1,9 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { StakedActor } from '../../../api/routes/actors.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
-import { actorOptionsJson, parseActorOptionsJson } from '../../../chain/state/actor-options.ts';
-import type { Param } from '../../../chain/state/state-values.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { actorOptionsJson, parseActorOptionsJson } from '#chain/state/actor-options.ts';
+import type { Param } from '#chain/state/state-values.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Fees } from '../../core/render.ts';
 import type { Balances } from '../../core/tip/balance-copy.ts';

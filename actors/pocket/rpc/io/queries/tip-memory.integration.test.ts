@@ -2,18 +2,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, mock, test } from 'node:test';
 import fc from 'fast-check';
-import { addressToBech32, Client, messages } from '../../../../../sdk/client.ts';
-import { until } from '../../../../../test/support/command.ts';
-import { checkAndRollBack, pruneAll, RealLedger } from '../../../../../test/support/real-ledger.ts';
-import { broadcastTxCommit } from '../../../api/routes/transactions/broadcast.ts';
-import { joinHashes } from '../../../chain/encoding/hash-list.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { transactionHash } from '../../../chain/transactions/transaction.ts';
-import { SharedTip } from '../../../persistence/shared-tip.ts';
-import { testDatabases } from '../../../persistence/testing/databases.ts';
-import { connect } from '../../../persistence/testing/harness.ts';
-import { NETWORK, type TestKey } from '../../../utility/testing/fixtures.ts';
+import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { testDatabases } from '#actors/pocket/persistence/testing/databases.ts';
+import { connect } from '#actors/pocket/persistence/testing/harness.ts';
+import { NETWORK, type TestKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   A,
   ALICE,
@@ -27,9 +19,17 @@ import {
   submitOf,
   undelegateOf,
   withdrawOf,
-} from '../../../utility/testing/holders.ts';
-import { serviceOf } from '../../../utility/testing/service-network.ts';
-import { submitted } from '../../../utility/testing/submit.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { serviceOf } from '#actors/pocket/utility/testing/service-network.ts';
+import { submitted } from '#actors/pocket/utility/testing/submit.ts';
+import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
+import { joinHashes } from '#chain/encoding/hash-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { transactionHash } from '#chain/transactions/transaction.ts';
+import { addressToBech32, Client, messages } from '#sdk/client.ts';
+import { until } from '#test/support/command.ts';
+import { checkAndRollBack, pruneAll, RealLedger } from '#test/support/real-ledger.ts';
 import { BUSY } from '../../core/tip/balance-copy.ts';
 import { signedBy } from '../../testing/ledger-api.ts';
 import { healthyPeers, startNode } from '../../testing/node.ts';

@@ -1,9 +1,9 @@
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import { afterIo, type Clock } from '../../../../../runtime/clock.ts';
-import type { MessageOf } from '../../../../../runtime/messaging/protocol.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
-import type { SharedTip } from '../../../persistence/shared-tip.ts';
+import type { PersistenceProtocol } from '#actors/pocket/persistence/protocol.ts';
+import type { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import type { Peer } from '#runtime/actor/actor.ts';
+import { afterIo, type Clock } from '#runtime/clock.ts';
+import type { MessageOf } from '#runtime/messaging/protocol.ts';
 import { BALANCE_COPY_BYTES } from '../../config.ts';
 import { RecentBlocks } from '../../core/recent-blocks.ts';
 import { BalanceCopy, type Balances } from '../../core/tip/balance-copy.ts';

@@ -1,9 +1,9 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { listTxHashes } from '../../../api/routes/blocks.ts';
-import type { SearchedHeights } from '../../../api/routes/fields.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
-import { messageTypes } from '../../../chain/transactions/message-codecs.ts';
-import { parseCreated } from '../../../chain/transactions/receipts.ts';
+import type { listTxHashes } from '#api/routes/blocks.ts';
+import type { SearchedHeights } from '#api/routes/fields.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { messageTypes } from '#chain/transactions/message-codecs.ts';
+import { parseCreated } from '#chain/transactions/receipts.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Reply } from '../../core/json.ts';
 import type { IndexedTransaction } from '../../core/render.ts';
 import type { Search } from '../../core/submit/encoding.ts';

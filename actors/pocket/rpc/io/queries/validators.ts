@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { StakedActor, ValidatorFields } from '../../../api/routes/actors.ts';
-import type { ValidatorStake } from '../../../api/routes/events.ts';
-import type { EpochJson } from '../../../chain/state/record-json.ts';
+import type { StakedActor, ValidatorFields } from '#api/routes/actors.ts';
+import type { ValidatorStake } from '#api/routes/events.ts';
+import type { EpochJson } from '#chain/state/record-json.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Database } from '../database.ts';
 

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { ACTOR_ROUTES, getEpoch, listSupportedChains } from '../../../api/routes/actors.ts';
+import { ACTOR_ROUTES, getEpoch, listSupportedChains } from '#api/routes/actors.ts';
 import { pageOf, paginate, rangeOf } from '../../core/paging.ts';
 import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { listTreeBroadcasts, type TreeBroadcast, type TreeBroadcasts } from '../../../api/routes/diagnostics.ts';
-import type { BroadcastRecord, PlannedTree } from '../../../p2p/protocol.ts';
+import type { BroadcastRecord, PlannedTree } from '#actors/pocket/p2p/protocol.ts';
+import { listTreeBroadcasts, type TreeBroadcast, type TreeBroadcasts } from '#api/routes/diagnostics.ts';
 import { cached } from '../../core/cached.ts';
 import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';

@@ -1,9 +1,9 @@
 import type { FastifyInstance } from 'fastify';
-import { getCheckpoint, getCheckpointValidators, submitEvidence } from '../../../api/routes/checkpoints.ts';
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
-import { submitResults } from '../../../utility/protocol.ts';
+import { submitResults } from '#actors/pocket/utility/protocol.ts';
+import { getCheckpoint, getCheckpointValidators, submitEvidence } from '#api/routes/checkpoints.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { falseCheckpointTransaction } from '#chain/transactions/transaction.ts';
 import { accusedVotes, checkpointJson, missingCheckpoint, validatorsJson } from '../../core/ibc/checkpoints.ts';
 import type { Limiter } from '../../core/limiter.ts';
 import type { ApiContext } from '../context.ts';

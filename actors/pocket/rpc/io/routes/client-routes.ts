@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
-import { BINARY_TYPE } from '../../../api/routes/route.ts';
-import { broadcastTxCommit, broadcastTxSync, broadcastTxsSync } from '../../../api/routes/transactions/broadcast.ts';
-import { MAX_IBC_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
+import { BINARY_TYPE } from '#api/routes/route.ts';
+import { broadcastTxCommit, broadcastTxSync, broadcastTxsSync } from '#api/routes/transactions/broadcast.ts';
+import { MAX_IBC_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
 import { parsePlainTransaction } from '../../core/plain-requests.ts';
 import { findListError, packHex } from '../../core/submit/encoding.ts';
 import type { CommitSubmitter } from '../commit-submitter.ts';

@@ -1,10 +1,10 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { crashReportSchema, readRecord, readRecords } from '../../../../../runtime/supervision/records/files.ts';
-import { homeLayout } from '../../../../home-layout.ts';
-import { getCrash, getNodeHistory, listCrashes, listNodeActors } from '../../../api/routes/diagnostics.ts';
-import { getRelayStatus } from '../../../api/routes/relays/relay-status.ts';
-import { probeRelayRoles } from '../../../relay/status/probe.ts';
+import { probeRelayRoles } from '#actors/pocket/relay/status/probe.ts';
+import { getCrash, getNodeHistory, listCrashes, listNodeActors } from '#api/routes/diagnostics.ts';
+import { getRelayStatus } from '#api/routes/relays/relay-status.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { crashReportSchema, readRecord, readRecords } from '#runtime/supervision/records/files.ts';
 import type { RpcConfig } from '../../config.ts';
 import { cached } from '../../core/cached.ts';
 import type { Reply } from '../../core/json.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { dryRunTx } from '../../../api/routes/transactions/dry-run.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
+import { dryRunTx } from '#api/routes/transactions/dry-run.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
 import { Limiter } from '../../core/limiter.ts';
 import { checkDryRun, renderDryRun } from '../../core/submit/dry-run.ts';
 import type { ApiContext } from '../context.ts';

@@ -1,10 +1,10 @@
 import { createReadStream, statSync } from 'node:fs';
 import type { FastifyInstance } from 'fastify';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { type PinnedText, readPinnedText } from '../../../../../runtime/io/files/pinned-text.ts';
-import { genesisStatePath } from '../../../../home-layout.ts';
-import { getGenesis, getGenesisState } from '../../../api/routes/node.ts';
-import { HEIGHT_HEADER, SYNCING_HEADER } from '../../../api/routes/route.ts';
+import { getGenesis, getGenesisState } from '#api/routes/node.ts';
+import { HEIGHT_HEADER, SYNCING_HEADER } from '#api/routes/route.ts';
+import { genesisStatePath } from '#config/home-layout.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { type PinnedText, readPinnedText } from '#runtime/io/files/pinned-text.ts';
 import { Limiter } from '../../core/limiter.ts';
 import { RPC_ERRORS } from '../../errors.ts';
 import { registerRaw } from '../register.ts';

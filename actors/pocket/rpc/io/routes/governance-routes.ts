@@ -1,12 +1,12 @@
 import type { FastifyInstance } from 'fastify';
-import { CodedError } from '../../../../../runtime/errors.ts';
 import {
   getGovernance,
   getParam,
   listParamChanges,
   listParams,
   listSessions,
-} from '../../../api/routes/governance/governance.ts';
+} from '#api/routes/governance/governance.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { renderGovernance } from '../../core/governance.ts';
 import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';

@@ -1,14 +1,8 @@
 import type { FastifyInstance } from 'fastify';
-import {
-  getGroup,
-  getProposal,
-  listGroups,
-  listProposals,
-  type Proposal,
-} from '../../../api/routes/governance/groups.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
-import type { ProposalJson } from '../../../chain/state/groups/group-json.ts';
-import { decodeMessage, messageJson } from '../../../chain/transactions/message-codecs.ts';
+import { getGroup, getProposal, listGroups, listProposals, type Proposal } from '#api/routes/governance/groups.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import type { ProposalJson } from '#chain/state/groups/group-json.ts';
+import { decodeMessage, messageJson } from '#chain/transactions/message-codecs.ts';
 import { pageOf, rangeOf } from '../../core/paging.ts';
 import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';

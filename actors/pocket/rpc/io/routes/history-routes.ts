@@ -1,9 +1,9 @@
 import type { FastifyInstance } from 'fastify';
-import { listBlocks } from '../../../api/routes/blocks.ts';
-import { listBalances } from '../../../api/routes/holders/accounts.ts';
-import { listBalanceChanges } from '../../../api/routes/holders/balance-changes.ts';
-import { listAccountTxs, listTxs } from '../../../api/routes/transactions/transactions.ts';
-import { checkTypeFilter } from '../../../chain/transactions/message-codecs.ts';
+import { listBlocks } from '#api/routes/blocks.ts';
+import { listBalances } from '#api/routes/holders/accounts.ts';
+import { listBalanceChanges } from '#api/routes/holders/balance-changes.ts';
+import { listAccountTxs, listTxs } from '#api/routes/transactions/transactions.ts';
+import { checkTypeFilter } from '#chain/transactions/message-codecs.ts';
 import { type CursorRequest, cursorRangeOf, cutPage } from '../../core/cursor.ts';
 import { paginate, rangeOf } from '../../core/paging.ts';
 import type { ApiContext } from '../context.ts';

@@ -1,14 +1,8 @@
 import type { FastifyInstance } from 'fastify';
-import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import {
-  getIbcSummary,
-  listIbcEntries,
-  listRateLimits,
-  listTokenBalances,
-  proveIbcKeys,
-} from '../../../api/routes/ibc.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { NATIVE_DENOM, nativePath } from '../../../chain/ibc/packet.ts';
+import { getIbcSummary, listIbcEntries, listRateLimits, listTokenBalances, proveIbcKeys } from '#api/routes/ibc.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { NATIVE_DENOM, nativePath } from '#chain/ibc/packet.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { checkpointJson, missingCheckpoint } from '../../core/ibc/checkpoints.ts';
 import type { Reply } from '../../core/json.ts';
 import type { Limiter } from '../../core/limiter.ts';

@@ -1,16 +1,9 @@
 import type { FastifyInstance } from 'fastify';
-import { mayBePublicHost } from '../../../../../runtime/formats/ip-address.ts';
-import { buildCommit } from '../../../../../runtime/io/process/build-commit.ts';
-import { isForwarded } from '../../../api/origin-check.ts';
-import {
-  getBuild,
-  getConsensusState,
-  getHealth,
-  getReadiness,
-  getVersion,
-  listPeers,
-} from '../../../api/routes/node.ts';
-import type { PeerInfo } from '../../../p2p/protocol.ts';
+import type { PeerInfo } from '#actors/pocket/p2p/protocol.ts';
+import { isForwarded } from '#api/origin-check.ts';
+import { getBuild, getConsensusState, getHealth, getReadiness, getVersion, listPeers } from '#api/routes/node.ts';
+import { mayBePublicHost } from '#runtime/formats/ip-address.ts';
+import { buildCommit } from '#runtime/io/process/build-commit.ts';
 import { cached } from '../../core/cached.ts';
 import type { ApiContext } from '../context.ts';
 import type { NodeState } from '../node-state.ts';

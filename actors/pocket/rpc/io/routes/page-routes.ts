@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { extname } from 'node:path';
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import { BUILT } from '../../../../../runtime/built.ts';
-import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import { HEIGHT_HEADER } from '../../../api/routes/route.ts';
+import { HEIGHT_HEADER } from '#api/routes/route.ts';
+import { BUILT } from '#runtime/built.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import { drawInitial, fillIndex } from '../../core/chain-identity.ts';
 import type { ApiOptions } from '../context.ts';
 

@@ -1,17 +1,11 @@
 import type { FastifyInstance } from 'fastify';
-import { getBlock, listTxHashes } from '../../../api/routes/blocks.ts';
-import { getHeight } from '../../../api/routes/height.ts';
-import {
-  getAccount,
-  getAccountBalances,
-  getAddress,
-  getBalance,
-  getSupply,
-} from '../../../api/routes/holders/accounts.ts';
-import { getRetention } from '../../../api/routes/node.ts';
-import { getTx, listBlockTxs, listUnconfirmedTxs } from '../../../api/routes/transactions/transactions.ts';
-import { toBech32 } from '../../../chain/encoding/address-text.ts';
-import { upokt } from '../../../chain/transactions/rows/row.ts';
+import { getBlock, listTxHashes } from '#api/routes/blocks.ts';
+import { getHeight } from '#api/routes/height.ts';
+import { getAccount, getAccountBalances, getAddress, getBalance, getSupply } from '#api/routes/holders/accounts.ts';
+import { getRetention } from '#api/routes/node.ts';
+import { getTx, listBlockTxs, listUnconfirmedTxs } from '#api/routes/transactions/transactions.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { upokt } from '#chain/transactions/rows/row.ts';
 import { paginate, rangeOf } from '../../core/paging.ts';
 import { parsePlainAddress, parsePlainHash } from '../../core/plain-requests.ts';
 import { renderBlock, renderTransaction } from '../../core/render.ts';

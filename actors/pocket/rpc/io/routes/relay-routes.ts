@@ -1,10 +1,10 @@
 import type { FastifyInstance } from 'fastify';
-import type { StakedActor } from '../../../api/routes/actors.ts';
-import { getSession, listClaims, listFishermanSessions } from '../../../api/routes/relays/relays.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_TYPE_NAMES, type Actor } from '../../../chain/state/actor.ts';
-import { actorOptionsJson } from '../../../chain/state/actor-options.ts';
-import { serviceSettingsJson } from '../../../chain/state/record-json.ts';
+import type { StakedActor } from '#api/routes/actors.ts';
+import { getSession, listClaims, listFishermanSessions } from '#api/routes/relays/relays.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_TYPE_NAMES, type Actor } from '#chain/state/actor.ts';
+import { actorOptionsJson } from '#chain/state/actor-options.ts';
+import { serviceSettingsJson } from '#chain/state/record-json.ts';
 import type { Serializable } from '../../core/json.ts';
 import { pageOf, paginate, rangeOf } from '../../core/paging.ts';
 import type { ApiContext } from '../context.ts';

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { getService, listReportCards, listReports, listServices } from '../../../api/routes/relays/services.ts';
+import { getService, listReportCards, listReports, listServices } from '#api/routes/relays/services.ts';
 import { pageOf, rangeOf } from '../../core/paging.ts';
 import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';

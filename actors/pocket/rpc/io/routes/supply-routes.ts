@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
-import { getCirculatingSupply, getTotalSupply } from '../../../api/routes/holders/accounts.ts';
-import { toPokt } from '../../../api/text/amounts.ts';
-import { countSupply } from '../../../api/text/supply.ts';
+import { getCirculatingSupply, getTotalSupply } from '#api/routes/holders/accounts.ts';
+import { toPokt } from '#api/text/amounts.ts';
+import { countSupply } from '#api/text/supply.ts';
 import { repeatIfPruned } from '../../core/repeat-if-pruned.ts';
 import type { Queries } from '../queries/queries.ts';
 import { registerRaw } from '../register.ts';

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { homeLayout } from '../../../../home-layout.ts';
-import { isLocalNetwork, isLocalOrigin, sendTestFunds, TEST_FUNDS_UPOKT } from '../../../api/test-funds.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { signTransaction } from '../../../chain/transactions/transaction.ts';
-import { loadKey } from '../../../keys/keystore.ts';
+import { isLocalNetwork, isLocalOrigin, sendTestFunds, TEST_FUNDS_UPOKT } from '#api/test-funds.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import { homeLayout } from '#config/home-layout.ts';
+import { loadKey } from '#keys/keystore.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { packHex } from '../../core/submit/encoding.ts';
 import type { ApiContext } from '../context.ts';
 import { JSON_TYPE } from '../error-responses.ts';

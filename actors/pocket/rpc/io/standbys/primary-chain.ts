@@ -1,4 +1,4 @@
-import type { SharedTip } from '../../../persistence/shared-tip.ts';
+import type { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
 import { ANY_HEIGHT, type Sql } from '../pool.ts';
 
 /** Runs one query on the primary. */

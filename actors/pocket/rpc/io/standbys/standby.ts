@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import { errorCode, QUERY_CANCELED } from '../../../../../runtime/io/postgres/errors.ts';
-import type { StandbyStatus } from '../../../api/routes/node.ts';
+import type { StandbyStatus } from '#api/routes/node.ts';
+import type { Clock } from '#runtime/clock.ts';
+import { toErrorRecord } from '#runtime/errors.ts';
+import { errorCode, QUERY_CANCELED } from '#runtime/io/postgres/errors.ts';
 import type { ReadPool, Sql } from '../pool.ts';
 import { type BlockId, type PrimaryChain, readLatestBlock } from './primary-chain.ts';
 

@@ -1,5 +1,5 @@
-import { parseReadUrl } from '../../../../../runtime/io/postgres/url.ts';
-import type { StandbyStatus } from '../../../api/routes/node.ts';
+import type { StandbyStatus } from '#api/routes/node.ts';
+import { parseReadUrl } from '#runtime/io/postgres/url.ts';
 import type { RpcMetrics } from '../../metrics.ts';
 import type { ReadPool, Sql } from '../pool.ts';
 import { Standby, type StandbyOptions } from './standby.ts';

@@ -1,5 +1,5 @@
-import { fromHex } from '../../chain/encoding/hex.ts';
-import type { AccountRow } from '../../persistence/protocol.ts';
+import type { AccountRow } from '#actors/pocket/persistence/protocol.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
 import { ALL_KEYS, missedRead, type ReadKeys } from './overlays/overlay.ts';
 
 /** Balances during a block, by hex address. */

@@ -1,5 +1,5 @@
-import type { ClaimId } from '../../chain/state/relays/claim.ts';
-import { messageCount } from '../../chain/transactions/message-kinds.ts';
+import type { ClaimId } from '#chain/state/relays/claim.ts';
+import { messageCount } from '#chain/transactions/message-kinds.ts';
 import { ibcBytesOf, type PreparedTransaction, weightOf } from './prepared-transaction.ts';
 import { MAX_BLOCK_TRANSACTIONS } from './rules.ts';
 

@@ -1,5 +1,5 @@
-import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
-import type { Epoch } from '../../chain/state/epoch.ts';
+import { ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import type { Epoch } from '#chain/state/epoch.ts';
 import type { Funds } from './balances.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
 import type { StakeOverlay } from './delegation/stake-overlay.ts';

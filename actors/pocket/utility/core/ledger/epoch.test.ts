@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import type { Weight } from '../../chain/state/epoch.ts';
-import { POOL_PROPOSER_REWARD } from '../../chain/state/pools.ts';
-import { actorMessageOf, doubleSign, editOf, stakeOf } from '../testing/chain.ts';
-import { changeOf, genesisText, SHORT_SESSIONS, type TestKey, testKeys, upgradeOf } from '../testing/fixtures.ts';
-import { delegateOf, profileOf } from '../testing/holders.ts';
-import { applyBlock } from '../testing/ledger.ts';
-import { MessageChain } from '../testing/service-chain.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import type { Weight } from '#chain/state/epoch.ts';
+import { POOL_PROPOSER_REWARD } from '#chain/state/pools.ts';
+import { actorMessageOf, doubleSign, editOf, stakeOf } from '../../testing/chain.ts';
+import { changeOf, genesisText, SHORT_SESSIONS, type TestKey, testKeys, upgradeOf } from '../../testing/fixtures.ts';
+import { delegateOf, profileOf } from '../../testing/holders.ts';
+import { applyBlock } from '../../testing/ledger.ts';
+import { MessageChain } from '../../testing/service-chain.ts';
 import { prepareTransaction } from './prepared-transaction.ts';
 
 const STAKE = 15_000_000_000n;

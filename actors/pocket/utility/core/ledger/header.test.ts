@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Header } from '../../chain/blocks/block.ts';
-import { encodeBody, splitBody } from '../../chain/blocks/body.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import { testGenesis, testHeader, testValidators } from '../../chain/testing/fixtures.ts';
+import type { Header } from '#chain/blocks/block.ts';
+import { encodeBody, splitBody } from '#chain/blocks/body.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { testGenesis, testHeader, testValidators } from '#chain/testing/fixtures.ts';
 import { checkBlock, checkSuccession } from './header.ts';
 import { ledgerRules, MAX_BLOCK_TRANSACTIONS } from './rules.ts';
 

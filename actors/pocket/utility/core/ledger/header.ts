@@ -1,4 +1,3 @@
-import { CodedError } from '../../../../runtime/errors.ts';
 import {
   BEACON_BLOCK_VERSION,
   type BeaconProof,
@@ -6,12 +5,13 @@ import {
   HASH_BYTES,
   type Header,
   type LocatedBlock,
-} from '../../chain/blocks/block.ts';
-import { presentValidators } from '../../chain/blocks/late-votes.ts';
-import { activeValidators } from '../../chain/consensus/validators.ts';
-import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { hasRule } from '../../chain/governance/versions.ts';
+} from '#chain/blocks/block.ts';
+import { presentValidators } from '#chain/blocks/late-votes.ts';
+import { activeValidators } from '#chain/consensus/validators.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type LedgerRules, MAX_BLOCK_TRANSACTIONS } from './rules.ts';
 import type { StateView } from './state-view.ts';
 

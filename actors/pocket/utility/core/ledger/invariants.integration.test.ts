@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { max } from '../../chain/encoding/bigint.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../testing/chain.ts';
-import { genesisText, sendOf, type TestKey, testKey } from '../testing/fixtures.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../../testing/chain.ts';
+import { genesisText, sendOf, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
 
 const MINIMUM = 1_000_000n;

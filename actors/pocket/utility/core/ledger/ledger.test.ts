@@ -1,12 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
-import { genesisText, NETWORK, send, testKeys } from '../testing/fixtures.ts';
-import { applyBlock, type LedgerBlock, type MapState, selectTransactions, touchedAccounts } from '../testing/ledger.ts';
-import { blockLimits } from '../testing/mempool.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { POOL_DAO, POOL_FEE_COLLECTOR } from '#chain/state/pools.ts';
+import { genesisText, NETWORK, send, testKeys } from '../../testing/fixtures.ts';
+import {
+  applyBlock,
+  type LedgerBlock,
+  type MapState,
+  selectTransactions,
+  touchedAccounts,
+} from '../../testing/ledger.ts';
+import { blockLimits } from '../../testing/mempool.ts';
 import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
 import { ledgerRules } from './rules.ts';
 import { validatorsByAddress } from './state-view.ts';

@@ -1,14 +1,14 @@
-import { CodedError, invariant } from '../../../../runtime/errors.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { isStorableText } from '../../chain/encoding/text.ts';
-import type { Actor } from '../../chain/state/actor.ts';
-import { type AccountHistory, NO_TRANSACTION } from '../../chain/state/balance-changes.ts';
-import { POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
-import type { Claim } from '../../chain/state/relays/claim.ts';
-import type { Report } from '../../chain/state/relays/report.ts';
-import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
-import { paidRecipientsOf, recipientOf, spentBy } from '../../chain/transactions/message-codecs.ts';
-import { isEvidence, isMemberMessage, needsIbc } from '../../chain/transactions/message-kinds.ts';
+import type { ChangeSet, ReceiptRow } from '#actors/pocket/persistence/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { isStorableText } from '#chain/encoding/text.ts';
+import type { Actor } from '#chain/state/actor.ts';
+import { type AccountHistory, NO_TRANSACTION } from '#chain/state/balance-changes.ts';
+import { POOL_FEE_COLLECTOR } from '#chain/state/pools.ts';
+import type { Claim } from '#chain/state/relays/claim.ts';
+import type { Report } from '#chain/state/relays/report.ts';
+import { ENTRY_BYTES } from '#chain/state/state-size.ts';
+import { paidRecipientsOf, recipientOf, spentBy } from '#chain/transactions/message-codecs.ts';
+import { isEvidence, isMemberMessage, needsIbc } from '#chain/transactions/message-kinds.ts';
 import {
   type IbcTransactionMessage,
   type MemberMessage,
@@ -19,11 +19,11 @@ import {
   type MessageSend,
   offenceOf,
   type Submission,
-} from '../../chain/transactions/messages.ts';
-import { formatCreated, payeeId } from '../../chain/transactions/receipts.ts';
-import { mapMessages } from '../../chain/transactions/rows/nested.ts';
-import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
-import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
+} from '#chain/transactions/messages.ts';
+import { formatCreated, payeeId } from '#chain/transactions/receipts.ts';
+import { mapMessages } from '#chain/transactions/rows/nested.ts';
+import { RESULT_OK } from '#chain/transactions/submission-codes.ts';
+import { CodedError, invariant } from '#runtime/errors.ts';
 import { type Accounts, Balances } from './balances.ts';
 import type { BlockState } from './block-state.ts';
 import { CheckpointRecord } from './checkpoints/record.ts';

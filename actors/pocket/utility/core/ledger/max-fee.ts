@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
+import { ENTRY_BYTES } from '#chain/state/state-size.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { PreparedTransaction } from './prepared-transaction.ts';
 import { feeOf, type LedgerRules } from './rules.ts';
 

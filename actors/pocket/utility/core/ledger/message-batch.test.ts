@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { POOL_DAO } from '../../chain/state/pools.ts';
-import { thirdPartiesOf } from '../../chain/transactions/receipts.ts';
-import { stakeOf } from '../testing/chain.ts';
-import { sendOf, testKeys, upgradeOf } from '../testing/fixtures.ts';
-import { policyOf, propose, revoke, TestGroup } from '../testing/groups.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { thirdPartiesOf } from '#chain/transactions/receipts.ts';
+import { stakeOf } from '../../testing/chain.ts';
+import { sendOf, testKeys, upgradeOf } from '../../testing/fixtures.ts';
+import { policyOf, propose, revoke, TestGroup } from '../../testing/groups.ts';
 import {
   A,
   ALICE,
@@ -16,10 +16,10 @@ import {
   profileOf,
   submitOf,
   voteOf,
-} from '../testing/holders.ts';
-import { blockLimits } from '../testing/mempool.ts';
-import { ServiceChain } from '../testing/service-chain.ts';
-import { GOVERNOR } from '../testing/service-network.ts';
+} from '../../testing/holders.ts';
+import { blockLimits } from '../../testing/mempool.ts';
+import { ServiceChain } from '../../testing/service-chain.ts';
+import { GOVERNOR } from '../../testing/service-network.ts';
 import { BlockSpace } from './block-space.ts';
 import { costOf } from './ledger.ts';
 

@@ -1,22 +1,15 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { sha3_256 } from '../../../../wasm/hash/hash.ts';
-import { addressOf } from '../../chain/encoding/address.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { hasControlCharacter } from '../../chain/encoding/text.ts';
-import { hasRule, type ProtocolRule, RULES_SINCE } from '../../chain/governance/versions.ts';
-import type { CheckpointVote } from '../../chain/ibc/checkpoint-vote.ts';
-import { ACTOR_TYPE_NAMES, stakesItself } from '../../chain/state/actor.ts';
-import { isGroupAddress } from '../../chain/state/groups/group.ts';
-import { claimKey } from '../../chain/state/relays/claim.ts';
-import { reportKey } from '../../chain/state/relays/report.ts';
-import type { Evidence } from '../../chain/transactions/evidence.ts';
-import { carriedBy, payeesOf, readsOf, requirementsOf, signerOf } from '../../chain/transactions/message-codecs.ts';
-import {
-  effectiveMessage,
-  isEvidence,
-  isStakingMessage,
-  isSubmission,
-} from '../../chain/transactions/message-kinds.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { hasControlCharacter } from '#chain/encoding/text.ts';
+import { hasRule, type ProtocolRule, RULES_SINCE } from '#chain/governance/versions.ts';
+import type { CheckpointVote } from '#chain/ibc/checkpoint-vote.ts';
+import { ACTOR_TYPE_NAMES, stakesItself } from '#chain/state/actor.ts';
+import { isGroupAddress } from '#chain/state/groups/group.ts';
+import { claimKey } from '#chain/state/relays/claim.ts';
+import { reportKey } from '#chain/state/relays/report.ts';
+import type { Evidence } from '#chain/transactions/evidence.ts';
+import { carriedBy, payeesOf, readsOf, requirementsOf, signerOf } from '#chain/transactions/message-codecs.ts';
+import { effectiveMessage, isEvidence, isStakingMessage, isSubmission } from '#chain/transactions/message-kinds.ts';
 import {
   isClaimOrProof,
   isMeteredBySize,
@@ -27,16 +20,13 @@ import {
   type MessageStake,
   type Offence,
   offenceOf,
-} from '../../chain/transactions/messages.ts';
-import type { Reads, Requirement } from '../../chain/transactions/rows/traits.ts';
-import { renderText } from '../../chain/transactions/signed-text.ts';
-import {
-  decodeTransaction,
-  signedPart,
-  type Transaction,
-  transactionHash,
-} from '../../chain/transactions/transaction.ts';
-import { transactionWeight } from '../../chain/transactions/weight.ts';
+} from '#chain/transactions/messages.ts';
+import type { Reads, Requirement } from '#chain/transactions/rows/traits.ts';
+import { renderText } from '#chain/transactions/signed-text.ts';
+import { decodeTransaction, signedPart, type Transaction, transactionHash } from '#chain/transactions/transaction.ts';
+import { transactionWeight } from '#chain/transactions/weight.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 import { isPool, type LedgerRules, relaysAt, stakeableAt } from './rules.ts';
 
 /** A decoded transaction, with everything that can be derived from its bytes. */

@@ -1,7 +1,7 @@
-import { decodeHeader, encodeHeader, type Header, type LocatedBlock } from '../../chain/blocks/block.ts';
-import { type Body, joinBlock, splitBlock, splitBody } from '../../chain/blocks/body.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../chain/encoding/invalid-data.ts';
+import { decodeHeader, encodeHeader, type Header, type LocatedBlock } from '#chain/blocks/block.ts';
+import { type Body, joinBlock, splitBlock, splitBody } from '#chain/blocks/body.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
 
 /** About 1,000 transfers. For a smaller body, the extra messages would cost a good part of the time that they save. */
 export const MIN_PREVIEWED_BYTES = 256_000;

@@ -1,6 +1,6 @@
-import type { HashList } from '../../chain/encoding/hash-list.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import type { NextLeader } from '../protocol.ts';
+import type { HashList } from '#chain/encoding/hash-list.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { NextLeader } from '../../protocol.ts';
 
 /** The block that is expected on top of the tip. */
 export interface ExpectedBlock extends NextLeader {

@@ -1,4 +1,4 @@
-import { type BalanceCause, type BalanceChange, NO_TRANSACTION } from '../../chain/state/balance-changes.ts';
+import { type BalanceCause, type BalanceChange, NO_TRANSACTION } from '#chain/state/balance-changes.ts';
 import type { Funds } from './balances.ts';
 import type { UndoLog } from './overlays/undo-log.ts';
 

@@ -1,11 +1,11 @@
-import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
-import { renameToken } from '../../chain/encoding/token-name.ts';
+import { renameToken } from '#chain/encoding/token-name.ts';
 import {
   RESULT_COMMITTED,
   RESULT_DUPLICATE,
   RESULT_MAX_FEE_EXCEEDED,
   RESULT_OK,
-} from '../../chain/transactions/submission-codes.ts';
+} from '#chain/transactions/submission-codes.ts';
+import { type ErrorRecord, toErrorRecord } from '#runtime/errors.ts';
 
 /**
  * The result code that clients see for each error. Codes below 200 come from the earlier implementation, and those from

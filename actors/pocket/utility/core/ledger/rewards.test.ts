@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { POOL_DAO, POOL_PROPOSER_REWARD } from '../../chain/state/pools.ts';
-import { changeOf, genesisText, sendOf, testKey, upgradeOf } from '../testing/fixtures.ts';
-import { A, ALICE, BOB, batchMessageOf, HolderChain, OWNER, POKT } from '../testing/holders.ts';
-import { hashedBatch, ledgerOf } from '../testing/ledger.ts';
-import { MessageChain } from '../testing/service-chain.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { POOL_DAO, POOL_PROPOSER_REWARD } from '#chain/state/pools.ts';
+import { changeOf, genesisText, sendOf, testKey, upgradeOf } from '../../testing/fixtures.ts';
+import { A, ALICE, BOB, batchMessageOf, HolderChain, OWNER, POKT } from '../../testing/holders.ts';
+import { hashedBatch, ledgerOf } from '../../testing/ledger.ts';
+import { MessageChain } from '../../testing/service-chain.ts';
 
 const RATE = 'treasury_reward_ppm';
 const TREASURY = 2_000_000n * POKT;

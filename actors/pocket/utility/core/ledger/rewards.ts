@@ -1,8 +1,8 @@
-import { toHex } from '../../chain/encoding/hex.ts';
-import { hasFeature } from '../../chain/governance/protocol-state.ts';
-import { hasRule } from '../../chain/governance/versions.ts';
-import { POOL_DAO, POOL_FEE_COLLECTOR, POOL_PROPOSER_REWARD } from '../../chain/state/pools.ts';
-import { treasuryRelease } from '../../chain/state/treasury.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasFeature } from '#chain/governance/protocol-state.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { POOL_DAO, POOL_FEE_COLLECTOR, POOL_PROPOSER_REWARD } from '#chain/state/pools.ts';
+import { treasuryRelease } from '#chain/state/treasury.ts';
 import type { BlockState } from './block-state.ts';
 import { payReward } from './delegation/validators.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';

@@ -1,6 +1,6 @@
-import { LruMap } from '../../../../wasm/lru.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import type { Params } from '../../chain/governance/protocol-state.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { LruMap } from '#wasm/lru.ts';
 import { type LedgerRules, rulesAt } from './rules.ts';
 
 /** A block builds on one of the last few that were executed. For any other, the parameters are requested again. */

@@ -1,17 +1,16 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { activatedAt, type Schedule, withChanges } from '../../chain/activation/activation.ts';
-import { MAX_STAKED_VALIDATORS, type VoteWeight } from '../../chain/consensus/validators.ts';
-import { initialVotingEntries, VOTE_WEIGHT } from '../../chain/consensus/voting-rules.ts';
-import { min } from '../../chain/encoding/bigint.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
-import { missedBlocksLimit } from '../../chain/governance/downtime.ts';
-import { EVIDENCE_AGE } from '../../chain/governance/param-rules.ts';
-import { LARGEST } from '../../chain/governance/parameters.ts';
-import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
-import { hasRule } from '../../chain/governance/versions.ts';
-import { isIbcEnabled } from '../../chain/ibc/ibc-feature.ts';
-import { type RelayRules, readRelayRules, relayRulesOf } from '../../chain/relays/relay-rules.ts';
+import { activatedAt, type Schedule, withChanges } from '#chain/activation/activation.ts';
+import { MAX_STAKED_VALIDATORS, type VoteWeight } from '#chain/consensus/validators.ts';
+import { initialVotingEntries, VOTE_WEIGHT } from '#chain/consensus/voting-rules.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { type Genesis, maxValidators } from '#chain/genesis/genesis.ts';
+import { missedBlocksLimit } from '#chain/governance/downtime.ts';
+import { EVIDENCE_AGE } from '#chain/governance/param-rules.ts';
+import { LARGEST } from '#chain/governance/parameters.ts';
+import { type Params, protocolVersion } from '#chain/governance/protocol-state.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { isIbcEnabled } from '#chain/ibc/ibc-feature.ts';
+import { type RelayRules, readRelayRules, relayRulesOf } from '#chain/relays/relay-rules.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -19,8 +18,8 @@ import {
   ACTOR_SERVICER,
   ACTOR_TYPE_NAMES,
   ACTOR_VALIDATOR,
-} from '../../chain/state/actor.ts';
-import { integerParam } from '../../chain/state/param-value.ts';
+} from '#chain/state/actor.ts';
+import { integerParam } from '#chain/state/param-value.ts';
 import {
   POOL_APP_STAKE,
   POOL_FISHERMAN_STAKE,
@@ -30,12 +29,13 @@ import {
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
   POOLS,
-} from '../../chain/state/pools.ts';
-import { type StateSpace, stateSpaceOf, withInitialLimit } from '../../chain/state/state-size.ts';
-import { type RewardTerms, treasuryRewardPpm } from '../../chain/state/treasury.ts';
-import { IBC_BYTE_FEE_PARAM, transactionFee } from '../../chain/transactions/fees.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
-import { SEND_FEE_PARAM } from '../../chain/transactions/rows/send.ts';
+} from '#chain/state/pools.ts';
+import { type StateSpace, stateSpaceOf, withInitialLimit } from '#chain/state/state-size.ts';
+import { type RewardTerms, treasuryRewardPpm } from '#chain/state/treasury.ts';
+import { IBC_BYTE_FEE_PARAM, transactionFee } from '#chain/transactions/fees.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { SEND_FEE_PARAM } from '#chain/transactions/rows/send.ts';
+import { CodedError } from '#runtime/errors.ts';
 
 /**
  * The most transactions in a block on any network. A full block of transfers verifies in a quarter of a second on

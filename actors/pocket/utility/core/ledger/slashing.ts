@@ -1,10 +1,10 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { divideUp } from '../../chain/encoding/bigint.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { hasRule } from '../../chain/governance/versions.ts';
-import { type Actor, isActive, NO_HEIGHT } from '../../chain/state/actor.ts';
-import { type Bond, coveredUntil } from '../../chain/state/bond.ts';
-import { type EvidenceMessage, type MessageFalseCheckpoint, offenceOf } from '../../chain/transactions/messages.ts';
+import { divideUp } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { type Actor, isActive, NO_HEIGHT } from '#chain/state/actor.ts';
+import { type Bond, coveredUntil } from '#chain/state/bond.ts';
+import { type EvidenceMessage, type MessageFalseCheckpoint, offenceOf } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { BlockState } from './block-state.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
 import type { Offence } from './recorded-accounts.ts';

@@ -1,8 +1,8 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
-import { isEvidence } from '../../chain/transactions/message-kinds.ts';
-import { isReportOrProof, offenceOf } from '../../chain/transactions/messages.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
+import { isEvidence } from '#chain/transactions/message-kinds.ts';
+import { isReportOrProof, offenceOf } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
 import { getOffence, type PreparedTransaction } from './prepared-transaction.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';

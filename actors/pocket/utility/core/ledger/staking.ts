@@ -1,9 +1,9 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { withChanges } from '../../chain/activation/activation.ts';
-import { addressOf } from '../../chain/encoding/address.ts';
-import { max } from '../../chain/encoding/bigint.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { hasRule } from '../../chain/governance/versions.ts';
+import type { ActorKey } from '#actors/pocket/persistence/protocol.ts';
+import { withChanges } from '#chain/activation/activation.ts';
+import { addressOf } from '#chain/encoding/address.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
 import {
   ACTOR_FISHERMAN,
   ACTOR_SERVICER,
@@ -12,20 +12,20 @@ import {
   type Actor,
   NEW_ACTOR,
   NO_HEIGHT,
-} from '../../chain/state/actor.ts';
-import { actorOptions } from '../../chain/state/actor-options.ts';
-import type { BalanceCause } from '../../chain/state/balance-changes.ts';
-import { coveredUntil } from '../../chain/state/bond.ts';
-import { listsAddress } from '../../chain/state/param-value.ts';
-import { needsKeyProof, requireKeyProof } from '../../chain/transactions/key-proof.ts';
+} from '#chain/state/actor.ts';
+import { actorOptions } from '#chain/state/actor-options.ts';
+import type { BalanceCause } from '#chain/state/balance-changes.ts';
+import { coveredUntil } from '#chain/state/bond.ts';
+import { listsAddress } from '#chain/state/param-value.ts';
+import { needsKeyProof, requireKeyProof } from '#chain/transactions/key-proof.ts';
 import type {
   MessageEditStake,
   MessagePause,
   MessageStake,
   MessageUnpause,
   MessageUnstake,
-} from '../../chain/transactions/messages.ts';
-import type { ActorKey } from '../../persistence/protocol.ts';
+} from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { actorsOfType, allActorOverlays, type BlockState } from './block-state.ts';
 import { requirePermitted } from './governance/voting.ts';
 import type { ActorOverlay } from './overlays/actor-overlay.ts';

@@ -1,6 +1,6 @@
-import { toHex } from '../../chain/encoding/hex.ts';
-import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
-import type { Epoch } from '../../chain/state/epoch.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_VALIDATOR, type Actor } from '#chain/state/actor.ts';
+import type { Epoch } from '#chain/state/epoch.ts';
 import {
   POOL_APP_STAKE,
   POOL_DAO,
@@ -11,8 +11,8 @@ import {
   POOL_PROPOSER_REWARD,
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
-} from '../../chain/state/pools.ts';
-import type { StakeRecords } from '../../chain/state/stake-records.ts';
+} from '#chain/state/pools.ts';
+import type { StakeRecords } from '#chain/state/stake-records.ts';
 import type { CheckpointView } from './checkpoints/record.ts';
 import type { IbcView } from './ibc/overlay.ts';
 import type { GroupsRead } from './overlays/group-view.ts';

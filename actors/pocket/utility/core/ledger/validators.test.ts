@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import { NO_HEIGHT } from '../../chain/state/actor.ts';
-import { POOL_VALIDATOR_STAKE } from '../../chain/state/pools.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
-import { actorMessageOf, doubleSign, editOf, stakeOf } from '../testing/chain.ts';
-import { genesisText, sendOf, type TestKey, testKeys } from '../testing/fixtures.ts';
-import { touchedAccounts } from '../testing/ledger.ts';
-import { MessageChain } from '../testing/service-chain.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { NO_HEIGHT } from '#chain/state/actor.ts';
+import { POOL_VALIDATOR_STAKE } from '#chain/state/pools.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { actorMessageOf, doubleSign, editOf, stakeOf } from '../../testing/chain.ts';
+import { genesisText, sendOf, type TestKey, testKeys } from '../../testing/fixtures.ts';
+import { touchedAccounts } from '../../testing/ledger.ts';
+import { MessageChain } from '../../testing/service-chain.ts';
 import { prepareTransaction } from './prepared-transaction.ts';
 import { ledgerRules } from './rules.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { seededRandom } from '../../../../runtime/random.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { AdaptiveBlockSize } from './adaptive-block-size.ts';
 
 test('the block size shrinks when blocks are slow, and grows again', () => {

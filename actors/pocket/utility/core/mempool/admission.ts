@@ -1,27 +1,27 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { keepShape } from '../../../../../wasm/keep-shape.ts';
-import { ABSENT } from '../../../../../wasm/key-table.ts';
-import { viewOf } from '../../../../../wasm/slices.ts';
-import type { HashList } from '../../../chain/encoding/hash-list.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { DEFAULT_TOKEN } from '../../../chain/encoding/token-name.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import { findIbcObstacle } from '../../../chain/ibc/ibc-feature.ts';
-import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
-import { effectiveMessage, isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
-import { mapMessages } from '../../../chain/transactions/rows/nested.ts';
-import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
-import { STEP_WEIGHT } from '../../../chain/transactions/weight.ts';
+import type { HashList } from '#chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { DEFAULT_TOKEN } from '#chain/encoding/token-name.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { findIbcObstacle } from '#chain/ibc/ibc-feature.ts';
+import { AMOUNT_BYTES, type AmountList, amountAt } from '#chain/state/balance-list.ts';
+import { effectiveMessage, isGovernanceMessage, isMemberMessage } from '#chain/transactions/message-kinds.ts';
+import { mapMessages } from '#chain/transactions/rows/nested.ts';
+import { RESULT_OK } from '#chain/transactions/submission-codes.ts';
+import { STEP_WEIGHT } from '#chain/transactions/weight.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { keepShape } from '#wasm/keep-shape.ts';
+import { ABSENT } from '#wasm/key-table.ts';
+import { viewOf } from '#wasm/slices.ts';
 import type { Refusal, SubmitReply } from '../../protocol.ts';
-import type { BatchRange, TransactionBatch } from '../batch/transaction-batch.ts';
-import { TransferRules } from '../batch/transfer-rules.ts';
-import { isProof } from '../block-space.ts';
-import type { CheckpointRecord } from '../checkpoints/record.ts';
-import { checkPayeesAt } from '../forecast/payees.ts';
-import { checkAuthority, checkGovernanceMessage } from '../governance/messages.ts';
-import { requireExistingOwner } from '../governance/owners.ts';
-import { accountPrice } from '../max-fee.ts';
-import { type GroupOverlay, requireMember } from '../overlays/group-view.ts';
+import type { BatchRange, TransactionBatch } from '../ledger/batch/transaction-batch.ts';
+import { TransferRules } from '../ledger/batch/transfer-rules.ts';
+import { isProof } from '../ledger/block-space.ts';
+import type { CheckpointRecord } from '../ledger/checkpoints/record.ts';
+import { checkPayeesAt } from '../ledger/forecast/payees.ts';
+import { checkAuthority, checkGovernanceMessage } from '../ledger/governance/messages.ts';
+import { requireExistingOwner } from '../ledger/governance/owners.ts';
+import { accountPrice } from '../ledger/max-fee.ts';
+import { type GroupOverlay, requireMember } from '../ledger/overlays/group-view.ts';
 import {
   checkStatelessRules,
   expiredError,
@@ -30,13 +30,13 @@ import {
   requireBoundClaim,
   requirePrintableUrl,
   weightOf,
-} from '../prepared-transaction.ts';
-import type { RelayOverlay } from '../relays/relay-overlay.ts';
-import { validateSubmission } from '../relays/submissions.ts';
-import { toResult } from '../result-codes.ts';
-import type { LedgerRules } from '../rules.ts';
-import { hasSlot, requireOpenSlot } from '../slots.ts';
-import type { StateView } from '../state-view.ts';
+} from '../ledger/prepared-transaction.ts';
+import type { RelayOverlay } from '../ledger/relays/relay-overlay.ts';
+import { validateSubmission } from '../ledger/relays/submissions.ts';
+import { toResult } from '../ledger/result-codes.ts';
+import type { LedgerRules } from '../ledger/rules.ts';
+import { hasSlot, requireOpenSlot } from '../ledger/slots.ts';
+import type { StateView } from '../ledger/state-view.ts';
 import { mayHaveLane } from './lanes.ts';
 import type { Dropped, Mempool } from './mempool.ts';
 import { voucherSpending } from './pending-vouchers.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { encodeBody, splitBody } from '../../../chain/blocks/body.ts';
-import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
+import { encodeBody, splitBody } from '#chain/blocks/body.ts';
+import { joinByteList, splitByteList } from '#chain/encoding/byte-list.ts';
 import { NETWORK, send, testKey } from '../../testing/fixtures.ts';
-import { TransactionBatch } from '../batch/transaction-batch.ts';
+import { TransactionBatch } from '../ledger/batch/transaction-batch.ts';
 import { EntryStore, SPARE_BYTES } from './entry-store.ts';
 
 const alice = testKey(1);

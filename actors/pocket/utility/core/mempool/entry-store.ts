@@ -1,14 +1,14 @@
-import { invariant } from '../../../../../runtime/errors.ts';
-import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
-import { copyBytes, equalRanges, type Slices, viewOf } from '../../../../../wasm/slices.ts';
-import { fieldBytes, writeTransactionHead } from '../../../chain/blocks/body.ts';
-import { type ByteList, LENGTH_BYTES } from '../../../chain/encoding/byte-list.ts';
-import { type HashList, hashAt } from '../../../chain/encoding/hash-list.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { TransactionBatch } from '../batch/transaction-batch.ts';
-import { type BatchRows, ROW_BYTES, TransferColumns } from '../batch/transfer-columns.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { fieldBytes, writeTransactionHead } from '#chain/blocks/body.ts';
+import { type ByteList, LENGTH_BYTES } from '#chain/encoding/byte-list.ts';
+import { type HashList, hashAt } from '#chain/encoding/hash-list.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { invariant } from '#runtime/errors.ts';
+import { ABSENT, fitted, KeyTable } from '#wasm/key-table.ts';
+import { copyBytes, equalRanges, type Slices, viewOf } from '#wasm/slices.ts';
+import { TransactionBatch } from '../ledger/batch/transaction-batch.ts';
+import { type BatchRows, ROW_BYTES, TransferColumns } from '../ledger/batch/transfer-columns.ts';
+import type { PreparedTransaction } from '../ledger/prepared-transaction.ts';
 
 /** The number of a pending transaction. It is reused after removal, so it is not valid across an await. */
 export type Entry = number;

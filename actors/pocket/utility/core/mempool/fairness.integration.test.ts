@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { packAmounts } from '../../../chain/state/balance-list.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { packAmounts } from '#chain/state/balance-list.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { actorMessageOf } from '../../testing/chain.ts';
 import { sendOf, type TestKey, testKey } from '../../testing/fixtures.ts';
 import {
@@ -23,9 +23,9 @@ import {
 } from '../../testing/holders.ts';
 import { batchOf } from '../../testing/ledger.ts';
 import { blockLimits, TestMempool } from '../../testing/mempool.ts';
-import { BlockSpace } from '../block-space.ts';
-import { groupOverlay } from '../overlays/group-view.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { BlockSpace } from '../ledger/block-space.ts';
+import { groupOverlay } from '../ledger/overlays/group-view.ts';
+import type { PreparedTransaction } from '../ledger/prepared-transaction.ts';
 import { Admission, type Source } from './admission.ts';
 
 const [FULL, SENDER_LIMIT] = [212, 213];

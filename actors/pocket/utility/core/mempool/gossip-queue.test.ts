@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toArrays } from '../../../../../wasm/slices.ts';
-import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
-import { joinHashes } from '../../../chain/encoding/hash-list.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { transactionHash } from '../../../chain/transactions/transaction.ts';
+import { joinByteList, splitByteList } from '#chain/encoding/byte-list.ts';
+import { joinHashes } from '#chain/encoding/hash-list.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { transactionHash } from '#chain/transactions/transaction.ts';
+import { toArrays } from '#wasm/slices.ts';
 import { editOf } from '../../testing/chain.ts';
 import { NETWORK, send, sendOf, signMessage, testKey } from '../../testing/fixtures.ts';
-import { RecentTransfers } from '../batch/recent-transfers.ts';
+import { RecentTransfers } from '../ledger/batch/recent-transfers.ts';
 import { DEFER_MS, GossipQueue, MAX_PEER_BYTES, type TakenGossip } from './gossip-queue.ts';
 
 const alice = testKey(1);

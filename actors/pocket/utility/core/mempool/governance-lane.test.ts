@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { changeOf, sendOf, signMessage, type TestKey, testKeys } from '../../testing/fixtures.ts';
 import { policyOf, propose, TestGroup } from '../../testing/groups.ts';
 import { blockLimits, TestMempool } from '../../testing/mempool.ts';
-import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
+import { type PreparedTransaction, prepareTransaction } from '../ledger/prepared-transaction.ts';
 
 const [OWNER, MEMBER, FLOODER] = testKeys(1, 2, 3);
 const CROWD = testKeys(...Array.from({ length: 19 }, (_, index) => 100 + index));

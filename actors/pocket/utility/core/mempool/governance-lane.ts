@@ -1,6 +1,6 @@
-import type { Params } from '../../../chain/governance/protocol-state.ts';
-import { isGovernanceByOwner, ownersIn } from '../governance/owners.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { isGovernanceByOwner, ownersIn } from '../ledger/governance/owners.ts';
+import type { PreparedTransaction } from '../ledger/prepared-transaction.ts';
 import { PriorityLane } from './priority-lane.ts';
 
 /** The pending governance of the owners. Anyone else's governance message is an ordinary transaction. */

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import { packAmounts } from '../../../chain/state/balance-list.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { packAmounts } from '#chain/state/balance-list.ts';
 import { doubleSign } from '../../testing/chain.ts';
 import { NETWORK, send } from '../../testing/fixtures.ts';
 import { A, ALICE, B, HolderChain, submitOf } from '../../testing/holders.ts';
 import { batchOf, hashedBatch } from '../../testing/ledger.ts';
 import { TestMempool } from '../../testing/mempool.ts';
-import { RecentTransfers } from '../batch/recent-transfers.ts';
-import { groupOverlay } from '../overlays/group-view.ts';
-import { prepareTransaction } from '../prepared-transaction.ts';
-import { slotsFilledBy } from '../slots.ts';
+import { RecentTransfers } from '../ledger/batch/recent-transfers.ts';
+import { groupOverlay } from '../ledger/overlays/group-view.ts';
+import { prepareTransaction } from '../ledger/prepared-transaction.ts';
+import { slotsFilledBy } from '../ledger/slots.ts';
 import { Admission, type Source, type TipView } from './admission.ts';
 import { GossipQueue, MAX_PEER_BYTES } from './gossip-queue.ts';
 

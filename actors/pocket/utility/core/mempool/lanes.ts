@@ -1,5 +1,5 @@
-import { referendumMessageOf } from '../../../chain/transactions/message-kinds.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { referendumMessageOf } from '#chain/transactions/message-kinds.ts';
+import type { PreparedTransaction } from '../ledger/prepared-transaction.ts';
 import type { Entry } from './entry-store.ts';
 import { GovernanceLane } from './governance-lane.ts';
 import { ReferendumLane } from './referendum-lane.ts';

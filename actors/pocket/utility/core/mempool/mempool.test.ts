@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import { joinHashes } from '../../../chain/encoding/hash-list.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { joinByteList } from '#chain/encoding/byte-list.ts';
+import { joinHashes } from '#chain/encoding/hash-list.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { doubleSign } from '../../testing/chain.ts';
 import { send, signMessage, testKey } from '../../testing/fixtures.ts';
 import { batchOf } from '../../testing/ledger.ts';
 import { TestMempool } from '../../testing/mempool.ts';
-import type { BlockLimits } from '../block-space.ts';
-import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
+import type { BlockLimits } from '../ledger/block-space.ts';
+import { type PreparedTransaction, prepareTransaction } from '../ledger/prepared-transaction.ts';
 
 const keys = [1, 2, 3].map(testKey);
 const cache = new Map<string, PreparedTransaction>();

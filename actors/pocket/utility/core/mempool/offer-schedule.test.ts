@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
-import { MsgUpdateClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { MsgUpdateClientSchema } from '#chain/gen/ibc/client_pb.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { doubleSign } from '../../testing/chain.ts';
 import { send, signMessage, testKey } from '../../testing/fixtures.ts';
 import { TestMempool } from '../../testing/mempool.ts';
-import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
+import { type PreparedTransaction, prepareTransaction } from '../ledger/prepared-transaction.ts';
 import type { BlockLoad } from './offer-schedule.ts';
 
 const alice = testKey(1);

@@ -1,5 +1,5 @@
-import { ABSENT, fitted } from '../../../../../wasm/key-table.ts';
-import { getOffence, ibcBytesOf, type PreparedTransaction } from '../prepared-transaction.ts';
+import { ABSENT, fitted } from '#wasm/key-table.ts';
+import { getOffence, ibcBytesOf, type PreparedTransaction } from '../ledger/prepared-transaction.ts';
 import type { Entry } from './entry-store.ts';
 
 /** Blocks with room before the first repeat, doubled for each later one. Gossip needs one or two to reach a leader. */

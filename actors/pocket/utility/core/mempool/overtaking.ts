@@ -1,8 +1,8 @@
-import { MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
-import { readCanonical } from '../../../chain/encoding/wire-reader.ts';
-import { MessageBatchSchema } from '../../../chain/gen/holder_pb.ts';
-import { TransactionSchema } from '../../../chain/gen/transaction_pb.ts';
-import { messageTypes } from '../../../chain/transactions/message-codecs.ts';
+import { MAX_TRANSACTION_BYTES } from '#chain/encoding/sizes.ts';
+import { readCanonical } from '#chain/encoding/wire-reader.ts';
+import { MessageBatchSchema } from '#chain/gen/holder_pb.ts';
+import { TransactionSchema } from '#chain/gen/transaction_pb.ts';
+import { messageTypes } from '#chain/transactions/message-codecs.ts';
 
 const SELF_FUNDED_TYPES: ReadonlySet<string> = new Set(messageTypes((row) => row.isSelfFunded));
 

@@ -1,7 +1,7 @@
-import { invariant } from '../../../../../runtime/errors.ts';
-import { balanceKey } from '../../../chain/ibc/paths.ts';
-import { voucherOf } from '../../../chain/transactions/messages.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { balanceKey } from '#chain/ibc/paths.ts';
+import { voucherOf } from '#chain/transactions/messages.ts';
+import { invariant } from '#runtime/errors.ts';
+import type { PreparedTransaction } from '../ledger/prepared-transaction.ts';
 
 /** The voucher balance that a transaction spends from, by its key in the trie `token`; null if it spends no voucher. */
 export function voucherSpending(prepared: PreparedTransaction | null): { key: string; amount: bigint } | null {

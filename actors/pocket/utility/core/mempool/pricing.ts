@@ -1,10 +1,10 @@
-import type { CodedError } from '../../../../../runtime/errors.ts';
-import { keepShape } from '../../../../../wasm/keep-shape.ts';
-import type { TransactionBatch } from '../batch/transaction-batch.ts';
-import type { Forecast } from '../forecast/forecast.ts';
-import { costOf } from '../ledger.ts';
-import { accountPrice, maxFeeError } from '../max-fee.ts';
-import { type LedgerRules, transferFee } from '../rules.ts';
+import type { CodedError } from '#runtime/errors.ts';
+import { keepShape } from '#wasm/keep-shape.ts';
+import type { TransactionBatch } from '../ledger/batch/transaction-batch.ts';
+import type { Forecast } from '../ledger/forecast/forecast.ts';
+import { costOf } from '../ledger/ledger.ts';
+import { accountPrice, maxFeeError } from '../ledger/max-fee.ts';
+import { type LedgerRules, transferFee } from '../ledger/rules.ts';
 
 /** What the tip tells about the transactions of a batch, by their indexes. */
 export interface PriceView {

@@ -1,4 +1,4 @@
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import type { PreparedTransaction } from '../ledger/prepared-transaction.ts';
 import type { Entry } from './entry-store.ts';
 
 /** Enough for a few related messages in one block, and too few for one holder to fill it. */

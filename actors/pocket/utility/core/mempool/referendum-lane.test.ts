@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { packAmounts } from '../../../chain/state/balance-list.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { packAmounts } from '#chain/state/balance-list.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { changeOf, sendOf } from '../../testing/fixtures.ts';
 import { A, ALICE, B, HolderChain, OWNER, REFERENDUM, submitOf, voteOf } from '../../testing/holders.ts';
 import { batchOf } from '../../testing/ledger.ts';
 import { blockLimits, TestMempool } from '../../testing/mempool.ts';
-import { groupOverlay } from '../overlays/group-view.ts';
+import { groupOverlay } from '../ledger/overlays/group-view.ts';
 import { Admission } from './admission.ts';
 
 const MEMPOOL_FULL = 212;

@@ -1,9 +1,9 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { referendumHeights } from '../../../chain/state/referenda/referendum.ts';
-import { referendumMessageOf } from '../../../chain/transactions/message-kinds.ts';
-import type { ReferendumMessage } from '../../../chain/transactions/messages.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
-import type { StateView } from '../state-view.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { referendumHeights } from '#chain/state/referenda/referendum.ts';
+import { referendumMessageOf } from '#chain/transactions/message-kinds.ts';
+import type { ReferendumMessage } from '#chain/transactions/messages.ts';
+import type { PreparedTransaction } from '../ledger/prepared-transaction.ts';
+import type { StateView } from '../ledger/state-view.ts';
 import { PriorityLane } from './priority-lane.ts';
 
 type Tip = Pick<StateView, 'validators' | 'stakes'> & { readonly height: bigint };

@@ -1,5 +1,5 @@
-import { keepShape } from '../../../../../wasm/keep-shape.ts';
-import { type BlockLimits, BlockSpace, isHeavy } from '../block-space.ts';
+import { keepShape } from '#wasm/keep-shape.ts';
+import { type BlockLimits, BlockSpace, isHeavy } from '../ledger/block-space.ts';
 import type { Entry, EntryStore } from './entry-store.ts';
 
 /** The part of a contested block that each lane has. A lane always gets one transaction in, if it fits. */

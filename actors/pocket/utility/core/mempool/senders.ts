@@ -1,6 +1,6 @@
-import { invariant } from '../../../../../runtime/errors.ts';
-import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { invariant } from '#runtime/errors.ts';
+import { ABSENT, fitted, KeyTable } from '#wasm/key-table.ts';
 
 /** The number of an account that has pending transactions. ABSENT stands for one that has none. */
 export type Sender = number;

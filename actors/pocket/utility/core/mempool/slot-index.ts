@@ -1,8 +1,8 @@
-import { CodedError, invariant } from '../../../../../runtime/errors.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { isProof } from '../block-space.ts';
-import { getOffence, type PreparedTransaction } from '../prepared-transaction.ts';
-import { claimSlotOf, type FilledSlots } from '../slots.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { CodedError, invariant } from '#runtime/errors.ts';
+import { isProof } from '../ledger/block-space.ts';
+import { getOffence, type PreparedTransaction } from '../ledger/prepared-transaction.ts';
+import { claimSlotOf, type FilledSlots } from '../ledger/slots.ts';
 import type { Entry } from './entry-store.ts';
 
 /** A validator can sign evidence against itself for every height of the evidence age. One piece pauses it. */

@@ -1,19 +1,19 @@
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { sumAmounts } from '../../../chain/state/account.ts';
-import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
-import { decodeDelegator } from '../../../chain/state/delegation/delegator.ts';
-import { shareValue } from '../../../chain/state/delegation/shares.ts';
-import { isVoteOrExit } from '../../../chain/transactions/message-codecs.ts';
-import { effectiveMessage, isStakingMessage } from '../../../chain/transactions/message-kinds.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { sumAmounts } from '#chain/state/account.ts';
+import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '#chain/state/actor.ts';
+import { decodeDelegator } from '#chain/state/delegation/delegator.ts';
+import { shareValue } from '#chain/state/delegation/shares.ts';
+import { isVoteOrExit } from '#chain/transactions/message-codecs.ts';
+import { effectiveMessage, isStakingMessage } from '#chain/transactions/message-kinds.ts';
 import {
   isStakeOrEdit,
   type MessageEditStake,
   type MessageStake,
   type StakingMessage,
-} from '../../../chain/transactions/messages.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
-import type { RelayOverlay } from '../relays/relay-overlay.ts';
-import type { StateView } from '../state-view.ts';
+} from '#chain/transactions/messages.ts';
+import type { PreparedTransaction } from '../ledger/prepared-transaction.ts';
+import type { RelayOverlay } from '../ledger/relays/relay-overlay.ts';
+import type { StateView } from '../ledger/state-view.ts';
 import type { Entry } from './entry-store.ts';
 import { isReferendumCurrent } from './referendum-lane.ts';
 

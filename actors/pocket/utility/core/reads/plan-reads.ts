@@ -1,21 +1,21 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import type { CheckpointVote } from '../../../chain/ibc/checkpoint-vote.ts';
-import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
-import { POOL_DAO } from '../../../chain/state/pools.ts';
-import type { StakeRequest } from '../../../chain/state/stake-records.ts';
-import { isGovernanceMessage } from '../../../chain/transactions/message-kinds.ts';
-import type { GroupRequest, RecordRequest } from '../../../persistence/protocol.ts';
-import { checkpointKeys } from '../checkpoints/record.ts';
-import { canChangePowers, MISSED_TO_HOLD, MISSED_TO_REFUSE } from '../forecast/power-changes.ts';
-import { IbcReader } from '../ibc/reads.ts';
+import type { GroupRequest, RecordRequest } from '#actors/pocket/persistence/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import type { CheckpointVote } from '#chain/ibc/checkpoint-vote.ts';
+import { ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import type { StakeRequest } from '#chain/state/stake-records.ts';
+import { isGovernanceMessage } from '#chain/transactions/message-kinds.ts';
+import { checkpointKeys } from '../ledger/checkpoints/record.ts';
+import { canChangePowers, MISSED_TO_HOLD, MISSED_TO_REFUSE } from '../ledger/forecast/power-changes.ts';
+import { IbcReader } from '../ledger/ibc/reads.ts';
+import { getFalseVote, getOffence, type PreparedTransaction, readsOfAll } from '../ledger/prepared-transaction.ts';
+import { relayRequest } from '../ledger/relays/relay-view.ts';
+import { type LedgerRules, relaysAt } from '../ledger/rules.ts';
+import { touchedPools } from '../ledger/state-view.ts';
 import { mayHaveLane } from '../mempool/lanes.ts';
 import { voucherSpending } from '../mempool/pending-vouchers.ts';
 import { isOwnVoteOrExit, statusChangeOf } from '../mempool/stake-lanes.ts';
-import { getFalseVote, getOffence, type PreparedTransaction, readsOfAll } from '../prepared-transaction.ts';
-import { relayRequest } from '../relays/relay-view.ts';
-import { type LedgerRules, relaysAt } from '../rules.ts';
-import { touchedPools } from '../state-view.ts';
 
 type Transactions = readonly PreparedTransaction[];
 

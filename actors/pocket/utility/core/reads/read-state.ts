@@ -1,11 +1,11 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { amountsByAddress } from '../../../chain/state/account.ts';
-import { DELEGATORS_PER_STEP } from '../../../chain/state/delegation/delegator.ts';
-import { mergeStakeRecords, type StakeRecords, type StakeRequest } from '../../../chain/state/stake-records.ts';
-import type { StateReply, StateRequest } from '../../../persistence/protocol.ts';
-import { relayView } from '../relays/relay-view.ts';
-import type { LedgerRules } from '../rules.ts';
-import { type StateView, validatorsByAddress } from '../state-view.ts';
+import type { StateReply, StateRequest } from '#actors/pocket/persistence/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { amountsByAddress } from '#chain/state/account.ts';
+import { DELEGATORS_PER_STEP } from '#chain/state/delegation/delegator.ts';
+import { mergeStakeRecords, type StakeRecords, type StakeRequest } from '#chain/state/stake-records.ts';
+import { relayView } from '../ledger/relays/relay-view.ts';
+import type { LedgerRules } from '../ledger/rules.ts';
+import { type StateView, validatorsByAddress } from '../ledger/state-view.ts';
 import type { ReadPlan } from './plan-reads.ts';
 
 /** Yields requests to persistence, and is resumed with each reply. All replies must be of one state. */

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { create } from '@bufbuild/protobuf';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import {
   State as ChannelState,
   MsgAcknowledgementSchema,
@@ -13,19 +12,19 @@ import {
   MsgTimeoutSchema,
   Order,
   type Packet,
-} from '../../../chain/gen/ibc/channel_pb.ts';
-import { MsgCreateClientSchema, MsgUpdateClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
+} from '#chain/gen/ibc/channel_pb.ts';
+import { MsgCreateClientSchema, MsgUpdateClientSchema } from '#chain/gen/ibc/client_pb.ts';
 import {
   MsgConnectionOpenAckSchema,
   MsgConnectionOpenConfirmSchema,
   MsgConnectionOpenInitSchema,
   MsgConnectionOpenTrySchema,
-} from '../../../chain/gen/ibc/connection_pb.ts';
-import { ClientStateSchema, ConsensusStateSchema, HeaderSchema } from '../../../chain/gen/ibc/tendermint_pb.ts';
-import { LATEST_VERSION } from '../../../chain/governance/versions.ts';
-import { ibcTrieKey } from '../../../chain/ibc/entries.ts';
-import { PROOF_SPECS } from '../../../chain/ibc/ics23/specs.ts';
-import { type IbcMessage, pack } from '../../../chain/ibc/messages.ts';
+} from '#chain/gen/ibc/connection_pb.ts';
+import { ClientStateSchema, ConsensusStateSchema, HeaderSchema } from '#chain/gen/ibc/tendermint_pb.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { ibcTrieKey } from '#chain/ibc/entries.ts';
+import { PROOF_SPECS } from '#chain/ibc/ics23/specs.ts';
+import { type IbcMessage, pack } from '#chain/ibc/messages.ts';
 import {
   ACK_ERRORS,
   destinationOf,
@@ -35,7 +34,7 @@ import {
   pathPrefix,
   sourceOf,
   voucherDenom,
-} from '../../../chain/ibc/packet.ts';
+} from '#chain/ibc/packet.ts';
 import {
   ackKey,
   channelKey,
@@ -44,10 +43,11 @@ import {
   escrowKey,
   packetKey,
   receiptKey,
-} from '../../../chain/ibc/paths.ts';
-import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
-import { CONNECTION_VERSION, decodePacket } from '../../../chain/ibc/values.ts';
-import type { MessageRateLimit, MessageTransfer } from '../../../chain/transactions/messages.ts';
+} from '#chain/ibc/paths.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { CONNECTION_VERSION, decodePacket } from '#chain/ibc/values.ts';
+import type { MessageRateLimit, MessageTransfer } from '#chain/transactions/messages.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { ALICE, BOB, type Forgery, IbcChain, ibcGenesis, OWNER, type Snapshot } from './ibc-chain.ts';
 
 export const TRUSTING_MS = 100_000_000n;

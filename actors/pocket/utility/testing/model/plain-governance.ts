@@ -1,5 +1,5 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { GovernanceMessage } from '../../../chain/transactions/messages.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { GovernanceMessage } from '#chain/transactions/messages.ts';
 import { REFERENDUM_OWNER } from './holders/book.ts';
 import type { PlainGroups } from './plain-groups.ts';
 import { numberIn, type PlainState, windowsOf } from './plain-state.ts';

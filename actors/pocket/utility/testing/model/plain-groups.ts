@@ -1,13 +1,13 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { type GroupPolicy, groupAddress } from '../../../chain/state/groups/group.ts';
-import { encodeMessage } from '../../../chain/transactions/message-codecs.ts';
-import { groupOf, isGovernanceMessage } from '../../../chain/transactions/message-kinds.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { type GroupPolicy, groupAddress } from '#chain/state/groups/group.ts';
+import { encodeMessage } from '#chain/transactions/message-codecs.ts';
+import { groupOf, isGovernanceMessage } from '#chain/transactions/message-kinds.ts';
 import type {
   MemberMessage,
   MessageGroupCreate,
   MessageGroupUpdate,
   ProposedMessage,
-} from '../../../chain/transactions/messages.ts';
+} from '#chain/transactions/messages.ts';
 import type { PlainState } from './plain-state.ts';
 
 interface PlainProposal {

@@ -1,4 +1,4 @@
-import type { MessageStake } from '../../../chain/transactions/messages.ts';
+import type { MessageStake } from '#chain/transactions/messages.ts';
 import type { PlainState } from './plain-state.ts';
 
 /** The limit and price of the state. It knows the sizes of new accounts and stakes, and is given the parent's. */

@@ -1,29 +1,23 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { FullGenesis } from '../../../chain/genesis/genesis.ts';
-import {
-  ACTOR_APP,
-  ACTOR_FISHERMAN,
-  ACTOR_GATEWAY,
-  ACTOR_SERVICER,
-  ACTOR_VALIDATOR,
-} from '../../../chain/state/actor.ts';
-import { POOL_DAO } from '../../../chain/state/pools.ts';
-import type { ClaimId } from '../../../chain/state/relays/claim.ts';
-import { encodeMessage } from '../../../chain/transactions/message-codecs.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { FullGenesis } from '#chain/genesis/genesis.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER, ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import type { ClaimId } from '#chain/state/relays/claim.ts';
+import { encodeMessage } from '#chain/transactions/message-codecs.ts';
 import {
   effectiveMessage,
   executableBy,
   isGovernanceMessage,
   isMemberMessage,
   needsIbc,
-} from '../../../chain/transactions/message-kinds.ts';
+} from '#chain/transactions/message-kinds.ts';
 import type {
   EvidenceMessage,
   Message,
   MessageDoubleSign,
   MessageService,
   MessageStake,
-} from '../../../chain/transactions/messages.ts';
+} from '#chain/transactions/messages.ts';
 import type { OptionalFields } from '../chain.ts';
 import type { TestKey } from '../fixtures.ts';
 import { bytesOf, positionsWith, sum } from './holders/book.ts';

@@ -1,18 +1,13 @@
-import { min } from '../../../chain/encoding/bigint.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { BASE_TARGET, nextAverage } from '../../../chain/pricing/relay-mining.ts';
-import { drawOf } from '../../../chain/relays/claim-draw.ts';
-import { readUnitSum } from '../../../chain/relays/relay-path.ts';
-import { assignSeats, rankServicers, sessionId } from '../../../chain/relays/session.ts';
-import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
-import { type ClaimId, claimedBytes, claimKey } from '../../../chain/state/relays/claim.ts';
-import { reportedBytes, reportKey } from '../../../chain/state/relays/report.ts';
-import type {
-  MessageClaim,
-  MessageProof,
-  MessageReport,
-  MessageReportProof,
-} from '../../../chain/transactions/messages.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { BASE_TARGET, nextAverage } from '#chain/pricing/relay-mining.ts';
+import { drawOf } from '#chain/relays/claim-draw.ts';
+import { readUnitSum } from '#chain/relays/relay-path.ts';
+import { assignSeats, rankServicers, sessionId } from '#chain/relays/session.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '#chain/state/actor.ts';
+import { type ClaimId, claimedBytes, claimKey } from '#chain/state/relays/claim.ts';
+import { reportedBytes, reportKey } from '#chain/state/relays/report.ts';
+import type { MessageClaim, MessageProof, MessageReport, MessageReportProof } from '#chain/transactions/messages.ts';
 import {
   isActive,
   numberIn,

@@ -1,5 +1,5 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { GovernanceMessage, MessageClaim, MessageReport } from '../../../chain/transactions/messages.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { GovernanceMessage, MessageClaim, MessageReport } from '#chain/transactions/messages.ts';
 import type { TestKey } from '../fixtures.ts';
 import { emptyBook, type Holders } from './holders/book.ts';
 

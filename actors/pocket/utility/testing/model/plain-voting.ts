@@ -1,7 +1,7 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
-import { signKeyProof } from '../../../chain/transactions/key-proof.ts';
-import type { MessageStake } from '../../../chain/transactions/messages.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import { signKeyProof } from '#chain/transactions/key-proof.ts';
+import type { MessageStake } from '#chain/transactions/messages.ts';
 import { NETWORK, type TestKey } from '../fixtures.ts';
 import { isActive, type PlainActor, type PlainState, windowsOf } from './plain-state.ts';
 

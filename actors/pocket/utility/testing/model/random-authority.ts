@@ -1,8 +1,8 @@
-import type { Random } from '../../../../../runtime/random.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
-import { signKeyProof } from '../../../chain/transactions/key-proof.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import { signKeyProof } from '#chain/transactions/key-proof.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { Random } from '#runtime/random.ts';
 import { actorMessageOf, stakeOf } from '../chain.ts';
 import { changeOf, NETWORK, type TestKey } from '../fixtures.ts';
 import { policyOf, propose, revoke, TestGroup } from '../groups.ts';

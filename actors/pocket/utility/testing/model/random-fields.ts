@@ -1,6 +1,6 @@
-import type { Random } from '../../../../../runtime/random.ts';
-import { isEvidence } from '../../../chain/transactions/message-kinds.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { isEvidence } from '#chain/transactions/message-kinds.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { Random } from '#runtime/random.ts';
 import type { OptionalFields } from '../chain.ts';
 
 const MEMOS = ['17', 'größer 🦘', 'x'.repeat(256)];

@@ -1,8 +1,8 @@
-import type { Random } from '../../../../../runtime/random.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { stakesItself } from '../../../chain/state/actor.ts';
-import type { GroupPolicy } from '../../../chain/state/groups/group.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { stakesItself } from '#chain/state/actor.ts';
+import type { GroupPolicy } from '#chain/state/groups/group.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import type { Random } from '#runtime/random.ts';
 import type { TestKey } from '../fixtures.ts';
 import { approve, execute, policyOf, propose, revoke, TestGroup } from '../groups.ts';
 import type { PlainGroups } from './plain-groups.ts';

@@ -1,7 +1,7 @@
-import type { Random } from '../../../../../runtime/random.ts';
-import { max } from '../../../chain/encoding/bigint.ts';
-import type { GovernanceMessage, Message } from '../../../chain/transactions/messages.ts';
-import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
+import { max } from '#chain/encoding/bigint.ts';
+import type { GovernanceMessage, Message } from '#chain/transactions/messages.ts';
+import { decodeTransaction } from '#chain/transactions/transaction.ts';
+import type { Random } from '#runtime/random.ts';
 import { actorMessageOf, doubleSign, stakeOf } from '../chain.ts';
 import { changeOf, sendOf, type TestKey } from '../fixtures.ts';
 import { propose, type TestGroup } from '../groups.ts';

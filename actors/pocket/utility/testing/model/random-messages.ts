@@ -1,17 +1,11 @@
-import type { Random } from '../../../../../runtime/random.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { encodeTarget } from '../../../chain/pricing/relay-mining.ts';
-import {
-  ACTOR_APP,
-  ACTOR_FISHERMAN,
-  ACTOR_GATEWAY,
-  ACTOR_SERVICER,
-  ACTOR_VALIDATOR,
-} from '../../../chain/state/actor.ts';
-import { actorOptions } from '../../../chain/state/actor-options.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { buildReport, buildReportProof } from '../../../chain/transactions/report-proof.ts';
-import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { encodeTarget } from '#chain/pricing/relay-mining.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER, ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import { actorOptions } from '#chain/state/actor-options.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { buildReport, buildReportProof } from '#chain/transactions/report-proof.ts';
+import { decodeTransaction } from '#chain/transactions/transaction.ts';
+import type { Random } from '#runtime/random.ts';
 import { doubleSign } from '../chain.ts';
 import type { TestKey } from '../fixtures.ts';
 import { claimOf, serve } from '../relays.ts';

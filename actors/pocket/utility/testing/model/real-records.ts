@@ -1,4 +1,4 @@
-import type { RecordStore, RecordStores } from '../../../persistence/core/relays/layer.ts';
+import type { RecordStore, RecordStores } from '#actors/pocket/persistence/core/relays/layer.ts';
 import type { HolderRecords } from './holders/compare.ts';
 
 /** Copies records of persistence into plain maps, in which the models can read them. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { STORE } from '../../../../actors/pocket/chain/ibc/testing/provable-state.ts';
-import { step } from '../../../support/step.ts';
+import { STORE } from '#chain/ibc/testing/provable-state.ts';
+import { step } from '#test/support/step.ts';
 import { auditNodes } from '../../support/audit-nodes.ts';
 import { PotorooNode } from '../../support/potoroo-node.ts';
 import { assertVerdicts, type Claim, falsify } from '../ics23.ts';

@@ -1,25 +1,17 @@
 import assert from 'node:assert/strict';
 import { fromBinary } from '@bufbuild/protobuf';
-import { validatorSet } from '../../../../actors/pocket/chain/consensus/validators.ts';
-import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import {
-  type Header,
-  SignedHeaderSchema,
-  ValidatorSetSchema,
-} from '../../../../actors/pocket/chain/gen/ibc/cometbft_pb.ts';
-import {
-  checkpointSet,
-  encodeCheckpointSet,
-  encodeSignedHeader,
-} from '../../../../actors/pocket/chain/ibc/checkpoint.ts';
-import { checkpointSignBytes } from '../../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
-import { cometHeaderHash } from '../../../../actors/pocket/chain/ibc/tendermint/hashes.ts';
-import { clientStatus } from '../../../../actors/pocket/ibc-relayer/core/client.ts';
-import type { LoadedKey } from '../../../../actors/pocket/keys/keystore.ts';
-import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { until } from '../../../support/command.ts';
-import { step } from '../../../support/step.ts';
+import { clientStatus } from '#actors/pocket/ibc-relayer/core/client.ts';
+import { validatorSet } from '#chain/consensus/validators.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { type Header, SignedHeaderSchema, ValidatorSetSchema } from '#chain/gen/ibc/cometbft_pb.ts';
+import { checkpointSet, encodeCheckpointSet, encodeSignedHeader } from '#chain/ibc/checkpoint.ts';
+import { checkpointSignBytes } from '#chain/ibc/checkpoint-vote.ts';
+import { cometHeaderHash } from '#chain/ibc/tendermint/hashes.ts';
+import type { LoadedKey } from '#keys/keystore.ts';
+import { until } from '#test/support/command.ts';
+import { step } from '#test/support/step.ts';
+import { publicKeyOf, sign } from '#wasm/ed25519/ed25519.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { WAIT_LIMIT_MS } from '../cli.ts';
 import { outbound, send } from '../leg.ts';
 import type { Route } from '../link.ts';

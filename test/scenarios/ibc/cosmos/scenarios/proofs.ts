@@ -1,12 +1,12 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import fc from 'fast-check';
-import { compareBytes } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { MerkleProofSchema } from '../../../../actors/pocket/chain/gen/ibc/commitment_pb.ts';
-import { CommitmentProofSchema } from '../../../../actors/pocket/chain/gen/ibc/ics23_pb.ts';
-import { mutations } from '../../../../actors/pocket/chain/ibc/testing/mutations.ts';
-import { provableState, STORE } from '../../../../actors/pocket/chain/ibc/testing/provable-state.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { step } from '../../../support/step.ts';
+import { compareBytes } from '#chain/encoding/hex.ts';
+import { MerkleProofSchema } from '#chain/gen/ibc/commitment_pb.ts';
+import { CommitmentProofSchema } from '#chain/gen/ibc/ics23_pb.ts';
+import { mutations } from '#chain/ibc/testing/mutations.ts';
+import { provableState, STORE } from '#chain/ibc/testing/provable-state.ts';
+import { step } from '#test/support/step.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { assertVerdicts, type Claim, falsify } from '../ics23.ts';
 
 const SEED = Number(process.env.SEED ?? 1);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startCosmosPeer } from '../../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
-import { pasteIntoShell, shellBlocks } from '../../../support/pages.ts';
+import { startCosmosPeer } from '#actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import { pasteIntoShell, shellBlocks } from '#test/support/pages.ts';
 import type { Network } from '../network.ts';
 
 /** Follows docs/ibc/relayer.md with a Cosmos chain of its own, up to the recovery. @param program the chain to start */

@@ -1,4 +1,4 @@
-import { step } from '../../../support/step.ts';
+import { step } from '#test/support/step.ts';
 import { deliver, homebound, type Leg, outbound } from '../leg.ts';
 import type { Route } from '../link.ts';
 import type { Pair, World } from '../world.ts';

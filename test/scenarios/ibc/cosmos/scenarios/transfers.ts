@@ -1,5 +1,5 @@
-import { NS_PER_MS } from '../../../../actors/pocket/chain/ibc/tendermint/time.ts';
-import { addressToHex } from '../../../../sdk/client.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { addressToHex } from '#sdk/client.ts';
 import { deliver, homebound, type Leg, outbound, SHORT_TIMEOUT_MS, send, watchBalances } from '../leg.ts';
 import { advancePast } from '../time.ts';
 import { type Pair, stepWithEach, type World } from '../world.ts';

@@ -1,6 +1,6 @@
-import { LATEST_VERSION } from '../../../../actors/pocket/chain/governance/versions.ts';
-import { BIN, outputOf } from '../../../support/command.ts';
-import { step } from '../../../support/step.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { BIN, outputOf } from '#test/support/command.ts';
+import { step } from '#test/support/step.ts';
 import { WAIT_LIMIT_MS } from '../cli.ts';
 import { outbound, send, watchBalances } from '../leg.ts';
 import type { World } from '../world.ts';

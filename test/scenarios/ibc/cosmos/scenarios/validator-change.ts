@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import type { Chain } from '../../../../actors/pocket/ibc-relayer/core/chain.ts';
-import { step } from '../../../support/step.ts';
+import type { Chain } from '#actors/pocket/ibc-relayer/core/chain.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { step } from '#test/support/step.ts';
 import { deliver, outbound } from '../leg.ts';
 import type { Network } from '../network.ts';
 import { storedHeights, submitUpdate } from '../updates.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import type { Packet } from '../../../../actors/pocket/chain/gen/ibc/channel_pb.ts';
-import type { IbcMessage } from '../../../../actors/pocket/chain/ibc/messages.ts';
-import { encodeAck, encodeTransferData, parseTransferData } from '../../../../actors/pocket/chain/ibc/packet.ts';
-import { isProven, keyToProve, packetMessage } from '../../../../actors/pocket/ibc-relayer/core/packet-messages.ts';
-import type { Task } from '../../../../actors/pocket/ibc-relayer/core/plan.ts';
-import { until } from '../../../support/command.ts';
+import { isProven, keyToProve, packetMessage } from '#actors/pocket/ibc-relayer/core/packet-messages.ts';
+import type { Task } from '#actors/pocket/ibc-relayer/core/plan.ts';
+import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
+import type { IbcMessage } from '#chain/ibc/messages.ts';
+import { encodeAck, encodeTransferData, parseTransferData } from '#chain/ibc/packet.ts';
+import { until } from '#test/support/command.ts';
 import { WAIT_LIMIT_MS } from '../cli.ts';
 import { type Leg, outbound, SHORT_TIMEOUT_MS, send, watchBalances } from '../leg.ts';
 import { type End, openSequences, type Route } from '../link.ts';

@@ -1,9 +1,9 @@
-import { getCheckpoint, getCheckpointValidators } from '../../../../actors/pocket/api/routes/checkpoints.ts';
-import { getHealth } from '../../../../actors/pocket/api/routes/node.ts';
-import { HEIGHT_HEADER } from '../../../../actors/pocket/api/routes/route.ts';
-import { broadcastTxSync } from '../../../../actors/pocket/api/routes/transactions/broadcast.ts';
-import { getTx } from '../../../../actors/pocket/api/routes/transactions/transactions.ts';
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
+import { getCheckpoint, getCheckpointValidators } from '#api/routes/checkpoints.ts';
+import { getHealth } from '#api/routes/node.ts';
+import { HEIGHT_HEADER } from '#api/routes/route.ts';
+import { broadcastTxSync } from '#api/routes/transactions/broadcast.ts';
+import { getTx } from '#api/routes/transactions/transactions.ts';
+import { BoundedMap } from '#runtime/util/bounded-map.ts';
 import { type Dialect, jsonReply, type Reply } from './proxy.ts';
 
 const KEPT_REQUESTS = 1_000;

@@ -3,9 +3,9 @@
 import { createServer, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HttpClient } from '../../../../runtime/io/http/client.ts';
-import { type Random, seededRandom } from '../../../../runtime/random.ts';
-import { listenLocally } from '../../../support/http.ts';
+import { HttpClient } from '#runtime/io/http/client.ts';
+import { type Random, seededRandom } from '#runtime/random.ts';
+import { listenLocally } from '#test/support/http.ts';
 
 const LONGEST_DELAY_MS = 400;
 const LIMIT_MS = 1_000;

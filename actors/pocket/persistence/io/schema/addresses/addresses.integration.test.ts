@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { toBech32 } from '../../../../chain/encoding/address-text.ts';
-import { toHex } from '../../../../chain/encoding/hex.ts';
-import { genesisJson } from '../../../../chain/genesis/genesis.ts';
-import { parseGenesis } from '../../../../chain/genesis/parse-genesis.ts';
-import { testGenesis } from '../../../testing/harness.ts';
-import { suiteDatabases } from '../../../testing/suite.ts';
+import { testGenesis } from '#actors/pocket/persistence/testing/harness.ts';
+import { suiteDatabases } from '#actors/pocket/persistence/testing/suite.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { genesisJson } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 
 const databases = await suiteDatabases();
 

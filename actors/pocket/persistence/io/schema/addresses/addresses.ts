@@ -1,4 +1,4 @@
-import { DEFAULT_ADDRESS_PREFIX } from '../../../../chain/encoding/address-text.ts';
+import { DEFAULT_ADDRESS_PREFIX } from '#chain/encoding/address-text.ts';
 import { genesisSetting } from '../fragments.ts';
 
 /** The alphabet and the checksum's generator, from BIP 173. */

@@ -5,7 +5,7 @@ import {
   POSITION_AT,
   SLOTS,
   TRANSACTION_KIND,
-} from '../../../core/history/layout.ts';
+} from '#actors/pocket/persistence/core/history/layout.ts';
 import { addressKey, hex, IN_INDEX_ORDER, READY_SEGMENTS, SEND } from '../fragments.ts';
 import {
   balanceOffset,

@@ -1,6 +1,6 @@
-import { toHex } from '../../../../chain/encoding/hex.ts';
-import { VOTE_OPTIONS } from '../../../../chain/state/delegation/vote-option.ts';
-import { REFERENDUM_INDEX_KEY } from '../../../../chain/state/referenda/referendum.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { VOTE_OPTIONS } from '#chain/state/delegation/vote-option.ts';
+import { REFERENDUM_INDEX_KEY } from '#chain/state/referenda/referendum.ts';
 import { IN_INDEX_ORDER, TIP, timeAt, unlessPruned } from '../fragments.ts';
 import { FENCE } from '../layout.ts';
 import { shareValue } from './delegations.ts';

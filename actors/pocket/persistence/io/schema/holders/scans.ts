@@ -1,4 +1,4 @@
-import { ACTOR_VALIDATOR } from '../../../../chain/state/actor.ts';
+import { ACTOR_VALIDATOR } from '#chain/state/actor.ts';
 import { IN_INDEX_ORDER } from '../fragments.ts';
 
 /** The latest rows of a validator. With an equality on the address, the planner could read all actors by height. */

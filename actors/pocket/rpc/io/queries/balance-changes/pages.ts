@@ -1,16 +1,17 @@
-import { CodedError } from '../../../../../../runtime/errors.ts';
-import type { BalanceEntry, listBalanceChanges } from '../../../../api/routes/holders/balance-changes.ts';
 import {
-  endOfBlock,
-  fromCursor,
-  positionAt,
-  splitPosition,
-  toCursor,
-} from '../../../../api/routes/holders/change-position.ts';
-import type { ParsedRequestOf } from '../../../../api/routes/route.ts';
-import { max, min } from '../../../../chain/encoding/bigint.ts';
-import { after, contains, isEmpty, type Range, startOf, through } from '../../../core/balance-changes/range.ts';
-import type { Reply, Serializable } from '../../../core/json.ts';
+  after,
+  contains,
+  isEmpty,
+  type Range,
+  startOf,
+  through,
+} from '#actors/pocket/rpc/core/balance-changes/range.ts';
+import type { Reply, Serializable } from '#actors/pocket/rpc/core/json.ts';
+import type { BalanceEntry, listBalanceChanges } from '#api/routes/holders/balance-changes.ts';
+import { endOfBlock, fromCursor, positionAt, splitPosition, toCursor } from '#api/routes/holders/change-position.ts';
+import type { ParsedRequestOf } from '#api/routes/route.ts';
+import { max, min } from '#chain/encoding/bigint.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { Database } from '../../database.ts';
 import { prunedHeight, unknownHeight } from '../heights.ts';
 import { scanChanges } from './scan.ts';

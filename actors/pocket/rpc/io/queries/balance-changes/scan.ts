@@ -1,6 +1,3 @@
-import type { BalanceEntry } from '../../../../api/routes/holders/balance-changes.ts';
-import { endOfBlock, LAST_ORDINAL, positionAt, splitPosition } from '../../../../api/routes/holders/change-position.ts';
-import { max, min } from '../../../../chain/encoding/bigint.ts';
 import {
   type Change,
   type ChangeFilter,
@@ -8,9 +5,12 @@ import {
   matchesChange,
   renderChange,
   transferChanges,
-} from '../../../core/balance-changes/entries.ts';
-import { after, contains, endOf, isEmpty, type Range, through } from '../../../core/balance-changes/range.ts';
-import type { Serializable } from '../../../core/json.ts';
+} from '#actors/pocket/rpc/core/balance-changes/entries.ts';
+import { after, contains, endOf, isEmpty, type Range, through } from '#actors/pocket/rpc/core/balance-changes/range.ts';
+import type { Serializable } from '#actors/pocket/rpc/core/json.ts';
+import type { BalanceEntry } from '#api/routes/holders/balance-changes.ts';
+import { endOfBlock, LAST_ORDINAL, positionAt, splitPosition } from '#api/routes/holders/change-position.ts';
+import { max, min } from '#chain/encoding/bigint.ts';
 import type { ChangeSources } from './sources.ts';
 
 /** An unrecorded change takes two lookups in the index, and so costs as much as ten transfers. */

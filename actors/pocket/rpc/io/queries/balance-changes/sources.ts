@@ -1,15 +1,15 @@
-import type { RewardDay } from '../../../../api/routes/holders/balance-changes.ts';
-import { endOfBlock, positionAt, splitPosition } from '../../../../api/routes/holders/change-position.ts';
-import { PAGE_TRANSACTIONS } from '../../../../persistence/protocol.ts';
+import { PAGE_TRANSACTIONS } from '#actors/pocket/persistence/protocol.ts';
 import {
   BLOCK_INDEX,
   type Change,
   type ChangeTransaction,
   TRANSFER_PARTS,
   UNRECORDED_INDEX,
-} from '../../../core/balance-changes/entries.ts';
-import { endOf, type Range, startOf } from '../../../core/balance-changes/range.ts';
-import type { Serializable } from '../../../core/json.ts';
+} from '#actors/pocket/rpc/core/balance-changes/entries.ts';
+import { endOf, type Range, startOf } from '#actors/pocket/rpc/core/balance-changes/range.ts';
+import type { Serializable } from '#actors/pocket/rpc/core/json.ts';
+import type { RewardDay } from '#api/routes/holders/balance-changes.ts';
+import { endOfBlock, positionAt, splitPosition } from '#api/routes/holders/change-position.ts';
 import type { Database, Sql } from '../../database.ts';
 import { present } from '../heights.ts';
 import { firstRow } from '../rows.ts';

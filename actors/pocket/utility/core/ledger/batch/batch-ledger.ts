@@ -1,12 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { finishSteps, type Steps } from '../../../../../runtime/util/steps.ts';
-import { keepShape } from '../../../../../wasm/keep-shape.ts';
-import { ABSENT, KeyTable } from '../../../../../wasm/key-table.ts';
-import { viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import type { BalanceList } from '../../../chain/state/balance-list.ts';
-import { ENTRY_BYTES } from '../../../chain/state/state-size.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import type { BalanceList } from '#chain/state/balance-list.ts';
+import { ENTRY_BYTES } from '#chain/state/state-size.ts';
 import {
   detailOf,
   HEIGHT_BYTES,
@@ -15,8 +10,13 @@ import {
   type PartyRows,
   type ReceiptDetail,
   type ReceiptRow,
-} from '../../../chain/transactions/receipts.ts';
-import { STEP_WEIGHT } from '../../../chain/transactions/weight.ts';
+} from '#chain/transactions/receipts.ts';
+import { STEP_WEIGHT } from '#chain/transactions/weight.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { finishSteps, type Steps } from '#runtime/util/steps.ts';
+import { keepShape } from '#wasm/keep-shape.ts';
+import { ABSENT, KeyTable } from '#wasm/key-table.ts';
+import { viewOf } from '#wasm/slices.ts';
 import { type BlockLimits, BlockSpace } from '../block-space.ts';
 import { HeldTransactions } from '../forecast/held-transactions.ts';
 import { BlockLedger, type BlockTerms, type LedgerChanges } from '../ledger.ts';

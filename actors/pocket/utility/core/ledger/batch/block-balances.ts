@@ -1,7 +1,5 @@
-import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
-import { copyWords, equalWords, viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
 import {
   AMOUNT_BYTES,
   type AmountList,
@@ -9,8 +7,10 @@ import {
   BALANCE_BYTES,
   type BalanceList,
   setAmount,
-} from '../../../chain/state/balance-list.ts';
-import { PARTIES_BYTES, type PartyRows } from '../../../chain/transactions/receipts.ts';
+} from '#chain/state/balance-list.ts';
+import { PARTIES_BYTES, type PartyRows } from '#chain/transactions/receipts.ts';
+import { ABSENT, fitted, KeyTable } from '#wasm/key-table.ts';
+import { copyWords, equalWords, viewOf } from '#wasm/slices.ts';
 import type { Accounts } from '../balances.ts';
 import { missedRead } from '../overlays/overlay.ts';
 import type { TransactionBatch } from './transaction-batch.ts';

@@ -1,18 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { messageAt } from '../../../../../wasm/slice-loader.ts';
-import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { amountsByAddress, encodeAccount } from '../../../chain/state/account.ts';
-import { encodeActor } from '../../../chain/state/actor.ts';
-import { POOL_DAO, POOL_GATEWAY_STAKE } from '../../../chain/state/pools.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { decodeTransaction, encodeTransaction, signedPart } from '../../../chain/transactions/transaction.ts';
-import { actorMessageOf, editOf, stakeOf } from '../../testing/chain.ts';
-import { genesisText, NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { actorMessageOf, editOf, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import { genesisText, NETWORK, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   applyBatch,
   applyGenerally,
@@ -20,7 +10,17 @@ import {
   type BlockRows,
   hashedBatch,
   type MapState,
-} from '../../testing/ledger.ts';
+} from '#actors/pocket/utility/testing/ledger.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { amountsByAddress, encodeAccount } from '#chain/state/account.ts';
+import { encodeActor } from '#chain/state/actor.ts';
+import { POOL_DAO, POOL_GATEWAY_STAKE } from '#chain/state/pools.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { decodeTransaction, encodeTransaction, signedPart } from '#chain/transactions/transaction.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
+import { messageAt } from '#wasm/slice-loader.ts';
 import { prepareTransaction } from '../prepared-transaction.ts';
 import { ledgerRules } from '../rules.ts';
 import { validatorsByAddress } from '../state-view.ts';

@@ -1,6 +1,6 @@
-import { copyWords, equalWords, viewOf } from '../../../../../wasm/slices.ts';
-import type { HashList } from '../../../chain/encoding/hash-list.ts';
-import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import type { HashList } from '#chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '#chain/encoding/sizes.ts';
+import { copyWords, equalWords, viewOf } from '#wasm/slices.ts';
 
 const BITS = 15;
 /** More than three of the largest blocks, in 1.5 MB. */

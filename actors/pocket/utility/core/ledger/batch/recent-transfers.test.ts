@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
-import { NETWORK, send, testKey } from '../../testing/fixtures.ts';
+import { NETWORK, send, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { joinByteList, splitByteList } from '#chain/encoding/byte-list.ts';
 import { KEPT_BLOCKS, MAX_KEPT_BYTES, RecentTransfers } from './recent-transfers.ts';
 import { TransactionBatch } from './transaction-batch.ts';
 

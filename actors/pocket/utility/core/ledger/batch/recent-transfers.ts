@@ -1,6 +1,6 @@
-import { equalSlices } from '../../../../../wasm/bytes.ts';
-import type { Slices } from '../../../../../wasm/slices.ts';
-import { signatureTag } from '../../../chain/transactions/plain-transfer.ts';
+import { signatureTag } from '#chain/transactions/plain-transfer.ts';
+import { equalSlices } from '#wasm/bytes.ts';
+import type { Slices } from '#wasm/slices.ts';
 import type { BatchRows, TransferColumns } from './transfer-columns.ts';
 
 /** Few transfers wait longer for their block. */

@@ -1,10 +1,10 @@
-import { sha256Batch } from '../../../../../wasm/hash/sha256-batch.ts';
-import { copyWords, equalRanges, type Slices, viewOf } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import type { HashList } from '../../../chain/encoding/hash-list.ts';
-import { HASH_BYTES, PUBLIC_KEY_BYTES } from '../../../chain/encoding/sizes.ts';
-import { FROM_AT, KEY_AT, PlainTransferReader, TO_AT } from '../../../chain/transactions/plain-transfer.ts';
-import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import type { HashList } from '#chain/encoding/hash-list.ts';
+import { HASH_BYTES, PUBLIC_KEY_BYTES } from '#chain/encoding/sizes.ts';
+import { FROM_AT, KEY_AT, PlainTransferReader, TO_AT } from '#chain/transactions/plain-transfer.ts';
+import { PARTIES_BYTES } from '#chain/transactions/receipts.ts';
+import { sha256Batch } from '#wasm/hash/sha256-batch.ts';
+import { copyWords, equalRanges, type Slices, viewOf } from '#wasm/slices.ts';
 
 const NUMBER_BYTES = Float64Array.BYTES_PER_ELEMENT;
 /** Of all columns together. */

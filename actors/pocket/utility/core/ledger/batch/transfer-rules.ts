@@ -1,9 +1,9 @@
-import { equalRanges } from '../../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { fromHex } from '../../../chain/encoding/hex.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import { isGroupAddress } from '../../../chain/state/groups/group.ts';
-import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { isGroupAddress } from '#chain/state/groups/group.ts';
+import { PARTIES_BYTES } from '#chain/transactions/receipts.ts';
+import { equalRanges } from '#wasm/slices.ts';
 import { type LedgerRules, poolsAt, transferFee } from '../rules.ts';
 import type { TransactionBatch } from './transaction-batch.ts';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { checkpointDigest, checkpointSignBytes, type VoteContent } from '../../../chain/ibc/checkpoint-vote.ts';
-import { testVote } from '../../../chain/ibc/testing/checkpoints.ts';
-import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
-import { actorMessageOf, doubleSign } from '../../testing/chain.ts';
-import { genesisText, NETWORK, testKeys } from '../../testing/fixtures.ts';
-import { MessageChain } from '../../testing/service-chain.ts';
+import { actorMessageOf, doubleSign } from '#actors/pocket/utility/testing/chain.ts';
+import { genesisText, NETWORK, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
+import { MessageChain } from '#actors/pocket/utility/testing/service-chain.ts';
+import { checkpointDigest, checkpointSignBytes, type VoteContent } from '#chain/ibc/checkpoint-vote.ts';
+import { testVote } from '#chain/ibc/testing/checkpoints.ts';
+import { falseCheckpointTransaction } from '#chain/transactions/transaction.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { getFalseVote, type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 import { checkpointKeys } from './record.ts';
 

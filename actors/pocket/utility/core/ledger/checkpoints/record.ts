@@ -1,15 +1,15 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { concatBytes } from '../../../../../wasm/slices.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import {
   CHECKPOINT_DIGEST_BYTES,
   type CheckpointVote,
   checkpointDigest,
   checkpointSignBytes,
-} from '../../../chain/ibc/checkpoint-vote.ts';
-import type { IbcChange, IbcEntry, IbcKey } from '../../../chain/ibc/entries.ts';
-import { CHECKPOINTS_PREFIX } from '../../../chain/ibc/paths.ts';
-import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
+} from '#chain/ibc/checkpoint-vote.ts';
+import type { IbcChange, IbcEntry, IbcKey } from '#chain/ibc/entries.ts';
+import { CHECKPOINTS_PREFIX } from '#chain/ibc/paths.ts';
+import { ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { concatBytes } from '#wasm/slices.ts';
 import { type LedgerRules, stakingRules } from '../rules.ts';
 
 /** Heights per value. Larger groups would save trie leaves, but each block rewrites its group. */

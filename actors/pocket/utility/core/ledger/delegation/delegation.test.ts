@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { commissionAt } from '../../../chain/state/delegation/profile.ts';
-import { POOL_PROPOSER_REWARD, POOL_VALIDATOR_STAKE } from '../../../chain/state/pools.ts';
-import { actorMessageOf, doubleSign, stakeOf } from '../../testing/chain.ts';
-import { changeOf, sendOf, testKey } from '../../testing/fixtures.ts';
-import { approve, policyOf, propose, TestGroup } from '../../testing/groups.ts';
+import { actorMessageOf, doubleSign, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import { changeOf, sendOf, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { approve, policyOf, propose, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
 import {
   A,
   ALICE,
@@ -21,7 +18,10 @@ import {
   undelegateOf,
   voteOf,
   withdrawOf,
-} from '../../testing/holders.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { commissionAt } from '#chain/state/delegation/profile.ts';
+import { POOL_PROPOSER_REWARD, POOL_VALIDATOR_STAKE } from '#chain/state/pools.ts';
 import { prepareTransaction } from '../prepared-transaction.ts';
 
 const STAKE = 15_000n * POKT;

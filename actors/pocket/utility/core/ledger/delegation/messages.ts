@@ -1,17 +1,17 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { divideUp, max, min } from '../../../chain/encoding/bigint.ts';
-import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
-import { MAX_ENTRIES, MAX_POSITIONS, type Position } from '../../../chain/state/delegation/delegator.ts';
-import { settleEntries, sharesFor, shareValue } from '../../../chain/state/delegation/shares.ts';
-import { integerParam } from '../../../chain/state/param-value.ts';
+import { divideUp, max, min } from '#chain/encoding/bigint.ts';
+import { compareBytes, equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import { MAX_ENTRIES, MAX_POSITIONS, type Position } from '#chain/state/delegation/delegator.ts';
+import { settleEntries, sharesFor, shareValue } from '#chain/state/delegation/shares.ts';
+import { integerParam } from '#chain/state/param-value.ts';
 import type {
   MessageStakeDelegate,
   MessageStakeRedelegate,
   MessageStakeUndelegate,
   MessageStakeWithdraw,
-} from '../../../chain/transactions/messages.ts';
+} from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { BlockState } from '../block-state.ts';
 import { stakingRules } from '../rules.ts';
 import { payIntoPool, requireNotUnstaking, requireUncovered } from '../staking.ts';

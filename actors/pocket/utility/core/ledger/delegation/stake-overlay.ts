@@ -1,8 +1,8 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { type Bond, emptyBond } from '../../../chain/state/bond.ts';
-import type { Delegator } from '../../../chain/state/delegation/delegator.ts';
-import type { StakeRecords } from '../../../chain/state/stake-records.ts';
-import type { ValueChange } from '../../../persistence/protocol.ts';
+import type { ValueChange } from '#actors/pocket/persistence/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { type Bond, emptyBond } from '#chain/state/bond.ts';
+import type { Delegator } from '#chain/state/delegation/delegator.ts';
+import type { StakeRecords } from '#chain/state/stake-records.ts';
 import { DelegatorOverlay } from '../overlays/delegator-overlay.ts';
 import { ALL_KEYS } from '../overlays/overlay.ts';
 import { RecordOverlay } from '../overlays/record-overlay.ts';

@@ -1,12 +1,12 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import type { Actor } from '../../../chain/state/actor.ts';
-import { commissionAt, MAX_COMMISSION_RISE, type Profile } from '../../../chain/state/delegation/profile.ts';
-import { delegatorsReward, unbiasedDelegatorsReward } from '../../../chain/state/delegation/shares.ts';
-import { integerParam } from '../../../chain/state/param-value.ts';
-import { POOL_VALIDATOR_STAKE } from '../../../chain/state/pools.ts';
-import type { MessageValidatorProfile } from '../../../chain/transactions/messages.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import type { Actor } from '#chain/state/actor.ts';
+import { commissionAt, MAX_COMMISSION_RISE, type Profile } from '#chain/state/delegation/profile.ts';
+import { delegatorsReward, unbiasedDelegatorsReward } from '#chain/state/delegation/shares.ts';
+import { integerParam } from '#chain/state/param-value.ts';
+import { POOL_VALIDATOR_STAKE } from '#chain/state/pools.ts';
+import type { MessageValidatorProfile } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { BlockState } from '../block-state.ts';
 import { rewardAddress } from '../staking.ts';
 

@@ -1,5 +1,5 @@
-import type { Bond, BondVote } from '../../../chain/state/bond.ts';
-import type { Delegator } from '../../../chain/state/delegation/delegator.ts';
+import type { Bond, BondVote } from '#chain/state/bond.ts';
+import type { Delegator } from '#chain/state/delegation/delegator.ts';
 
 /** Invariant: during a vote, a bond's count for each option is the sum of the shares whose owners chose it. */
 

@@ -1,7 +1,7 @@
-import type { CodedError } from '../../../../../runtime/errors.ts';
-import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
-import { DELEGATOR_BYTES, POSITION_BYTES } from '../../../chain/state/state-size.ts';
-import { growthOf } from '../../../chain/transactions/message-codecs.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
+import { DELEGATOR_BYTES, POSITION_BYTES } from '#chain/state/state-size.ts';
+import { growthOf } from '#chain/transactions/message-codecs.ts';
+import type { CodedError } from '#runtime/errors.ts';
 import type { Accounts } from '../balances.ts';
 import { BlockLedger, costOf } from '../ledger.ts';
 import { accountPrice, maxFeeError } from '../max-fee.ts';

@@ -1,7 +1,7 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { canFreeState, growthOf, messagesRunBy } from '../../../chain/transactions/message-codecs.ts';
-import { needsIbc } from '../../../chain/transactions/message-kinds.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { canFreeState, growthOf, messagesRunBy } from '#chain/transactions/message-codecs.ts';
+import { needsIbc } from '#chain/transactions/message-kinds.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { Accounts } from '../balances.ts';
 
 /** What a message's bytes tell about the state that it adds. */

@@ -1,9 +1,9 @@
-import { hasCode } from '../../../../../runtime/errors.ts';
-import { kindOf } from '../../../chain/transactions/message-codecs.ts';
-import { effectiveMessage } from '../../../chain/transactions/message-kinds.ts';
-import type { MessageKind } from '../../../chain/transactions/messages.ts';
-import type { ReceiptRow } from '../../../chain/transactions/receipts.ts';
-import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
+import { kindOf } from '#chain/transactions/message-codecs.ts';
+import { effectiveMessage } from '#chain/transactions/message-kinds.ts';
+import type { MessageKind } from '#chain/transactions/messages.ts';
+import type { ReceiptRow } from '#chain/transactions/receipts.ts';
+import { RESULT_OK } from '#chain/transactions/submission-codes.ts';
+import { hasCode } from '#runtime/errors.ts';
 import type { BlockLedger } from '../ledger.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 

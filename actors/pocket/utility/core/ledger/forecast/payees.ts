@@ -1,7 +1,7 @@
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { REFERENDUM_ADDRESS } from '../../../chain/state/referenda/referendum.ts';
-import { checkAllPayees, checkPayee } from '../../../chain/transactions/payees.ts';
-import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
+import { ADDRESS_BYTES } from '#chain/encoding/address.ts';
+import { REFERENDUM_ADDRESS } from '#chain/state/referenda/referendum.ts';
+import { checkAllPayees, checkPayee } from '#chain/transactions/payees.ts';
+import { PARTIES_BYTES } from '#chain/transactions/receipts.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
 
 /** It creates no object for almost any plain transfer. @throws TX_RECIPIENT_REFERENDUM */

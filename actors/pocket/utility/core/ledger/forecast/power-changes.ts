@@ -1,6 +1,6 @@
-import { EPOCH_ABSENT_AFTER_BLOCKS } from '../../../chain/consensus/epoch-schedule.ts';
-import { messagesRunBy, powerChangesOf } from '../../../chain/transactions/message-codecs.ts';
-import type { Message, PowerChange } from '../../../chain/transactions/messages.ts';
+import { EPOCH_ABSENT_AFTER_BLOCKS } from '#chain/consensus/epoch-schedule.ts';
+import { messagesRunBy, powerChangesOf } from '#chain/transactions/message-codecs.ts';
+import type { Message, PowerChange } from '#chain/transactions/messages.ts';
 
 /** Which messages can change the voting powers, and when a validator no longer counts towards the quorum. */
 

@@ -1,15 +1,15 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { VoteWeight } from '../../../chain/consensus/validators.ts';
+import type { VoteWeight } from '#chain/consensus/validators.ts';
 import {
   allowListInForce,
   isPermitted,
   VALIDATOR_ALLOW_LIST,
   VOTE_WEIGHT,
   voteWeightInForce,
-} from '../../../chain/consensus/voting-rules.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { type Actor, isActive } from '../../../chain/state/actor.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+} from '#chain/consensus/voting-rules.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { type Actor, isActive } from '#chain/state/actor.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { BlockState } from '../block-state.ts';
 import { powerChangesRunBy, validatorsChangedBy } from './power-changes.ts';
 import { Ranking, type Votes } from './ranking.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { activeValidators } from '../../../chain/consensus/validators.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_VALIDATOR, type Actor, NEW_ACTOR } from '../../../chain/state/actor.ts';
+import { activeValidators } from '#chain/consensus/validators.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_VALIDATOR, type Actor, NEW_ACTOR } from '#chain/state/actor.ts';
 import { Ranking } from './ranking.ts';
 
 test('after any changes, a ranking has the votes of the set that the ledger chooses', () => {

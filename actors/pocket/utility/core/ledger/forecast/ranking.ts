@@ -1,5 +1,5 @@
-import type { VoteWeight } from '../../../chain/consensus/validators.ts';
-import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
+import type { VoteWeight } from '#chain/consensus/validators.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
 
 /** An active validator. */
 interface Candidate {

@@ -1,8 +1,8 @@
-import { readsOf } from '../../../chain/transactions/message-codecs.ts';
-import { referendumMessageOf } from '../../../chain/transactions/message-kinds.ts';
-import type { MessageReferendumExecute } from '../../../chain/transactions/messages.ts';
-import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
-import type { DryRunReply } from '../../protocol.ts';
+import type { DryRunReply } from '#actors/pocket/utility/protocol.ts';
+import { readsOf } from '#chain/transactions/message-codecs.ts';
+import { referendumMessageOf } from '#chain/transactions/message-kinds.ts';
+import type { MessageReferendumExecute } from '#chain/transactions/messages.ts';
+import { RESULT_OK } from '#chain/transactions/submission-codes.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { toResult } from '../result-codes.ts';
 import { beginBlock, type NextBlock } from './forecast.ts';

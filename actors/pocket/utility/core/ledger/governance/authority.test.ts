@@ -1,14 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { canStakeAnyKey } from '../../../chain/consensus/voting-rules.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_APP } from '../../../chain/state/actor.ts';
-import { DEFAULT_OWNER } from '../../../chain/state/params.ts';
-import { POOL_DAO } from '../../../chain/state/pools.ts';
-import { type KeyProofTerms, keyProofBytes, signKeyProof } from '../../../chain/transactions/key-proof.ts';
-import { checkMessage, decodeMessage, encodeMessage } from '../../../chain/transactions/message-codecs.ts';
-import type { Message, MessageStake } from '../../../chain/transactions/messages.ts';
-import { stakeOf } from '../../testing/chain.ts';
+import { stakeOf } from '#actors/pocket/utility/testing/chain.ts';
 import {
   changeOf,
   genesisText,
@@ -17,9 +9,17 @@ import {
   sendOf,
   type TestKey,
   testKeys,
-} from '../../testing/fixtures.ts';
-import { approve, execute, policyOf, propose, revoke, TestGroup } from '../../testing/groups.ts';
-import { MessageChain } from '../../testing/service-chain.ts';
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { approve, execute, policyOf, propose, revoke, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
+import { MessageChain } from '#actors/pocket/utility/testing/service-chain.ts';
+import { canStakeAnyKey } from '#chain/consensus/voting-rules.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_APP } from '#chain/state/actor.ts';
+import { DEFAULT_OWNER } from '#chain/state/params.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { type KeyProofTerms, keyProofBytes, signKeyProof } from '#chain/transactions/key-proof.ts';
+import { checkMessage, decodeMessage, encodeMessage } from '#chain/transactions/message-codecs.ts';
+import type { Message, MessageStake } from '#chain/transactions/messages.ts';
 
 const STAKE = 15_000_000_000n;
 const [NOT_OWNER, PARAM_VALUE_INVALID, KEY_PROOF_INVALID] = [3, 250, 430];

@@ -1,20 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { storedSkips } from '../../../chain/activation/activation.ts';
-import { findHaltReason } from '../../../chain/activation/halt.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { PARAM_SPECS } from '../../../chain/governance/parameters.ts';
-import { pendingUpgrade, protocolVersion, readFeature } from '../../../chain/governance/protocol-state.ts';
-import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
-import { sessionRules } from '../../../chain/relays/session-rules.ts';
-import { sessionWindows } from '../../../chain/relays/windows.ts';
-import { ACTOR_APP, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
-import { checkParamValue } from '../../../chain/state/param-value.ts';
-import { DEFAULT_OWNER, V2_PARAMS } from '../../../chain/state/params.ts';
-import { POOL_DAO } from '../../../chain/state/pools.ts';
-import type { GovernanceMessage, Message } from '../../../chain/transactions/messages.ts';
-import { doubleSign, stakeOf } from '../../testing/chain.ts';
+import { doubleSign, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
 import {
   changeOf,
   featureOf,
@@ -25,11 +12,24 @@ import {
   type TestKey,
   testKeys,
   upgradeOf,
-} from '../../testing/fixtures.ts';
-import { TestMempool } from '../../testing/mempool.ts';
-import { claimOf } from '../../testing/relays.ts';
-import { MessageChain } from '../../testing/service-chain.ts';
-import { dropOutdated } from '../mempool/admission.ts';
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { TestMempool } from '#actors/pocket/utility/testing/mempool.ts';
+import { claimOf } from '#actors/pocket/utility/testing/relays.ts';
+import { MessageChain } from '#actors/pocket/utility/testing/service-chain.ts';
+import { storedSkips } from '#chain/activation/activation.ts';
+import { findHaltReason } from '#chain/activation/halt.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { PARAM_SPECS } from '#chain/governance/parameters.ts';
+import { pendingUpgrade, protocolVersion, readFeature } from '#chain/governance/protocol-state.ts';
+import { computeDraw, needsProof } from '#chain/relays/claim-draw.ts';
+import { sessionRules } from '#chain/relays/session-rules.ts';
+import { sessionWindows } from '#chain/relays/windows.ts';
+import { ACTOR_APP, ACTOR_SERVICER } from '#chain/state/actor.ts';
+import { checkParamValue } from '#chain/state/param-value.ts';
+import { DEFAULT_OWNER, V2_PARAMS } from '#chain/state/params.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import type { GovernanceMessage, Message } from '#chain/transactions/messages.ts';
+import { dropOutdated } from '../../mempool/admission.ts';
 import { prepareTransaction } from '../prepared-transaction.ts';
 import { checkGovernanceMessage } from './messages.ts';
 

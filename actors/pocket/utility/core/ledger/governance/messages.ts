@@ -1,8 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { withChanges } from '../../../chain/activation/activation.ts';
-import { type ChainMoment, findConflict, sessionStartFrom } from '../../../chain/activation/conditions.ts';
-import { VOTING_PARAMS } from '../../../chain/consensus/voting-rules.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { withChanges } from '#chain/activation/activation.ts';
+import { type ChainMoment, findConflict, sessionStartFrom } from '#chain/activation/conditions.ts';
+import { VOTING_PARAMS } from '#chain/consensus/voting-rules.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import {
   featureEntry,
   isProtocolState,
@@ -12,17 +11,18 @@ import {
   protocolVersion,
   readFeature,
   upgradeEntries,
-} from '../../../chain/governance/protocol-state.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import { checkParamValue, integerParam } from '../../../chain/state/param-value.ts';
-import { ACL_OWNER, DEFAULT_OWNER, isOwnerParam, ownerOf, ownerParamsIn } from '../../../chain/state/params.ts';
-import { isAnyPoolAddress, POOL_DAO } from '../../../chain/state/pools.ts';
+} from '#chain/governance/protocol-state.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { checkParamValue, integerParam } from '#chain/state/param-value.ts';
+import { ACL_OWNER, DEFAULT_OWNER, isOwnerParam, ownerOf, ownerParamsIn } from '#chain/state/params.ts';
+import { isAnyPoolAddress, POOL_DAO } from '#chain/state/pools.ts';
 import type {
   GovernanceMessage,
   MessageChangeParameter,
   MessageFeature,
   MessageUpgrade,
-} from '../../../chain/transactions/messages.ts';
+} from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { BlockState } from '../block-state.ts';
 import { ibcContextOf } from '../ibc/context.ts';
 import { setRateLimit } from '../ibc/rate-limits.ts';

@@ -1,10 +1,10 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { Params } from '../../../chain/governance/protocol-state.ts';
-import { DEFAULT_OWNER, ownerParamsIn } from '../../../chain/state/params.ts';
-import { governanceOf, isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { isReferendumOwner, missingOwnerError } from '../../../chain/transactions/new-owner.ts';
-import { newOwnerGroupOf } from '../../../chain/transactions/rows/governance.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { DEFAULT_OWNER, ownerParamsIn } from '#chain/state/params.ts';
+import { governanceOf, isGovernanceMessage, isMemberMessage } from '#chain/transactions/message-kinds.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { isReferendumOwner, missingOwnerError } from '#chain/transactions/new-owner.ts';
+import { newOwnerGroupOf } from '#chain/transactions/rows/governance.ts';
 import type { GroupOverlay } from '../overlays/group-view.ts';
 
 /** Groups are never removed, so an owner that passes stays one. @throws PARAM_VALUE_INVALID */

@@ -1,6 +1,6 @@
-import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
-import { encodeParam } from '../../../chain/state/params.ts';
-import type { ValueChange } from '../../../persistence/protocol.ts';
+import type { ValueChange } from '#actors/pocket/persistence/protocol.ts';
+import { encodeParam } from '#chain/state/params.ts';
+import { sha3_256 } from '#wasm/hash/hash.ts';
 import type { BlockState } from '../block-state.ts';
 
 /** Changes a parameter from the next block on. A referendum whose later message fails undoes it. */

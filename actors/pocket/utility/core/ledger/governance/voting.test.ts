@@ -1,12 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { allowListInForce, openNetworkWarning, VOTE_WEIGHT_IN_FORCE } from '../../../chain/consensus/voting-rules.ts';
-import { genesisJson } from '../../../chain/genesis/genesis.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { actorMessageOf, stakeOf } from '../../testing/chain.ts';
-import { changeOf, genesisText, SHORT_SESSIONS, type TestKey, testKeys, upgradeOf } from '../../testing/fixtures.ts';
-import { MessageChain } from '../../testing/service-chain.ts';
+import { actorMessageOf, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import {
+  changeOf,
+  genesisText,
+  SHORT_SESSIONS,
+  type TestKey,
+  testKeys,
+  upgradeOf,
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { MessageChain } from '#actors/pocket/utility/testing/service-chain.ts';
+import { allowListInForce, openNetworkWarning, VOTE_WEIGHT_IN_FORCE } from '#chain/consensus/voting-rules.ts';
+import { genesisJson } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 
 const STAKE = 15_000_000_000n;
 const [PARAM_VALUE_INVALID, PARAM_CONFLICT, LAST_VALIDATOR, VALIDATOR_NOT_LISTED] = [250, 251, 214, 340];

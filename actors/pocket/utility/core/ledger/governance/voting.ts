@@ -1,19 +1,19 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { withChanges } from '../../../chain/activation/activation.ts';
-import { activeValidators, isQuorumOf, type VoteWeight, validatorSet } from '../../../chain/consensus/validators.ts';
+import type { ActorKey } from '#actors/pocket/persistence/protocol.ts';
+import { withChanges } from '#chain/activation/activation.ts';
+import { activeValidators, isQuorumOf, type VoteWeight, validatorSet } from '#chain/consensus/validators.ts';
 import {
   allowListInForce,
   isPermitted,
   pendingVotingEntries,
   VALIDATOR_ALLOW_LIST,
   VOTE_WEIGHT,
-} from '../../../chain/consensus/voting-rules.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { Params } from '../../../chain/governance/protocol-state.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import { ACTOR_VALIDATOR, type Actor, isActive } from '../../../chain/state/actor.ts';
-import type { Epoch } from '../../../chain/state/epoch.ts';
-import type { ActorKey } from '../../../persistence/protocol.ts';
+} from '#chain/consensus/voting-rules.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { ACTOR_VALIDATOR, type Actor, isActive } from '#chain/state/actor.ts';
+import type { Epoch } from '#chain/state/epoch.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { BlockState } from '../block-state.ts';
 
 /** The validators against which a change of the voting parameters is checked. */

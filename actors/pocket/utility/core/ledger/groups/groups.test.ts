@@ -1,18 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { genesisJson } from '../../../chain/genesis/genesis.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
-import { POOL_DAO, POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
-import { checkMessage } from '../../../chain/transactions/message-codecs.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { stakeOf } from '../../testing/chain.ts';
-import { changeOf, SHORT_SESSIONS, sendOf, testKey } from '../../testing/fixtures.ts';
-import { approve, execute, policyOf, propose, revoke, TestGroup } from '../../testing/groups.ts';
-import { linkChains } from '../../testing/ibc/endpoint.ts';
-import { ALICE, BOB, RELAYER as CAROL, OWNER as DAVE, IbcChain, ibcGenesis } from '../../testing/ibc/ibc-chain.ts';
-import { batchOf } from '../../testing/ledger.ts';
+import { stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import { changeOf, SHORT_SESSIONS, sendOf, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { approve, execute, policyOf, propose, revoke, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
+import { linkChains } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import {
+  ALICE,
+  BOB,
+  RELAYER as CAROL,
+  OWNER as DAVE,
+  IbcChain,
+  ibcGenesis,
+} from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { batchOf } from '#actors/pocket/utility/testing/ledger.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { genesisJson } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { ACTOR_SERVICER, ACTOR_VALIDATOR } from '#chain/state/actor.ts';
+import { POOL_DAO, POOL_IBC_ESCROW } from '#chain/state/pools.ts';
+import { checkMessage } from '#chain/transactions/message-codecs.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
 import { checkStatelessRules, ibcBytesOf } from '../prepared-transaction.ts';
 import { feeOf } from '../rules.ts';

@@ -1,6 +1,5 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { withChanges } from '../../../chain/activation/activation.ts';
-import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { withChanges } from '#chain/activation/activation.ts';
+import { compareBytes, equalBytes, toHex } from '#chain/encoding/hex.ts';
 import {
   copySummary,
   type Group,
@@ -8,18 +7,19 @@ import {
   MAX_PROPOSALS_PER_MEMBER,
   newGroup,
   type ProposalSummary,
-} from '../../../chain/state/groups/group.ts';
-import { type Proposal, proposalKey } from '../../../chain/state/groups/proposal.ts';
-import { encodeMessage, paidRecipientOf } from '../../../chain/transactions/message-codecs.ts';
-import { isGovernanceMessage } from '../../../chain/transactions/message-kinds.ts';
+} from '#chain/state/groups/group.ts';
+import { type Proposal, proposalKey } from '#chain/state/groups/proposal.ts';
+import { encodeMessage, paidRecipientOf } from '#chain/transactions/message-codecs.ts';
+import { isGovernanceMessage } from '#chain/transactions/message-kinds.ts';
 import type {
   MemberMessage,
   MessageGroupCreate,
   MessageGroupPropose,
   MessageGroupUpdate,
   ProposedMessage,
-} from '../../../chain/transactions/messages.ts';
-import { payeeId } from '../../../chain/transactions/receipts.ts';
+} from '#chain/transactions/messages.ts';
+import { payeeId } from '#chain/transactions/receipts.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { BlockState } from '../block-state.ts';
 import { checkAuthority } from '../governance/messages.ts';
 import { requireMember } from '../overlays/group-view.ts';

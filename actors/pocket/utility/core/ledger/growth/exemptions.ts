@@ -1,9 +1,9 @@
-import { withChanges } from '../../../chain/activation/activation.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import type { Params } from '../../../chain/governance/protocol-state.ts';
-import { isVoteOrExit } from '../../../chain/transactions/message-codecs.ts';
-import { isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
-import type { MemberMessage, ProposedMessage } from '../../../chain/transactions/messages.ts';
+import { withChanges } from '#chain/activation/activation.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { isVoteOrExit } from '#chain/transactions/message-codecs.ts';
+import { isGovernanceMessage, isMemberMessage } from '#chain/transactions/message-kinds.ts';
+import type { MemberMessage, ProposedMessage } from '#chain/transactions/messages.ts';
 import type { BlockState } from '../block-state.ts';
 import { isGovernanceByOwner, ownersIn } from '../governance/owners.ts';
 import { canRecover } from '../ibc/clients.ts';

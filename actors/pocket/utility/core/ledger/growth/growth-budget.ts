@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { StateSpace } from '../../../chain/state/state-size.ts';
+import type { StateSpace } from '#chain/state/state-size.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { UndoLog } from '../overlays/undo-log.ts';
 
 /**

@@ -1,23 +1,30 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
-import { seededRandom } from '../../../../../runtime/random.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { MsgRecoverClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
-import { encodeAck } from '../../../chain/ibc/packet.ts';
-import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
-import { ENTRY_BYTES, stateSpaceOf } from '../../../chain/state/state-size.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { signTransaction } from '../../../chain/transactions/transaction.ts';
-import { actorMessageOf, stakeOf } from '../../testing/chain.ts';
-import { changeOf, SHORT_SESSIONS, sendOf, type TestKey, testKey, upgradeOf } from '../../testing/fixtures.ts';
-import { approve, policyOf, propose, TestGroup } from '../../testing/groups.ts';
-import { createClientOf, linkChains, TRUSTING_MS, voucherAt } from '../../testing/ibc/endpoint.ts';
-import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
-import { applyGenerally } from '../../testing/ledger.ts';
-import { claimOf } from '../../testing/relays.ts';
-import { ServiceChain } from '../../testing/service-chain.ts';
-import { APP, GOVERNOR, SERVICERS, STAKE, serviceOf } from '../../testing/service-network.ts';
+import { actorMessageOf, stakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import {
+  changeOf,
+  SHORT_SESSIONS,
+  sendOf,
+  type TestKey,
+  testKey,
+  upgradeOf,
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { approve, policyOf, propose, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
+import { createClientOf, linkChains, TRUSTING_MS, voucherAt } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { applyGenerally } from '#actors/pocket/utility/testing/ledger.ts';
+import { claimOf } from '#actors/pocket/utility/testing/relays.ts';
+import { ServiceChain } from '#actors/pocket/utility/testing/service-chain.ts';
+import { APP, GOVERNOR, SERVICERS, STAKE, serviceOf } from '#actors/pocket/utility/testing/service-network.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { MsgRecoverClientSchema } from '#chain/gen/ibc/client_pb.ts';
+import { encodeAck } from '#chain/ibc/packet.ts';
+import { ACTOR_SERVICER } from '#chain/state/actor.ts';
+import { ENTRY_BYTES, stateSpaceOf } from '#chain/state/state-size.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { signTransaction } from '#chain/transactions/transaction.ts';
+import { seededRandom } from '#runtime/random.ts';
 import { prepareTransaction } from '../prepared-transaction.ts';
 import { feeOf } from '../rules.ts';
 

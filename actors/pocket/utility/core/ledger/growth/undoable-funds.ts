@@ -1,4 +1,4 @@
-import { ENTRY_BYTES } from '../../../chain/state/state-size.ts';
+import { ENTRY_BYTES } from '#chain/state/state-size.ts';
 import type { Accounts, Funds } from '../balances.ts';
 import type { UndoLog } from '../overlays/undo-log.ts';
 

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { toBech32 } from '../../../chain/encoding/address-text.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
-import { encodeAck, parseTransferData } from '../../../chain/ibc/packet.ts';
-import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
-import { POOL_DAO } from '../../../chain/state/pools.ts';
-import { upgradeOf } from '../../testing/fixtures.ts';
-import { type Endpoint, escrowAt, linkChains, voucherAt } from '../../testing/ibc/endpoint.ts';
-import { ALICE, BOB, IbcChain, ibcGenesis, OWNER } from '../../testing/ibc/ibc-chain.ts';
+import { upgradeOf } from '#actors/pocket/utility/testing/fixtures.ts';
+import { type Endpoint, escrowAt, linkChains, voucherAt } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { ALICE, BOB, IbcChain, ibcGenesis, OWNER } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { toBech32 } from '#chain/encoding/address-text.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
+import { encodeAck, parseTransferData } from '#chain/ibc/packet.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
 
 const REFUSED = encodeAck('IBC_RECEIVER_INVALID');
 const senderOf = ({ data }: Packet) => parseTransferData(data)!.sender;

@@ -1,4 +1,4 @@
-import { encodeUint64 } from '../../../chain/encoding/bigint.ts';
+import { encodeUint64 } from '#chain/encoding/bigint.ts';
 import {
   type Channel,
   type MsgChannelOpenAck,
@@ -7,12 +7,12 @@ import {
   type MsgChannelOpenTry,
   Order,
   State,
-} from '../../../chain/gen/ibc/channel_pb.ts';
-import type { ConnectionEnd } from '../../../chain/gen/ibc/connection_pb.ts';
-import { ICS20_VERSION } from '../../../chain/ibc/packet.ts';
-import { type ChannelEnd, channelKey, nextSequenceSendKey, TRANSFER_PORT } from '../../../chain/ibc/paths.ts';
-import type { IbcHeight } from '../../../chain/ibc/tendermint/height.ts';
-import { decodeChannel, encodeChannel } from '../../../chain/ibc/values.ts';
+} from '#chain/gen/ibc/channel_pb.ts';
+import type { ConnectionEnd } from '#chain/gen/ibc/connection_pb.ts';
+import { ICS20_VERSION } from '#chain/ibc/packet.ts';
+import { type ChannelEnd, channelKey, nextSequenceSendKey, TRANSFER_PORT } from '#chain/ibc/paths.ts';
+import type { IbcHeight } from '#chain/ibc/tendermint/height.ts';
+import { decodeChannel, encodeChannel } from '#chain/ibc/values.ts';
 import { activeClient } from './clients.ts';
 import { openConnection } from './connections.ts';
 import {

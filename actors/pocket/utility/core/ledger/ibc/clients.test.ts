@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
-import { MsgRecoverClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
-import { clientStateKey, consensusStateKey } from '../../../chain/ibc/paths.ts';
-import { decodeClientState } from '../../../chain/ibc/values.ts';
-import { testKey } from '../../testing/fixtures.ts';
+import { testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   createClientOf,
   type Endpoint,
@@ -12,8 +9,11 @@ import {
   updateOf,
   withChannel,
   withClients,
-} from '../../testing/ibc/endpoint.ts';
-import { BOB, ibcOf, OWNER, RELAYER } from '../../testing/ibc/ibc-chain.ts';
+} from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { BOB, ibcOf, OWNER, RELAYER } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { MsgRecoverClientSchema } from '#chain/gen/ibc/client_pb.ts';
+import { clientStateKey, consensusStateKey } from '#chain/ibc/paths.ts';
+import { decodeClientState } from '#chain/ibc/values.ts';
 
 const stateOf = ({ chain, clientId }: Endpoint) => decodeClientState(chain.values.ibc.get(clientStateKey(clientId))!);
 const heightsOf = ({ chain, clientId }: Endpoint) =>

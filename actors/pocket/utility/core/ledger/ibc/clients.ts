@@ -1,33 +1,28 @@
 import { create } from '@bufbuild/protobuf';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import {
   HeightSchema,
   type MsgCreateClient,
   type MsgRecoverClient,
   type MsgUpdateClient,
-} from '../../../chain/gen/ibc/client_pb.ts';
+} from '#chain/gen/ibc/client_pb.ts';
 import {
   type ClientState,
   ClientStateSchema,
   type ConsensusState,
   ConsensusStateSchema,
   HeaderSchema,
-} from '../../../chain/gen/ibc/tendermint_pb.ts';
-import type { Params } from '../../../chain/governance/protocol-state.ts';
-import { unpack } from '../../../chain/ibc/messages.ts';
-import { clientStateKey, consensusStateKey, substituteKey } from '../../../chain/ibc/paths.ts';
-import { checkNewClient, isExpired } from '../../../chain/ibc/tendermint/client-state.ts';
-import { heightOf, type IbcHeight, isZeroHeight } from '../../../chain/ibc/tendermint/height.ts';
-import { toNs } from '../../../chain/ibc/tendermint/time.ts';
-import { verifyUpdate } from '../../../chain/ibc/tendermint/verify-header.ts';
-import {
-  decodeClientState,
-  decodeConsensusState,
-  encodeClientState,
-  encodeConsensusState,
-} from '../../../chain/ibc/values.ts';
-import { listsAddress } from '../../../chain/state/param-value.ts';
+} from '#chain/gen/ibc/tendermint_pb.ts';
+import type { Params } from '#chain/governance/protocol-state.ts';
+import { unpack } from '#chain/ibc/messages.ts';
+import { clientStateKey, consensusStateKey, substituteKey } from '#chain/ibc/paths.ts';
+import { checkNewClient, isExpired } from '#chain/ibc/tendermint/client-state.ts';
+import { heightOf, type IbcHeight, isZeroHeight } from '#chain/ibc/tendermint/height.ts';
+import { toNs } from '#chain/ibc/tendermint/time.ts';
+import { verifyUpdate } from '#chain/ibc/tendermint/verify-header.ts';
+import { decodeClientState, decodeConsensusState, encodeClientState, encodeConsensusState } from '#chain/ibc/values.ts';
+import { listsAddress } from '#chain/state/param-value.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { createId, type IbcContext, requireStored, requireSupported } from './context.ts';
 
 /** An update adds one consensus state, so deleting two drains the expired ones. */

@@ -8,11 +8,11 @@ import {
   type MsgConnectionOpenTry,
   State,
   type Version,
-} from '../../../chain/gen/ibc/connection_pb.ts';
-import { ibcTrieKey } from '../../../chain/ibc/entries.ts';
-import { COMMITMENT_PREFIX, connectionKey } from '../../../chain/ibc/paths.ts';
-import type { IbcHeight } from '../../../chain/ibc/tendermint/height.ts';
-import { CONNECTION_VERSION, decodeConnection, encodeConnection } from '../../../chain/ibc/values.ts';
+} from '#chain/gen/ibc/connection_pb.ts';
+import { ibcTrieKey } from '#chain/ibc/entries.ts';
+import { COMMITMENT_PREFIX, connectionKey } from '#chain/ibc/paths.ts';
+import type { IbcHeight } from '#chain/ibc/tendermint/height.ts';
+import { CONNECTION_VERSION, decodeConnection, encodeConnection } from '#chain/ibc/values.ts';
 import { activeClient } from './clients.ts';
 import {
   createId,

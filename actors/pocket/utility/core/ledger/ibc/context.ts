@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { decodeUint64, encodeUint64 } from '../../../chain/encoding/bigint.ts';
-import { ID_KINDS, type IdKind } from '../../../chain/ibc/paths.ts';
-import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
+import { decodeUint64, encodeUint64 } from '#chain/encoding/bigint.ts';
+import { ID_KINDS, type IdKind } from '#chain/ibc/paths.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { BlockState } from '../block-state.ts';
 import type { IbcOverlay } from './overlay.ts';
 

@@ -1,9 +1,9 @@
-import type { ConnectionEnd } from '../../../chain/gen/ibc/connection_pb.ts';
-import { ibcTrieKey } from '../../../chain/ibc/entries.ts';
-import { knownSpecs } from '../../../chain/ibc/ics23/specs.ts';
-import { verifyMembership, verifyNonMembership } from '../../../chain/ibc/ics23/verify.ts';
-import type { IbcHeight } from '../../../chain/ibc/tendermint/height.ts';
-import { toNs } from '../../../chain/ibc/tendermint/time.ts';
+import type { ConnectionEnd } from '#chain/gen/ibc/connection_pb.ts';
+import { ibcTrieKey } from '#chain/ibc/entries.ts';
+import { knownSpecs } from '#chain/ibc/ics23/specs.ts';
+import { verifyMembership, verifyNonMembership } from '#chain/ibc/ics23/verify.ts';
+import type { IbcHeight } from '#chain/ibc/tendermint/height.ts';
+import { toNs } from '#chain/ibc/tendermint/time.ts';
 import { activeClient, consensusStateAt } from './clients.ts';
 import type { IbcContext } from './context.ts';
 

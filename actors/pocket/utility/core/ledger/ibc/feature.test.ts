@@ -1,24 +1,33 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { paramsAt } from '../../../chain/activation/activation.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { exportGenesis } from '../../../chain/genesis/export-genesis.ts';
-import { genesisJson } from '../../../chain/genesis/genesis.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { hasFeature } from '../../../chain/governance/protocol-state.ts';
-import { isIbcEnabled } from '../../../chain/ibc/ibc-feature.ts';
-import { voucherDenom } from '../../../chain/ibc/packet.ts';
-import { balanceKey } from '../../../chain/ibc/paths.ts';
-import { packAmounts } from '../../../chain/state/balance-list.ts';
-import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { changeOf, featureOf, SHORT_SESSIONS, sendOf } from '../../testing/fixtures.ts';
-import { createClientOf, withChannel } from '../../testing/ibc/endpoint.ts';
-import { ALICE, BOB, FUNDS, IbcChain, ibcGenesis, ibcOf, OWNER, RELAYER } from '../../testing/ibc/ibc-chain.ts';
-import { batchOf } from '../../testing/ledger.ts';
-import { blockLimits } from '../../testing/mempool.ts';
-import { Admission } from '../mempool/admission.ts';
-import { Mempool } from '../mempool/mempool.ts';
+import { changeOf, featureOf, SHORT_SESSIONS, sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
+import { createClientOf, withChannel } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import {
+  ALICE,
+  BOB,
+  FUNDS,
+  IbcChain,
+  ibcGenesis,
+  ibcOf,
+  OWNER,
+  RELAYER,
+} from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { batchOf } from '#actors/pocket/utility/testing/ledger.ts';
+import { blockLimits } from '#actors/pocket/utility/testing/mempool.ts';
+import { paramsAt } from '#chain/activation/activation.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { exportGenesis } from '#chain/genesis/export-genesis.ts';
+import { genesisJson } from '#chain/genesis/genesis.ts';
+import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
+import { hasFeature } from '#chain/governance/protocol-state.ts';
+import { isIbcEnabled } from '#chain/ibc/ibc-feature.ts';
+import { voucherDenom } from '#chain/ibc/packet.ts';
+import { balanceKey } from '#chain/ibc/paths.ts';
+import { packAmounts } from '#chain/state/balance-list.ts';
+import { POOL_IBC_ESCROW } from '#chain/state/pools.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { Admission } from '../../mempool/admission.ts';
+import { Mempool } from '../../mempool/mempool.ts';
 import { groupOverlay } from '../overlays/group-view.ts';
 import { UndoLog } from '../overlays/undo-log.ts';
 import { IbcOverlay } from './overlay.ts';

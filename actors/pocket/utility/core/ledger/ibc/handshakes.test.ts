@@ -3,12 +3,18 @@ import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
 import { Channel } from 'cosmjs-types/ibc/core/channel/v1/channel';
 import { ConnectionEnd } from 'cosmjs-types/ibc/core/connection/v1/connection';
-import { Order, State } from '../../../chain/gen/ibc/channel_pb.ts';
-import { VersionSchema } from '../../../chain/gen/ibc/connection_pb.ts';
-import type { IbcMessage } from '../../../chain/ibc/messages.ts';
-import { channelKey, connectionKey } from '../../../chain/ibc/paths.ts';
-import { createClientOf, type Endpoint, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
-import { ibcOf } from '../../testing/ibc/ibc-chain.ts';
+import {
+  createClientOf,
+  type Endpoint,
+  withChannel,
+  withClients,
+  withConnection,
+} from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { ibcOf } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { Order, State } from '#chain/gen/ibc/channel_pb.ts';
+import { VersionSchema } from '#chain/gen/ibc/connection_pb.ts';
+import type { IbcMessage } from '#chain/ibc/messages.ts';
+import { channelKey, connectionKey } from '#chain/ibc/paths.ts';
 
 const versionOf = (identifier: string, ...features: string[]) => create(VersionSchema, { identifier, features });
 

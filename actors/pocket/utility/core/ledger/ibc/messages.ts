@@ -1,5 +1,5 @@
-import type { IbcMessage } from '../../../chain/ibc/messages.ts';
-import type { IbcTransactionMessage, MessageIbc } from '../../../chain/transactions/messages.ts';
+import type { IbcMessage } from '#chain/ibc/messages.ts';
+import type { IbcTransactionMessage, MessageIbc } from '#chain/transactions/messages.ts';
 import type { BlockState } from '../block-state.ts';
 import { channelOpenAck, channelOpenConfirm, channelOpenInit, channelOpenTry } from './channels.ts';
 import { createClient, recoverClient, updateClient } from './clients.ts';

@@ -1,6 +1,6 @@
-import { equalBytes } from '../../../chain/encoding/hex.ts';
-import type { IbcChange, IbcTree } from '../../../chain/ibc/entries.ts';
-import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
+import type { IbcChange, IbcTree } from '#chain/ibc/entries.ts';
+import { ibcEntryBytes } from '#chain/state/state-size.ts';
 import { missedRead } from '../overlays/overlay.ts';
 import type { UndoLog } from '../overlays/undo-log.ts';
 

@@ -2,19 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
 import fc from 'fast-check';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
-import { HeightSchema } from '../../../chain/gen/ibc/client_pb.ts';
-import { type IbcMessage, packIbcMessage } from '../../../chain/ibc/messages.ts';
-import { encodeAck, pathPrefix } from '../../../chain/ibc/packet.ts';
-import { ackKey, commitmentKey, denomKey, receiptKey } from '../../../chain/ibc/paths.ts';
-import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
-import { ifWellFormed, mutations } from '../../../chain/ibc/testing/mutations.ts';
-import { decodeDenom } from '../../../chain/ibc/values.ts';
-import { POOL_DAO, POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
-import { sendOf } from '../../testing/fixtures.ts';
+import { sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   createClientOf,
   type Endpoint,
@@ -22,8 +10,20 @@ import {
   linkChains,
   voucherAt,
   withChannel,
-} from '../../testing/ibc/endpoint.ts';
-import { ALICE, BOB, FUNDS, IbcChain, ibcGenesis, ibcOf } from '../../testing/ibc/ibc-chain.ts';
+} from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { ALICE, BOB, FUNDS, IbcChain, ibcGenesis, ibcOf } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
+import { HeightSchema } from '#chain/gen/ibc/client_pb.ts';
+import { type IbcMessage, packIbcMessage } from '#chain/ibc/messages.ts';
+import { encodeAck, pathPrefix } from '#chain/ibc/packet.ts';
+import { ackKey, commitmentKey, denomKey, receiptKey } from '#chain/ibc/paths.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { ifWellFormed, mutations } from '#chain/ibc/testing/mutations.ts';
+import { decodeDenom } from '#chain/ibc/values.ts';
+import { POOL_DAO, POOL_IBC_ESCROW } from '#chain/state/pools.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 
 const SUCCESS = encodeAck(null);
 const bytesOf = (text: string) => new TextEncoder().encode(text);

@@ -1,16 +1,14 @@
 import { create } from '@bufbuild/protobuf';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { decodeUint64, encodeUint64 } from '../../../chain/encoding/bigint.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { decodeUint64, encodeUint64 } from '#chain/encoding/bigint.ts';
+import { equalBytes } from '#chain/encoding/hex.ts';
 import {
   type MsgAcknowledgement,
   type MsgRecvPacket,
   type MsgTimeout,
   type Packet,
   PacketSchema,
-} from '../../../chain/gen/ibc/channel_pb.ts';
-import type { ConnectionEnd } from '../../../chain/gen/ibc/connection_pb.ts';
+} from '#chain/gen/ibc/channel_pb.ts';
+import type { ConnectionEnd } from '#chain/gen/ibc/connection_pb.ts';
 import {
   destinationOf,
   encodeAck,
@@ -19,7 +17,7 @@ import {
   isSuccessAck,
   packetCommitment,
   sourceOf,
-} from '../../../chain/ibc/packet.ts';
+} from '#chain/ibc/packet.ts';
 import {
   ackKey,
   type ChannelEnd,
@@ -28,11 +26,13 @@ import {
   packetKey,
   receiptKey,
   TRANSFER_PORT,
-} from '../../../chain/ibc/paths.ts';
-import { heightOf } from '../../../chain/ibc/tendermint/height.ts';
-import { toNs } from '../../../chain/ibc/tendermint/time.ts';
-import { encodePacket, RECEIPT } from '../../../chain/ibc/values.ts';
-import type { MessageTransfer } from '../../../chain/transactions/messages.ts';
+} from '#chain/ibc/paths.ts';
+import { heightOf } from '#chain/ibc/tendermint/height.ts';
+import { toNs } from '#chain/ibc/tendermint/time.ts';
+import { encodePacket, RECEIPT } from '#chain/ibc/values.ts';
+import type { MessageTransfer } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { openChannel } from './channels.ts';
 import { activeClient } from './clients.ts';
 import type { IbcContext } from './context.ts';

@@ -1,20 +1,26 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
-import { encodeUint64 } from '../../../chain/encoding/bigint.ts';
-import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
-import { pathPrefix } from '../../../chain/ibc/packet.ts';
-import { channelKey, nextSequenceSendKey, rateLimitKey } from '../../../chain/ibc/paths.ts';
-import { availableOf, type Direction, decodeRateLimit, rateLimitAt } from '../../../chain/ibc/rate-limit.ts';
-import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
-import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
-import { checkMessage, decodeMessage, encodeMessage } from '../../../chain/transactions/message-codecs.ts';
-import { isDecodable } from '../../../persistence/core/ibc/facts.ts';
-import { changeOf, featureOf } from '../../testing/fixtures.ts';
-import { executionOf, REFERENDUM, submitOf, voteOf } from '../../testing/holders.ts';
-import { type Endpoint, escrowAt, linkChains, voucherAt, withChannel } from '../../testing/ibc/endpoint.ts';
-import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
+import { isDecodable } from '#actors/pocket/persistence/core/ibc/facts.ts';
+import { changeOf, featureOf } from '#actors/pocket/utility/testing/fixtures.ts';
+import { executionOf, REFERENDUM, submitOf, voteOf } from '#actors/pocket/utility/testing/holders.ts';
+import {
+  type Endpoint,
+  escrowAt,
+  linkChains,
+  voucherAt,
+  withChannel,
+} from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { encodeUint64 } from '#chain/encoding/bigint.ts';
+import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
+import { pathPrefix } from '#chain/ibc/packet.ts';
+import { channelKey, nextSequenceSendKey, rateLimitKey } from '#chain/ibc/paths.ts';
+import { availableOf, type Direction, decodeRateLimit, rateLimitAt } from '#chain/ibc/rate-limit.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { ibcEntryBytes } from '#chain/state/state-size.ts';
+import { checkMessage, decodeMessage, encodeMessage } from '#chain/transactions/message-codecs.ts';
 import { UndoLog } from '../overlays/undo-log.ts';
 import type { IbcContext } from './context.ts';
 import { IbcOverlay } from './overlay.ts';

@@ -1,6 +1,5 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { decodeUint64, divideUp, min } from '../../../chain/encoding/bigint.ts';
-import { channelKey, nextSequenceSendKey, rateLimitKey, TRANSFER_PORT } from '../../../chain/ibc/paths.ts';
+import { decodeUint64, divideUp, min } from '#chain/encoding/bigint.ts';
+import { channelKey, nextSequenceSendKey, rateLimitKey, TRANSFER_PORT } from '#chain/ibc/paths.ts';
 import {
   availableOf,
   type Direction,
@@ -9,9 +8,10 @@ import {
   type RateLimit,
   rateLimitAt,
   type Slot,
-} from '../../../chain/ibc/rate-limit.ts';
-import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
-import type { MessageRateLimit } from '../../../chain/transactions/messages.ts';
+} from '#chain/ibc/rate-limit.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import type { MessageRateLimit } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { type IbcContext, requireStored } from './context.ts';
 
 /**

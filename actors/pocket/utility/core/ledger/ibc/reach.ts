@@ -1,9 +1,9 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { MsgAcknowledgement, MsgRecvPacket, MsgTimeout } from '../../../chain/gen/ibc/channel_pb.ts';
-import { HeaderSchema } from '../../../chain/gen/ibc/tendermint_pb.ts';
-import type { IbcKey } from '../../../chain/ibc/entries.ts';
-import { type IbcMessage, unpack } from '../../../chain/ibc/messages.ts';
-import { destinationOf, NATIVE_DENOM, sourceOf } from '../../../chain/ibc/packet.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import type { MsgAcknowledgement, MsgRecvPacket, MsgTimeout } from '#chain/gen/ibc/channel_pb.ts';
+import { HeaderSchema } from '#chain/gen/ibc/tendermint_pb.ts';
+import type { IbcKey } from '#chain/ibc/entries.ts';
+import { type IbcMessage, unpack } from '#chain/ibc/messages.ts';
+import { destinationOf, NATIVE_DENOM, sourceOf } from '#chain/ibc/packet.ts';
 import {
   balanceKey,
   channelKey,
@@ -16,9 +16,9 @@ import {
   rateLimitKey,
   receiptKey,
   TRANSFER_PORT,
-} from '../../../chain/ibc/paths.ts';
-import type { IbcHeight } from '../../../chain/ibc/tendermint/height.ts';
-import type { IbcTransactionMessage, MessageRateLimit } from '../../../chain/transactions/messages.ts';
+} from '#chain/ibc/paths.ts';
+import type { IbcHeight } from '#chain/ibc/tendermint/height.ts';
+import type { IbcTransactionMessage, MessageRateLimit } from '#chain/transactions/messages.ts';
 import type { LedgerRules } from '../rules.ts';
 import { incomingMovement, type Movement, outgoingMovement } from './tokens.ts';
 

@@ -1,17 +1,17 @@
-import { fromHex } from '../../../chain/encoding/hex.ts';
-import type { IbcEntry, IbcKey } from '../../../chain/ibc/entries.ts';
+import type { IbcRequest, IbcSeries } from '#actors/pocket/persistence/protocol.ts';
+import { fromHex } from '#chain/encoding/hex.ts';
+import type { IbcEntry, IbcKey } from '#chain/ibc/entries.ts';
 import {
   clientStateKey,
   connectionKey,
   consensusStateKey,
   consensusStatePrefix,
   substituteKey,
-} from '../../../chain/ibc/paths.ts';
-import { decodeChannel, decodeClientState, decodeConnection } from '../../../chain/ibc/values.ts';
-import { messagesRunBy } from '../../../chain/transactions/message-codecs.ts';
-import { needsIbc } from '../../../chain/transactions/message-kinds.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import type { IbcRequest, IbcSeries } from '../../../persistence/protocol.ts';
+} from '#chain/ibc/paths.ts';
+import { decodeChannel, decodeClientState, decodeConnection } from '#chain/ibc/values.ts';
+import { messagesRunBy } from '#chain/transactions/message-codecs.ts';
+import { needsIbc } from '#chain/transactions/message-kinds.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
 import { canRecover, clientInUse, PRUNED_PER_UPDATE } from './clients.ts';

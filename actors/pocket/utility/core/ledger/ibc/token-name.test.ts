@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeAck, encodeTransferData, parseTransferData, pathPrefix } from '../../../chain/ibc/packet.ts';
-import { packetKey } from '../../../chain/ibc/paths.ts';
-import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
-import { encodePacket } from '../../../chain/ibc/values.ts';
-import { ibcFacts } from '../../../persistence/core/ibc/facts.ts';
-import { escrowAt, linkChains, voucherAt } from '../../testing/ibc/endpoint.ts';
-import { ALICE, BOB, IbcChain, ibcGenesis } from '../../testing/ibc/ibc-chain.ts';
+import { ibcFacts } from '#actors/pocket/persistence/core/ibc/facts.ts';
+import { escrowAt, linkChains, voucherAt } from '#actors/pocket/utility/testing/ibc/endpoint.ts';
+import { ALICE, BOB, IbcChain, ibcGenesis } from '#actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { encodeAck, encodeTransferData, parseTransferData, pathPrefix } from '#chain/ibc/packet.ts';
+import { packetKey } from '#chain/ibc/paths.ts';
+import { NS_PER_MS } from '#chain/ibc/tendermint/time.ts';
+import { encodePacket } from '#chain/ibc/values.ts';
 
 /** The first chain calls its token ACME, and has sent 100 to Alice on the second, whose token is POKT. */
 function linked() {

@@ -1,9 +1,8 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { fromBech32, HEX_ADDRESS, toBech32 } from '../../../chain/encoding/address-text.ts';
-import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
+import { fromBech32, HEX_ADDRESS, toBech32 } from '#chain/encoding/address-text.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
+import { hasRule } from '#chain/governance/versions.ts';
 import {
   type AckError,
   denomOf,
@@ -16,12 +15,13 @@ import {
   senderAddress,
   sourceOf,
   type TransferData,
-} from '../../../chain/ibc/packet.ts';
-import { balanceKey, type ChannelEnd, denomKey, escrowKey } from '../../../chain/ibc/paths.ts';
-import { decodeDenom, decodeTokenAmount, encodeDenom, encodeTokenAmount } from '../../../chain/ibc/values.ts';
-import type { BalanceCause, PacketNote } from '../../../chain/state/balance-changes.ts';
-import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
-import type { MessageTransfer, MessageVoucherSend } from '../../../chain/transactions/messages.ts';
+} from '#chain/ibc/packet.ts';
+import { balanceKey, type ChannelEnd, denomKey, escrowKey } from '#chain/ibc/paths.ts';
+import { decodeDenom, decodeTokenAmount, encodeDenom, encodeTokenAmount } from '#chain/ibc/values.ts';
+import type { BalanceCause, PacketNote } from '#chain/state/balance-changes.ts';
+import { POOL_IBC_ESCROW } from '#chain/state/pools.ts';
+import type { MessageTransfer, MessageVoucherSend } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { isPool, type LedgerRules } from '../rules.ts';
 import type { IbcContext } from './context.ts';
 import { admitInflow, reserveOutflow, settleOutflow } from './rate-limits.ts';

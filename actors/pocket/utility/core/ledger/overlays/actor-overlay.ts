@@ -1,7 +1,7 @@
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { type Actor, encodeActor, isActive } from '../../../chain/state/actor.ts';
-import { actorBytes } from '../../../chain/state/state-size.ts';
-import type { ChangeSet } from '../../../persistence/protocol.ts';
+import type { ChangeSet } from '#actors/pocket/persistence/protocol.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { type Actor, encodeActor, isActive } from '#chain/state/actor.ts';
+import { actorBytes } from '#chain/state/state-size.ts';
 import { Overlay, type ReadKeys } from './overlay.ts';
 import type { UndoLog } from './undo-log.ts';
 

@@ -1,8 +1,8 @@
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { type Delegator, decodeDelegator, encodeDelegator } from '../../../chain/state/delegation/delegator.ts';
-import { addressOfDelegator } from '../../../chain/state/delegation/outline.ts';
-import { encodedDelegatorBytes } from '../../../chain/state/state-size.ts';
-import type { ValueChange } from '../../../persistence/protocol.ts';
+import type { ValueChange } from '#actors/pocket/persistence/protocol.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { type Delegator, decodeDelegator, encodeDelegator } from '#chain/state/delegation/delegator.ts';
+import { addressOfDelegator } from '#chain/state/delegation/outline.ts';
+import { encodedDelegatorBytes } from '#chain/state/state-size.ts';
 import { Overlay, type ReadKeys } from './overlay.ts';
 import type { UndoLog } from './undo-log.ts';
 

@@ -1,9 +1,9 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { type Group, isMember } from '../../../chain/state/groups/group.ts';
-import { groupOf } from '../../../chain/transactions/message-kinds.ts';
-import type { MemberMessage } from '../../../chain/transactions/messages.ts';
-import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
+import type { GroupRequest, GroupView } from '#actors/pocket/persistence/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { type Group, isMember } from '#chain/state/groups/group.ts';
+import { groupOf } from '#chain/transactions/message-kinds.ts';
+import type { MemberMessage } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { RecordOverlay } from './record-overlay.ts';
 import type { UndoLog } from './undo-log.ts';
 

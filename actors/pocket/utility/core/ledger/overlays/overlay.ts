@@ -1,4 +1,4 @@
-import { CodedError, INTERNAL_ERROR } from '../../../../../runtime/errors.ts';
+import { CodedError, INTERNAL_ERROR } from '#runtime/errors.ts';
 import { type UndoLog, writeEntry } from './undo-log.ts';
 
 /** The hex keys that were looked up in the parent's state. One that has no value there is known to be absent. */

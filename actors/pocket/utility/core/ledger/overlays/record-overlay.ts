@@ -1,7 +1,7 @@
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { RECORD_KINDS, type RecordKind, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
-import { recordBytes } from '../../../chain/state/state-size.ts';
-import type { ValueChange } from '../../../persistence/protocol.ts';
+import type { ValueChange } from '#actors/pocket/persistence/protocol.ts';
+import { fromHex, toHex } from '#chain/encoding/hex.ts';
+import { RECORD_KINDS, type RecordKind, type RecordTree, type RecordTypes } from '#chain/state/records.ts';
+import { recordBytes } from '#chain/state/state-size.ts';
 import { Overlay, type ReadKeys } from './overlay.ts';
 import type { UndoLog } from './undo-log.ts';
 

@@ -1,5 +1,5 @@
-import { CodedError, invariant } from '../../../../../runtime/errors.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import type { ValueChange } from '#actors/pocket/persistence/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import {
   REFERENDUM_INDEX_KEY,
   type Referendum,
@@ -7,9 +7,9 @@ import {
   type ReferendumIndex,
   referendumHeights,
   referendumKey,
-} from '../../../chain/state/referenda/referendum.ts';
-import type { ReferendumEvent } from '../../../chain/state/referenda/referendum-event.ts';
-import type { ValueChange } from '../../../persistence/protocol.ts';
+} from '#chain/state/referenda/referendum.ts';
+import type { ReferendumEvent } from '#chain/state/referenda/referendum-event.ts';
+import { CodedError, invariant } from '#runtime/errors.ts';
 import type { RecordOverlay } from './record-overlay.ts';
 import type { UndoLog } from './undo-log.ts';
 

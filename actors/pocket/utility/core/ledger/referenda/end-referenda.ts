@@ -1,6 +1,6 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { type Referendum, referendumHeights } from '../../../chain/state/referenda/referendum.ts';
-import { tallyOutcome, tallyVotes } from '../../../chain/state/referenda/tally.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { type Referendum, referendumHeights } from '#chain/state/referenda/referendum.ts';
+import { tallyOutcome, tallyVotes } from '#chain/state/referenda/tally.ts';
 import type { BlockState } from '../block-state.ts';
 import { STAKE_POOL } from '../delegation/validators.ts';
 import type { StateView } from '../state-view.ts';

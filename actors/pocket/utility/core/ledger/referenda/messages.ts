@@ -1,17 +1,17 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { withChanges } from '../../../chain/activation/activation.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { integerParam } from '../../../chain/state/param-value.ts';
-import { MAX_OPEN_REFERENDA, type Referendum, requiredDeposit } from '../../../chain/state/referenda/referendum.ts';
-import { encodeMessage, paidRecipientsOf } from '../../../chain/transactions/message-codecs.ts';
+import { withChanges } from '#chain/activation/activation.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { integerParam } from '#chain/state/param-value.ts';
+import { MAX_OPEN_REFERENDA, type Referendum, requiredDeposit } from '#chain/state/referenda/referendum.ts';
+import { encodeMessage, paidRecipientsOf } from '#chain/transactions/message-codecs.ts';
 import type {
   GovernanceMessage,
   MessageReferendumExecute,
   MessageReferendumSubmit,
   MessageReferendumVote,
-} from '../../../chain/transactions/messages.ts';
-import { payeeId } from '../../../chain/transactions/receipts.ts';
-import { mapMessages } from '../../../chain/transactions/rows/nested.ts';
+} from '#chain/transactions/messages.ts';
+import { payeeId } from '#chain/transactions/receipts.ts';
+import { mapMessages } from '#chain/transactions/rows/nested.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { BlockState } from '../block-state.ts';
 import { requireOutput, STAKE_POOL } from '../delegation/validators.ts';
 import { bondVote, withCountedShares, withVote } from '../delegation/vote-counts.ts';

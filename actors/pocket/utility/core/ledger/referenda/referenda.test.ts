@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SHARES_PER_UPOKT } from '../../../chain/state/delegation/shares.ts';
-import type { GovernanceMessage } from '../../../chain/transactions/messages.ts';
-import { changeOf, testKey } from '../../testing/fixtures.ts';
+import { changeOf, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
 import {
   A,
   ALICE,
@@ -18,7 +16,9 @@ import {
   redelegateOf,
   submitOf,
   voteOf,
-} from '../../testing/holders.ts';
+} from '#actors/pocket/utility/testing/holders.ts';
+import { SHARES_PER_UPOKT } from '#chain/state/delegation/shares.ts';
+import type { GovernanceMessage } from '#chain/transactions/messages.ts';
 
 const NEW_FEE = changeOf('message_send_fee', 7, REFERENDUM);
 const GRANTEE = testKey(30);

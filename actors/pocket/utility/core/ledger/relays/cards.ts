@@ -1,14 +1,14 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import { integerParam } from '../../../chain/state/param-value.ts';
-import type { Report } from '../../../chain/state/relays/report.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { integerParam } from '#chain/state/param-value.ts';
+import type { Report } from '#chain/state/relays/report.ts';
 import {
   addToCards,
   datedCardsKey,
   expireReports,
   publishCards,
   type ReportCards,
-} from '../../../chain/state/relays/report-cards.ts';
+} from '#chain/state/relays/report-cards.ts';
 import type { BlockState } from '../block-state.ts';
 import type { RecordOverlay } from '../overlays/record-overlay.ts';
 import type { RelayOverlay } from './relay-overlay.ts';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasCode } from '../../../../../runtime/errors.ts';
-import { splitPayment } from '../../../chain/relays/payment.ts';
-import { readUnitSum } from '../../../chain/relays/relay-path.ts';
-import { ACTOR_SERVICER, isActive } from '../../../chain/state/actor.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { CHEATS } from '../../testing/cheats.ts';
-import { genesisText, stakedEntry, type TestKey, testKey } from '../../testing/fixtures.ts';
-import { claimOf, serve } from '../../testing/relays.ts';
-import { MessageChain } from '../../testing/service-chain.ts';
+import { CHEATS } from '#actors/pocket/utility/testing/cheats.ts';
+import { genesisText, stakedEntry, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { claimOf, serve } from '#actors/pocket/utility/testing/relays.ts';
+import { MessageChain } from '#actors/pocket/utility/testing/service-chain.ts';
+import { splitPayment } from '#chain/relays/payment.ts';
+import { readUnitSum } from '#chain/relays/relay-path.ts';
+import { ACTOR_SERVICER, isActive } from '#chain/state/actor.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { hasCode } from '#runtime/errors.ts';
 
 const STAKE = 15_000_000_000n;
 const SESSIONS = 100n;

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_APP, type Actor } from '../../../chain/state/actor.ts';
-import type { MessageDelegate, MessageUndelegate } from '../../../chain/transactions/messages.ts';
+import { compareBytes, equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_APP, type Actor } from '#chain/state/actor.ts';
+import type { MessageDelegate, MessageUndelegate } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { requireEditableActor } from '../staking.ts';
 

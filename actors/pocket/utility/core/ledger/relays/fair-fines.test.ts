@@ -1,13 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { datedCardsKey, encodeReportCards } from '../../../chain/state/relays/report-cards.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { buildReportProof } from '../../../chain/transactions/report-proof.ts';
-import { changeOf, sendOf } from '../../testing/fixtures.ts';
-import { claimOf } from '../../testing/relays.ts';
-import { ServiceChain } from '../../testing/service-chain.ts';
-import { APP, FISHERMAN, GOVERNOR, reportOn, SERVICERS, serviceOf } from '../../testing/service-network.ts';
+import { changeOf, sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
+import { claimOf } from '#actors/pocket/utility/testing/relays.ts';
+import { ServiceChain } from '#actors/pocket/utility/testing/service-chain.ts';
+import {
+  APP,
+  FISHERMAN,
+  GOVERNOR,
+  reportOn,
+  SERVICERS,
+  serviceOf,
+} from '#actors/pocket/utility/testing/service-network.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { datedCardsKey, encodeReportCards } from '#chain/state/relays/report-cards.ts';
+import type { Message } from '#chain/transactions/messages.ts';
+import { buildReportProof } from '#chain/transactions/report-proof.ts';
 
 const [servicer, other] = SERVICERS;
 

@@ -1,5 +1,5 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { SessionStart } from '../../../chain/state/relays/session-start.ts';
+import type { SessionStart } from '#chain/state/relays/session-start.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 

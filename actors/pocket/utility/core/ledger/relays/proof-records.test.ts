@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeCountedRelay, encodeCountedRelay } from '../../../chain/relays/counted-relay.ts';
-import type { MessageProof } from '../../../chain/transactions/messages.ts';
-import { claimOf } from '../../testing/relays.ts';
-import { ServiceChain } from '../../testing/service-chain.ts';
-import { SERVICERS } from '../../testing/service-network.ts';
+import { claimOf } from '#actors/pocket/utility/testing/relays.ts';
+import { ServiceChain } from '#actors/pocket/utility/testing/service-chain.ts';
+import { SERVICERS } from '#actors/pocket/utility/testing/service-network.ts';
+import { decodeCountedRelay, encodeCountedRelay } from '#chain/relays/counted-relay.ts';
+import type { MessageProof } from '#chain/transactions/messages.ts';
 import { RecordBatch } from './proof-records.ts';
 import { RelayOverlay } from './relay-overlay.ts';
 import { validateSubmission } from './submissions.ts';

@@ -1,15 +1,15 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { type verify, verifyBatch } from '../../../../../wasm/ed25519/ed25519.ts';
-import type { SignedMessage } from '../../../../../wasm/ed25519/verify-format.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
-import { lowestPrice } from '../../../chain/pricing/price.ts';
-import { type RecordTerms, type VerifiedRecord, verifyRecord } from '../../../chain/relays/counted-relay.ts';
-import { verifyRelaySecret } from '../../../chain/relays/relay-secret.ts';
-import { ACTOR_APP, ACTOR_SERVICER, termAt } from '../../../chain/state/actor.ts';
-import type { ServiceSettings } from '../../../chain/state/relays/service.ts';
-import type { SessionStart } from '../../../chain/state/relays/session-start.ts';
-import type { MessageProof, MessageReportProof } from '../../../chain/transactions/messages.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { isInvalidData } from '#chain/encoding/invalid-data.ts';
+import { lowestPrice } from '#chain/pricing/price.ts';
+import { type RecordTerms, type VerifiedRecord, verifyRecord } from '#chain/relays/counted-relay.ts';
+import { verifyRelaySecret } from '#chain/relays/relay-secret.ts';
+import { ACTOR_APP, ACTOR_SERVICER, termAt } from '#chain/state/actor.ts';
+import type { ServiceSettings } from '#chain/state/relays/service.ts';
+import type { SessionStart } from '#chain/state/relays/session-start.ts';
+import type { MessageProof, MessageReportProof } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { type verify, verifyBatch } from '#wasm/ed25519/ed25519.ts';
+import type { SignedMessage } from '#wasm/ed25519/verify-format.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 

@@ -1,15 +1,16 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { PROTOCOL_VERSION } from '../../../chain/governance/protocol-state.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import { type RelayPrice, relayPrice } from '../../../chain/relays/difficulty.ts';
-import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
-import { applicationSessionId, sessionStartedAt } from '../../../chain/relays/session.ts';
-import { sessionParams, sessionRules } from '../../../chain/relays/session-rules.ts';
-import { type SessionWindows, sessionWindows } from '../../../chain/relays/windows.ts';
-import { type Actor, currentTerm, type Term } from '../../../chain/state/actor.ts';
-import type { Claim } from '../../../chain/state/relays/claim.ts';
-import type { Report } from '../../../chain/state/relays/report.ts';
-import type { ReportCards } from '../../../chain/state/relays/report-cards.ts';
+import type { ChangeSet, ValueChange } from '#actors/pocket/persistence/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { PROTOCOL_VERSION } from '#chain/governance/protocol-state.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { type RelayPrice, relayPrice } from '#chain/relays/difficulty.ts';
+import type { RelayRules } from '#chain/relays/relay-rules.ts';
+import { applicationSessionId, sessionStartedAt } from '#chain/relays/session.ts';
+import { sessionParams, sessionRules } from '#chain/relays/session-rules.ts';
+import { type SessionWindows, sessionWindows } from '#chain/relays/windows.ts';
+import { type Actor, currentTerm, type Term } from '#chain/state/actor.ts';
+import type { Claim } from '#chain/state/relays/claim.ts';
+import type { Report } from '#chain/state/relays/report.ts';
+import type { ReportCards } from '#chain/state/relays/report-cards.ts';
 import {
   defaultService,
   isSameSettings,
@@ -17,9 +18,8 @@ import {
   type ServiceSettings,
   serviceKey,
   settingsAt,
-} from '../../../chain/state/relays/service.ts';
-import { encodeSessionStart, type SessionStart, sessionKey } from '../../../chain/state/relays/session-start.ts';
-import type { ChangeSet, ValueChange } from '../../../persistence/protocol.ts';
+} from '#chain/state/relays/service.ts';
+import { encodeSessionStart, type SessionStart, sessionKey } from '#chain/state/relays/session-start.ts';
 import type { Quota } from '../block-space.ts';
 import { ActorOverlay } from '../overlays/actor-overlay.ts';
 import type { ReadKeys } from '../overlays/overlay.ts';

@@ -1,10 +1,10 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, termAt } from '../../../chain/state/actor.ts';
-import { claimKey } from '../../../chain/state/relays/claim.ts';
-import { reportKey } from '../../../chain/state/relays/report.ts';
-import { datedCardsKey } from '../../../chain/state/relays/report-cards.ts';
-import { serviceKey } from '../../../chain/state/relays/service.ts';
-import type { ActorKey, RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
+import type { ActorKey, RelayRequest, RelayStateReply } from '#actors/pocket/persistence/protocol.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, termAt } from '#chain/state/actor.ts';
+import { claimKey } from '#chain/state/relays/claim.ts';
+import { reportKey } from '#chain/state/relays/report.ts';
+import { datedCardsKey } from '#chain/state/relays/report-cards.ts';
+import { serviceKey } from '#chain/state/relays/service.ts';
 import { type PreparedTransaction, readsOfAll } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
 import { dueActors } from '../staking.ts';

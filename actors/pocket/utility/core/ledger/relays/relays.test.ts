@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
-import { missingProofFine, splitPayment } from '../../../chain/relays/payment.ts';
-import { ACTOR_APP, ACTOR_SERVICER, NO_HEIGHT } from '../../../chain/state/actor.ts';
-import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } from '../../../chain/state/pools.ts';
-import { claimKey } from '../../../chain/state/relays/claim.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { actorMessageOf, relayStakeOf, TestChain } from '../../testing/chain.ts';
-import { genesisText, SHORT_SESSIONS, type TestKey, testKeys } from '../../testing/fixtures.ts';
-import { claimOf, type Served } from '../../testing/relays.ts';
-import { MessageChain } from '../../testing/service-chain.ts';
+import { actorMessageOf, relayStakeOf, TestChain } from '#actors/pocket/utility/testing/chain.ts';
+import { genesisText, SHORT_SESSIONS, type TestKey, testKeys } from '#actors/pocket/utility/testing/fixtures.ts';
+import { claimOf, type Served } from '#actors/pocket/utility/testing/relays.ts';
+import { MessageChain } from '#actors/pocket/utility/testing/service-chain.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { computeDraw, needsProof } from '#chain/relays/claim-draw.ts';
+import { missingProofFine, splitPayment } from '#chain/relays/payment.ts';
+import { ACTOR_APP, ACTOR_SERVICER, NO_HEIGHT } from '#chain/state/actor.ts';
+import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } from '#chain/state/pools.ts';
+import { claimKey } from '#chain/state/relays/claim.ts';
+import type { Message } from '#chain/transactions/messages.ts';
 
 const STAKE = 15_000_000_000n;
 const FEE = 10_000n;

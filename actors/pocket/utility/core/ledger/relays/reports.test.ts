@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
-import { POOL_DAO } from '../../../chain/state/pools.ts';
-import { reportCardsJson } from '../../../chain/state/record-json.ts';
-import { buildReport, buildReportProof } from '../../../chain/transactions/report-proof.ts';
-import { actorMessageOf, relayStakeOf } from '../../testing/chain.ts';
-import { changeOf, SHORT_SESSIONS, sendOf, stakedEntry, type TestKey } from '../../testing/fixtures.ts';
-import { blockLimits, TestMempool } from '../../testing/mempool.ts';
-import { claimOf } from '../../testing/relays.ts';
-import { MessageChain, Version2Chain } from '../../testing/service-chain.ts';
+import { actorMessageOf, relayStakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import {
+  changeOf,
+  SHORT_SESSIONS,
+  sendOf,
+  stakedEntry,
+  type TestKey,
+} from '#actors/pocket/utility/testing/fixtures.ts';
+import { blockLimits, TestMempool } from '#actors/pocket/utility/testing/mempool.ts';
+import { claimOf } from '#actors/pocket/utility/testing/relays.ts';
+import { MessageChain, Version2Chain } from '#actors/pocket/utility/testing/service-chain.ts';
 import {
   APP,
   FISHERMAN,
@@ -18,7 +20,11 @@ import {
   SERVICERS,
   STAKE,
   serviceGenesis,
-} from '../../testing/service-network.ts';
+} from '#actors/pocket/utility/testing/service-network.ts';
+import { ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '#chain/state/actor.ts';
+import { POOL_DAO } from '#chain/state/pools.ts';
+import { reportCardsJson } from '#chain/state/record-json.ts';
+import { buildReport, buildReportProof } from '#chain/transactions/report-proof.ts';
 
 const FREE = Object.fromEntries(
   ['claim', 'proof', 'report', 'report_proof'].map((name) => [`message_${name}_fee`, '0']),

@@ -1,10 +1,10 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import { settlementHeight } from '../../../chain/relays/windows.ts';
-import { ACTOR_FISHERMAN } from '../../../chain/state/actor.ts';
-import { type Report, reportedFields } from '../../../chain/state/relays/report.ts';
-import type { MessageReport, MessageReportProof } from '../../../chain/transactions/messages.ts';
-import { needsReportProof, requireDrawnSample } from '../../../chain/transactions/report-proof.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { settlementHeight } from '#chain/relays/windows.ts';
+import { ACTOR_FISHERMAN } from '#chain/state/actor.ts';
+import { type Report, reportedFields } from '#chain/state/relays/report.ts';
+import type { MessageReport, MessageReportProof } from '#chain/transactions/messages.ts';
+import { needsReportProof, requireDrawnSample } from '#chain/transactions/report-proof.ts';
+import { CodedError } from '#runtime/errors.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { requireAuthorizedActor } from '../staking.ts';
 import { requireOpenWindow } from './open-window.ts';

@@ -1,8 +1,8 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
-import { ENTRY_BYTES } from '../../../chain/state/state-size.ts';
-import type { MessageRevenueShare } from '../../../chain/transactions/messages.ts';
+import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { ACTOR_SERVICER } from '#chain/state/actor.ts';
+import { ENTRY_BYTES } from '#chain/state/state-size.ts';
+import type { MessageRevenueShare } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { requireAuthorizedActor, requireNotUnstaking } from '../staking.ts';
 

@@ -1,20 +1,28 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { compareBytes } from '../../../chain/encoding/hex.ts';
-import { relayDigest } from '../../../chain/relays/counted-relay.ts';
-import { proveRelaySecret } from '../../../chain/relays/relay-secret.ts';
-import { ACTOR_APP, ACTOR_GATEWAY, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
-import { POOL_DAO, POOL_GATEWAY_STAKE } from '../../../chain/state/pools.ts';
-import { serviceJson } from '../../../chain/state/record-json.ts';
-import type { Message, MessageProof } from '../../../chain/transactions/messages.ts';
-import { buildRelayLayer } from '../../../persistence/core/relays/layer.ts';
-import { RelayView } from '../../../persistence/core/relays/relay-view.ts';
-import { actorMessageOf, relayStakeOf } from '../../testing/chain.ts';
-import { stakedEntry, type TestKey, testKey } from '../../testing/fixtures.ts';
-import { claimOf, type Served, serve } from '../../testing/relays.ts';
-import { Version2Chain } from '../../testing/service-chain.ts';
-import { APP, DAO_FUNDS, GOVERNOR, OWNER, SERVICERS, STAKE, serviceOf } from '../../testing/service-network.ts';
+import { buildRelayLayer } from '#actors/pocket/persistence/core/relays/layer.ts';
+import { RelayView } from '#actors/pocket/persistence/core/relays/relay-view.ts';
+import { actorMessageOf, relayStakeOf } from '#actors/pocket/utility/testing/chain.ts';
+import { stakedEntry, type TestKey, testKey } from '#actors/pocket/utility/testing/fixtures.ts';
+import { claimOf, type Served, serve } from '#actors/pocket/utility/testing/relays.ts';
+import { Version2Chain } from '#actors/pocket/utility/testing/service-chain.ts';
+import {
+  APP,
+  DAO_FUNDS,
+  GOVERNOR,
+  OWNER,
+  SERVICERS,
+  STAKE,
+  serviceOf,
+} from '#actors/pocket/utility/testing/service-network.ts';
+import { compareBytes } from '#chain/encoding/hex.ts';
+import { relayDigest } from '#chain/relays/counted-relay.ts';
+import { proveRelaySecret } from '#chain/relays/relay-secret.ts';
+import { ACTOR_APP, ACTOR_GATEWAY, ACTOR_SERVICER } from '#chain/state/actor.ts';
+import { POOL_DAO, POOL_GATEWAY_STAKE } from '#chain/state/pools.ts';
+import { serviceJson } from '#chain/state/record-json.ts';
+import type { Message, MessageProof } from '#chain/transactions/messages.ts';
+import { sha256 } from '#wasm/hash/hash.ts';
 import { relayRequest } from './relay-view.ts';
 
 const [SERVICER] = SERVICERS;

@@ -1,23 +1,16 @@
-import { invariant } from '../../../../../runtime/errors.ts';
-import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
-import { min } from '../../../chain/encoding/bigint.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
-import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
-import { reprice } from '../../../chain/relays/difficulty.ts';
-import { missingProofFine, splitEarnings, splitPayment } from '../../../chain/relays/payment.ts';
-import {
-  ACTOR_APP,
-  ACTOR_FISHERMAN,
-  ACTOR_SERVICER,
-  type Actor,
-  NO_HEIGHT,
-  termAt,
-} from '../../../chain/state/actor.ts';
-import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD } from '../../../chain/state/pools.ts';
-import type { Claim } from '../../../chain/state/relays/claim.ts';
-import type { Report } from '../../../chain/state/relays/report.ts';
-import { needsReportProof, reportPay } from '../../../chain/transactions/report-proof.ts';
+import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
+import { min } from '#chain/encoding/bigint.ts';
+import { toHex } from '#chain/encoding/hex.ts';
+import { hasRule } from '#chain/governance/versions.ts';
+import { computeDraw, needsProof } from '#chain/relays/claim-draw.ts';
+import { reprice } from '#chain/relays/difficulty.ts';
+import { missingProofFine, splitEarnings, splitPayment } from '#chain/relays/payment.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, type Actor, NO_HEIGHT, termAt } from '#chain/state/actor.ts';
+import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD } from '#chain/state/pools.ts';
+import type { Claim } from '#chain/state/relays/claim.ts';
+import type { Report } from '#chain/state/relays/report.ts';
+import { needsReportProof, reportPay } from '#chain/transactions/report-proof.ts';
+import { invariant } from '#runtime/errors.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { takeDue } from '../overlays/record-overlay.ts';
 import { stakingRules } from '../rules.ts';

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { Claim } from '../../../chain/state/relays/claim.ts';
-import type { Report } from '../../../chain/state/relays/report.ts';
-import type { Submission } from '../../../chain/transactions/messages.ts';
+import type { Claim } from '#chain/state/relays/claim.ts';
+import type { Report } from '#chain/state/relays/report.ts';
+import type { Submission } from '#chain/transactions/messages.ts';
+import { CodedError } from '#runtime/errors.ts';
 import { quotaOf } from '../block-space.ts';
 import type { BlockState } from '../block-state.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';

@@ -1,5 +1,5 @@
-import type { VoteOption } from '../../../../chain/state/delegation/vote-option.ts';
-import type { Tally } from '../../../../chain/state/referenda/referendum.ts';
+import type { VoteOption } from '#chain/state/delegation/vote-option.ts';
+import type { Tally } from '#chain/state/referenda/referendum.ts';
 
 /**
  * A plain model of delegation and referenda, for the model ledger and the oracle of the ledger simulator. It runs no

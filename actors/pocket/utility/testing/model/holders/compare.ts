@@ -1,5 +1,5 @@
-import type { RecordTypes } from '../../../../chain/state/records.ts';
-import type { Referendum } from '../../../../chain/state/referenda/referendum.ts';
+import type { RecordTypes } from '#chain/state/records.ts';
+import type { Referendum } from '#chain/state/referenda/referendum.ts';
 import {
   type Book,
   hex,

@@ -4,7 +4,7 @@ import type {
   MessageStakeUndelegate,
   MessageStakeWithdraw,
   MessageValidatorProfile,
-} from '../../../../chain/transactions/messages.ts';
+} from '#chain/transactions/messages.ts';
 import {
   type Book,
   type Holders,

@@ -1,4 +1,4 @@
-import type { DelegationMessage, Message, ReferendumMessage } from '../../../../chain/transactions/messages.ts';
+import type { DelegationMessage, Message, ReferendumMessage } from '#chain/transactions/messages.ts';
 import type { Holders, Plan } from './book.ts';
 import { planDelegation, planExit, planProfile, planWithdrawal } from './delegation.ts';
 import { planExecution, planSubmission, planVote } from './referenda.ts';

@@ -1,10 +1,10 @@
-import type { Tally } from '../../../../chain/state/referenda/referendum.ts';
+import type { Tally } from '#chain/state/referenda/referendum.ts';
 import type {
   GovernanceMessage,
   MessageReferendumExecute,
   MessageReferendumSubmit,
   MessageReferendumVote,
-} from '../../../../chain/transactions/messages.ts';
+} from '#chain/transactions/messages.ts';
 import {
   type Holders,
   hex,
