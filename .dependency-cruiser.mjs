@@ -131,6 +131,11 @@ const rules = [
     from: { path: '^([^/]+)/.*\\.tsx?$', pathNot: '^operator/' },
     to: { path: '\\.tsx?$', pathNot: '^($1|node_modules)/', dependencyTypesNot: ['aliased-subpath-import'] },
   },
+  {
+    name: 'simulators-share-only-the-kit',
+    from: { path: '^test/simulators/([^/]+)/' },
+    to: { path: '^test/simulators/', pathNot: '^test/simulators/($1|kit)/' },
+  },
   { name: 'no-cycles', from: {}, to: { circular: true } },
   {
     name: 'no-unresolved',

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commandOf, help, parseSimulationArgs, scenarioOf, UsageError } from './args.ts';
+import { UsageError } from '../kit/options.ts';
+import { formatMissedBug } from '../kit/progress.ts';
+import { commandOf, help, parseSimulationArgs, scenarioOf } from './args.ts';
 import { RULES } from './broken-rules.ts';
 import { ALL_FAULTS, FAULTS } from './faults/faults.ts';
-import { formatMissedBug } from './report.ts';
 import { failure } from './scenario.ts';
 import { shrink } from './shrink.ts';
 

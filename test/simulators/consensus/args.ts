@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import type { LeaderElection } from '#chain/genesis/genesis.ts';
 import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { MAX_JOBS, oneOf, range, UsageError } from '../kit/options.ts';
 import type { Range, WideAreaProfile } from '../kit/wide-area.ts';
 import { type BrokenRulesName, brokenRules, RULES } from './broken-rules.ts';
 import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault, TOPOLOGY_FAULTS } from './faults/faults.ts';
@@ -21,14 +22,10 @@ export interface SimulationArgs extends Required<Omit<Scenario, 'seed' | 'faults
   readonly json: boolean;
 }
 
-/** An invalid command line. */
-export class UsageError extends Error {}
-
 /** The model ledger indexes keys with one byte, and some keys are spare. */
 const MAX_NODES = 200;
 const ELECTIONS: readonly LeaderElection[] = ['round_robin', 'sortition'];
 const MAX_TIME_MS = 600_000;
-export const MAX_JOBS = 256;
 /** A block takes eight one-way delays, and simulated rounds end after 5 s. */
 const MAX_RTT_MS = 1_000;
 const MAX_KBIT_PER_SECOND = 100_000_000;
@@ -121,22 +118,6 @@ function parsed(args: readonly string[]) {
 
 function usualFaults(rules: BrokenRulesName | null): readonly Fault[] {
   return rules === null ? ALL_FAULTS : brokenRules[rules].shownBy;
-}
-
-/** `7` or `4..10`. */
-export function range(option: string, text: string, [least, most]: Range): Range {
-  const match = /^(\d+)(?:\.\.(\d+))?$/.exec(text);
-  const [from, to] = [Number(match?.[1]), Number(match?.[2] ?? match?.[1])];
-  if (!match || from > to || from < least || to > most) {
-    throw new UsageError(`${option} takes a number or A..B from ${least} to ${most}, not "${text}"`);
-  }
-  return [from, to];
-}
-
-export function oneOf<T extends string>(option: string, name: string, known: readonly T[]): T {
-  const found = known.find((one) => one === name);
-  if (found === undefined) throw new UsageError(`${option} does not know "${name}"; it knows ${known.join(', ')}`);
-  return found;
 }
 
 function wideAreaOf(rtt: string | undefined, bandwidth: string | undefined): WideAreaProfile | null {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatMissedBug } from '../kit/progress.ts';
 import { parseSimulationArgs, scenarioOf } from './args.ts';
 import { type BrokenRulesName, RULES } from './broken-rules.ts';
-import { formatMissedBug } from './report.ts';
 import { failure } from './scenario.ts';
 
 /** The seed whose run shows the bug. */

@@ -19,7 +19,8 @@ import {
 import { leaderOf } from '#chain/consensus/validators.ts';
 import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
-import { Disk, GENESIS_MS } from './node/disk.ts';
+import { GENESIS_MS } from '../kit/timeline.ts';
+import { Disk } from './node/disk.ts';
 import { HostedValidator } from './node/hosted.ts';
 
 /**

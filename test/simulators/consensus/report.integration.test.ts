@@ -3,8 +3,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { formatProgress } from '../kit/progress.ts';
 import type { Tally } from './batch.ts';
-import { formatJson, formatProgress, formatSummary } from './report.ts';
+import { formatJson, formatSummary } from './report.ts';
 
 const RUN = fileURLToPath(new URL('./run.js', import.meta.url));
 const one: Tally = {

@@ -1,3 +1,4 @@
+import { counted } from '../kit/progress.ts';
 import { commandOf } from './args.ts';
 import type { Failure, Tally } from './batch.ts';
 import type { BrokenRulesName } from './broken-rules.ts';
@@ -49,19 +50,6 @@ function meanIntervalMs({ elapsedMs, blocks }: Tally): number {
   return Math.round(elapsedMs / Math.max(1, blocks));
 }
 
-export function formatProgress(
-  { seeds, failures }: { readonly seeds: number; readonly failures: readonly unknown[] },
-  [first, last]: readonly [number, number],
-  seconds: number,
-): string {
-  const rate = (seeds / seconds).toFixed(1);
-  return `${seeds} of ${counted(last - first + 1, 'seed')}, ${rate} seeds/s, ${counted(failures.length, 'violation')}`;
-}
-
-export function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
-}
-
 /** The shortest failing history, and the command that reproduces it. */
 export function formatFailure(failed: FailedRun): string {
   return [
@@ -71,15 +59,4 @@ export function formatFailure(failed: FailedRun): string {
     `again: ${commandOf(failed.scenario)}`,
     ...(failed.violation.cause instanceof Error ? [`${failed.violation.cause.stack}`] : []),
   ].join('\n');
-}
-
-/** Whether a broken rule was caught. */
-export function formatVerdict(rules: string, caught: Omit<Failure, 'invariant'> | undefined, seeds: number): string {
-  if (caught) return `${rules} was caught at seed ${caught.seed}: ${caught.message}`;
-  return `${rules} was not caught in ${counted(seeds, 'seed')}: the simulator does not see this mistake`;
-}
-
-/** For a test whose recorded seed has stopped showing a bug. Any change to the simulated code can cause that. */
-export function formatMissedBug(script: string, rules: string, seed: number): string {
-  return `Seed ${seed} does not catch ${rules}. Record the seed that this command finds: npm run ${script} -- --rules ${rules}`;
 }

@@ -1,9 +1,11 @@
 /** `npm run sim`: see --help, and docs/internals/simulation.md. */
 import { EXTENSION } from '#runtime/built.ts';
 import { runSeeds } from '../kit/jobs.ts';
-import { help, parseSimulationArgs, type SimulationArgs, scenarioOf, UsageError } from './args.ts';
+import { UsageError } from '../kit/options.ts';
+import { formatVerdict } from '../kit/progress.ts';
+import { help, parseSimulationArgs, type SimulationArgs, scenarioOf } from './args.ts';
 import { addTally, emptyTally, runSeed } from './batch.ts';
-import { formatFailure, formatJson, formatSummary, formatVerdict, isSafetyViolation } from './report.ts';
+import { formatFailure, formatJson, formatSummary, isSafetyViolation } from './report.ts';
 import { failure } from './scenario.ts';
 import { shrink } from './shrink.ts';
 

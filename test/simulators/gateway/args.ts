@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { MAX_JOBS, oneOf, range, UsageError } from '../consensus/args.ts';
+import { MAX_JOBS, oneOf, range, UsageError } from '../kit/options.ts';
 import type { Range } from '../kit/wide-area.ts';
 import type { RunOptions } from './batch.ts';
 import { BROKEN_RULE_NAMES, BROKEN_RULES } from './broken-rules.ts';

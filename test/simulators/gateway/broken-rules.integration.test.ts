@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatMissedBug } from '../consensus/report.ts';
+import { formatMissedBug } from '../kit/progress.ts';
 import { runSeed } from './batch.ts';
 import { BROKEN_RULE_NAMES, BROKEN_RULES, type BrokenRuleName } from './broken-rules.ts';
 

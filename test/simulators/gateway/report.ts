@@ -1,4 +1,4 @@
-import { counted } from '../consensus/report.ts';
+import { counted } from '../kit/progress.ts';
 import { commandOf } from './args.ts';
 import { RULE_IDS, type Tally } from './batch.ts';
 import type { Check } from './oracle/history.ts';

@@ -1,8 +1,8 @@
 /** `npm run sim:gateway`: see --help, and docs/internals/gateway-simulation.md. */
 import { EXTENSION } from '#runtime/built.ts';
-import { UsageError } from '../consensus/args.ts';
-import { formatVerdict } from '../consensus/report.ts';
 import { runSeeds } from '../kit/jobs.ts';
+import { UsageError } from '../kit/options.ts';
+import { formatVerdict } from '../kit/progress.ts';
 import { type GatewayArgs, help, parseGatewayArgs } from './args.ts';
 import { addTally, emptyTally, findIdleRules, isCatch, runSeed, type Tally } from './batch.ts';
 import { withBrokenRule } from './broken-rules.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { UsageError } from '../consensus/args.ts';
+import { UsageError } from '../kit/options.ts';
 import { commandOf, parseGatewayArgs } from './args.ts';
 import { emptyTally, findIdleRules, RULE_IDS } from './batch.ts';
 import { CLIENT_NAMES } from './clients/clients.ts';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { Piscina } from 'piscina';
-import { formatProgress } from '../consensus/report.ts';
+import { formatProgress } from './progress.ts';
 import type { Range } from './wide-area.ts';
 
 const PROGRESS_MS = 3_000;

@@ -1,4 +1,5 @@
-import { GENESIS_MS } from '../consensus/node/disk.ts';
+/** Time zero of every run, in ms of the virtual clock. */
+export const GENESIS_MS = 1_000_000;
 
 interface Task {
   readonly atMs: number;

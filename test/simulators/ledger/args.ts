@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { LATEST_VERSION } from '#chain/governance/versions.ts';
-import { MAX_JOBS, oneOf, range, UsageError } from '../consensus/args.ts';
+import { MAX_JOBS, oneOf, range, UsageError } from '../kit/options.ts';
 import type { Range } from '../kit/wide-area.ts';
 import { BROKEN_RULE_NAMES, BROKEN_RULES, type BrokenRuleName } from './broken-rules.ts';
 import { CHECKS } from './oracle/violation.ts';

@@ -1,4 +1,4 @@
-import { counted } from '../consensus/report.ts';
+import { counted } from '../kit/progress.ts';
 import { commandOf } from './args.ts';
 import type { Tally } from './batch.ts';
 import { type FailedRun, simulate } from './simulate.ts';

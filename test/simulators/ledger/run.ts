@@ -1,8 +1,8 @@
 /** `npm run sim:ledger`: see --help, and docs/internals/ledger-simulation.md. */
 import { EXTENSION } from '#runtime/built.ts';
-import { UsageError } from '../consensus/args.ts';
-import { formatVerdict } from '../consensus/report.ts';
 import { runSeeds } from '../kit/jobs.ts';
+import { UsageError } from '../kit/options.ts';
+import { formatVerdict } from '../kit/progress.ts';
 import { help, type LedgerArgs, parseLedgerArgs } from './args.ts';
 import { addTally, emptyTally, type Failure, runSeed, type Tally } from './batch.ts';
 import { BROKEN_RULES } from './broken-rules.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { UsageError } from '../consensus/args.ts';
+import { UsageError } from '../kit/options.ts';
 import { commandOf, parseLedgerArgs } from './args.ts';
 import { formatFailure } from './report.ts';
 import { scenarioOf, UPGRADE_HEIGHT } from './scenario.ts';

@@ -9,14 +9,13 @@ import { nullIfInvalid } from '#chain/encoding/invalid-data.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import { hexOf, memoize } from '../../kit/memoize.ts';
+import { GENESIS_MS } from '../../kit/timeline.ts';
 import { Durable } from './durable.ts';
 import type { HeaderRules } from './header-rules.ts';
 import { applyBlock, genesisState, type LedgerState, type LedgerTerms, setHash } from './ledger.ts';
 import { DEFAULT_PROTOCOL, hasRuleAt } from './protocol.ts';
 
 const GENESIS_HASH = sha256(new TextEncoder().encode('genesis'));
-/** Time zero of every run, in ms of the virtual clock. */
-export const GENESIS_MS = 1_000_000;
 
 interface Stored {
   readonly bytes: Uint8Array;

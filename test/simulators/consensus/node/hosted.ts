@@ -19,7 +19,8 @@ import { CodedError } from '#runtime/errors.ts';
 import { defineProtocol, type Protocol } from '#runtime/messaging/protocol.ts';
 import { ignored, unasked } from '#runtime/testing/actors/unasked.ts';
 import { type HostedActor, SingleThreadHost } from '#runtime/testing/single-thread.ts';
-import { Disk, GENESIS_MS } from './disk.ts';
+import { GENESIS_MS } from '../../kit/timeline.ts';
+import { Disk } from './disk.ts';
 
 /** The configurations of the real actors. */
 interface OwnConfigs {

@@ -1,5 +1,5 @@
 import { type ConsensusMessage, MESSAGE_VOTE } from '#chain/consensus/consensus.ts';
-import { GENESIS_MS } from '../node/disk.ts';
+import { GENESIS_MS } from '../../kit/timeline.ts';
 
 /** The number of events kept for a failure report. */
 const KEPT = 400;
