@@ -12,7 +12,7 @@ import { parseServiceUrl } from '../core/service-url.ts';
 import { BackendSocket } from '../transport/backend-socket.ts';
 import { INVALID_ANSWER } from '../transport/failures.ts';
 import type { TransportOptions } from '../transport/options.ts';
-import { type Delivery, PendingRelay } from '../transport/pending-relay.ts';
+import { PendingRelay, type ServedRelay } from '../transport/pending-relay.ts';
 import { RelaySigner } from '../transport/relay-signer.ts';
 import { ServicerLink } from '../transport/servicer-link.ts';
 import { toStreamedBody } from '../transport/streamed-body.ts';
@@ -134,7 +134,7 @@ export class BatchSender {
 }
 
 /** Returns null, and closes the stream, if the response is invalid. That fails its own relay only. */
-function responseIn({ payload, stream }: Delivery): RelaySuccess | null {
+function responseIn({ payload, stream }: ServedRelay): RelaySuccess | null {
   const response = readClientResponse(payload);
   if (response === null) stream?.close();
   return response;

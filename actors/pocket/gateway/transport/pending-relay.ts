@@ -27,7 +27,7 @@ export interface RelayStream {
 }
 
 /** A served relay whose signature has been verified. */
-export interface Delivery {
+export interface ServedRelay {
   readonly payload: Uint8Array;
   readonly record: Uint8Array | undefined;
   readonly stream?: RelayStream | undefined;
@@ -42,14 +42,14 @@ export class PendingRelay {
   readonly payer: Payer | undefined;
   readonly wantsRecord: boolean;
   /** Never rejects. */
-  readonly outcome: Promise<Delivery | RelayFailure>;
+  readonly outcome: Promise<ServedRelay | RelayFailure>;
   /** True once the servicer may have received the whole relay. */
   isSent = false;
   /** Set by the transport, to stop the work on a relay that has timed out or is cancelled. */
   onAbandon: (() => void) | undefined;
   readonly #signal: AbortSignal | undefined;
   readonly #timer: NodeJS.Timeout;
-  #resolve: ((outcome: Delivery | RelayFailure) => void) | undefined;
+  #resolve: ((outcome: ServedRelay | RelayFailure) => void) | undefined;
 
   constructor(
     route: Route,
@@ -87,7 +87,7 @@ export class PendingRelay {
   }
 
   /** Only the first outcome counts. */
-  settle(outcome: Delivery | RelayFailure, payment = paymentFor(outcome)): void {
+  settle(outcome: ServedRelay | RelayFailure, payment = paymentFor(outcome)): void {
     if (this.#resolve === undefined) return;
     this.payer?.settle(this.route.service, this.units, payment);
     this.#resolve(outcome);
@@ -104,7 +104,7 @@ export class PendingRelay {
   }
 }
 
-function paymentFor(outcome: Delivery | RelayFailure): Payment {
+function paymentFor(outcome: ServedRelay | RelayFailure): Payment {
   if ('payload' in outcome) return 'paid';
   return outcome.mayBeDone ? 'unconfirmed' : 'unpaid';
 }
