@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EXTENSION } from './built.ts';
 import { CodedError } from './errors.ts';
 
 test('instanceof recognizes the coded errors of another bundle, and still tells subclasses apart', async () => {
-  const copy = await import(`./errors${EXTENSION}?copy`);
+  const copy = await import(import.meta.resolve('./errors.js?copy'));
   class Subclass extends CodedError {}
   const values = [new copy.CodedError('A', ''), new Subclass('A', ''), new Error(), null, 'text'];
   assert.deepEqual(

@@ -4,14 +4,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { EXTENSION } from './built.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 
 /** Prints the most MB of dead buffers that a node's thread has held, if each outlives the young generation. */
 const BUFFERS = `
 import { getHeapStatistics } from 'node:v8';
 import { isMainThread, Worker } from 'node:worker_threads';
-import { adoptNodeFlags } from '${new URL(`./v8-flags${EXTENSION}`, import.meta.url)}';
+import { adoptNodeFlags } from '${new URL('./v8-flags.js', import.meta.url)}';
 
 if (isMainThread) {
   adoptNodeFlags(Number(process.argv[2]));

@@ -5,7 +5,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { EXTENSION } from './built.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 
 /** Prints what its flags do before and after an actor has held 80 MB, and has then leaked. */
@@ -13,7 +12,7 @@ const PROGRAM = `
 import { once } from 'node:events';
 import { cachedDataVersionTag } from 'node:v8';
 import { isMainThread, Worker } from 'node:worker_threads';
-import { defineProtocol, request, supervise } from '${new URL(`./index${EXTENSION}`, import.meta.url)}';
+import { defineProtocol, request, supervise } from '${new URL('./index.js', import.meta.url)}';
 
 const protocol = defineProtocol('hoarder', { ask: { take: request('normal', 600_000) } });
 const held = [];
@@ -53,7 +52,7 @@ import { once } from 'node:events';
 import { getHeapStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
-import { adoptNodeFlags } from '${new URL(`./v8-flags${EXTENSION}`, import.meta.url)}';
+import { adoptNodeFlags } from '${new URL('./v8-flags.js', import.meta.url)}';
 
 const usedBytes = () => getHeapStatistics().used_heap_size;
 

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { EXTENSION } from '#runtime/built.ts';
 
 /** Optimizes a method, and prints whether its code has survived some full collections. */
 function survivesCollections(statement: string): boolean {
-  const program = `import { keepShape } from '${new URL(`./keep-shape${EXTENSION}`, import.meta.url)}';
+  const program = `import { keepShape } from '${new URL('./keep-shape.js', import.meta.url)}';
 class Counter {
   count = 0;
   constructor() { ${statement} }

@@ -1,5 +1,4 @@
 import { Worker } from 'node:worker_threads';
-import { EXTENSION } from '#runtime/built.ts';
 import { type CodedError, type ErrorRecord, fromErrorRecord, toErrorRecord } from '#runtime/errors.ts';
 import type { LoadOptions, LoadStats } from './driver.ts';
 import { isSettled } from './transaction-tracker.ts';
@@ -32,7 +31,7 @@ export class Load {
   #figures: LoadStats = NOTHING;
 
   constructor(options: LoadOptions) {
-    this.#worker = new Worker(new URL(`./load-worker${EXTENSION}`, import.meta.url), {
+    this.#worker = new Worker(new URL('./load-worker.js', import.meta.url), {
       workerData: options,
       name: 'load',
     });

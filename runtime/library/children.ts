@@ -1,5 +1,4 @@
 /** Turns the children that a program declares into what the supervisor runs. */
-import { EXTENSION } from '../built.ts';
 import type { Protocol } from '../messaging/protocol.ts';
 import type { ChildSpec } from '../supervision/child-spec.ts';
 import { mainProtocol } from '../supervision/main-protocol.ts';
@@ -34,7 +33,7 @@ export function prepareChildren(given: readonly ChildOptions[]): Children {
       maxHeapBytes: maxHeapMb * 2 ** 20,
     })),
   ]);
-  const bundle = new URL(`./actors-worker${EXTENSION}`, import.meta.url).href;
+  const bundle = new URL('./actors-worker.js', import.meta.url).href;
   const specs = children.map((child, index): ChildSpec => {
     const { name } = child.protocol;
     const { module, actor, restart, dependents, startTimeoutMs, shutdownMs, handlerTimeoutMs } = child;

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EXTENSION } from '../built.ts';
 import { defineActor, defineProtocol, message, request, supervise } from '../index.ts';
 
-const LIBRARY = new URL(`../index${EXTENSION}`, import.meta.url).href;
+const LIBRARY = new URL('../index.js', import.meta.url).href;
 const QUIET = { logLevel: 'silent' } as const;
 const echo = defineProtocol('echo', { tell: { crash: message() }, ask: { say: request() }, emit: { said: message() } });
 const front = defineProtocol('front', { ask: { say: request() } });

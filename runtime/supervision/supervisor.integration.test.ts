@@ -9,7 +9,6 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { unpack } from 'msgpackr/pack';
 import type { Context, Peer } from '../actor/actor.ts';
 import type { PortBinding } from '../actor/control.ts';
-import { EXTENSION } from '../built.ts';
 import { systemClock } from '../clock.ts';
 import { CodedError } from '../errors.ts';
 import { LogForwarder } from '../logging/log-forwarder.ts';
@@ -28,7 +27,7 @@ import type { SupervisorOptions } from './supervisor-options.ts';
 import { type Threads, WorkerThread } from './threads/thread.ts';
 
 function child(name: string, options: Partial<ChildSpec> = {}): ChildSpec {
-  const module = new URL(`../testing/actors/${name}${EXTENSION}`, import.meta.url).href;
+  const module = new URL(`../testing/actors/${name}.js`, import.meta.url).href;
   return virtualChild(name, { module, limits: { maxHeapMb: 64, maxExternalMb: 256, stallMs: 60_000 }, ...options });
 }
 

@@ -28,7 +28,7 @@ const EXEMPT = [
 export function findUnshipped(path, text, isShipped) {
   // esbuild breaks long lines, also inside strings.
   return [...text.replaceAll('\\\n', '').matchAll(NAMED)].flatMap(([, expression, base]) => {
-    const name = LITERAL.exec(expression)?.[2].replace(/\$\{\s*EXTENSION\d*\s*\}/, '.js');
+    const name = LITERAL.exec(expression)?.[2];
     if (EXEMPT.some((pattern) => pattern.test(name))) return [];
     if (name === undefined || name.includes('${')) return [`${path} computes the name of a file: ${expression}`];
     const file = join(base.startsWith('BUILT') ? 'dist' : dirname(path), name);

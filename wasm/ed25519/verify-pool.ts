@@ -1,5 +1,4 @@
 import { Piscina } from 'piscina';
-import { EXTENSION } from '#runtime/built.ts';
 import { afterAwake, type Clock } from '#runtime/clock.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import type { SliceAlgorithm } from '../hash/hash-slices.ts';
@@ -98,7 +97,7 @@ export class VerifyPool {
 
   /** No thread starts before it has a task. */
   #open(): void {
-    const { threads, worker = new URL(`./verify-worker${EXTENSION}`, import.meta.url) } = this.#options;
+    const { threads, worker = new URL('./verify-worker.js', import.meta.url) } = this.#options;
     this.#refusal = null;
     this.#lanes = Array.from({ length: threads }, () => {
       const pool = new Piscina<PoolTask, Uint8Array>({

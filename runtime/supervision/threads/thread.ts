@@ -14,7 +14,6 @@ import {
 import type { ThreadFault } from '../../actor/fault.ts';
 import { createRecorderMemory } from '../../actor/vitals/flight-recorder.ts';
 import { requireSameBuild } from '../../build-identity.ts';
-import { EXTENSION } from '../../built.ts';
 import type { Clock } from '../../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../../errors.ts';
 import type { LogLevel } from '../../logging/logging.ts';
@@ -158,7 +157,7 @@ export class WorkerThread implements ActorThread {
     this.#name = start.name;
     this.#options = options;
     const workerData: WorkerStart = { ...start, box: this.box };
-    this.#worker = createWorker(new URL(options.entry ?? `../../worker${EXTENSION}`, import.meta.url), {
+    this.#worker = createWorker(new URL(options.entry ?? '../../worker.js', import.meta.url), {
       name: start.name,
       workerData,
       resourceLimits: {

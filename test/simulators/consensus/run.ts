@@ -1,5 +1,4 @@
 /** `npm run sim`: see --help, and docs/internals/simulation.md. */
-import { EXTENSION } from '#runtime/built.ts';
 import { runSeeds } from '../kit/jobs.ts';
 import { UsageError } from '../kit/options.ts';
 import { formatVerdict } from '../kit/progress.ts';
@@ -22,7 +21,7 @@ try {
 /** @returns the exit code */
 async function run(args: SimulationArgs): Promise<number> {
   const tally = await runSeeds(args, {
-    module: new URL(`./batch${EXTENSION}`, import.meta.url),
+    module: new URL('./batch.js', import.meta.url),
     runSeed,
     emptyTally,
     addTally,

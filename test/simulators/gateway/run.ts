@@ -1,5 +1,4 @@
 /** `npm run sim:gateway`: see --help, and docs/internals/gateway-simulation.md. */
-import { EXTENSION } from '#runtime/built.ts';
 import { runSeeds } from '../kit/jobs.ts';
 import { UsageError } from '../kit/options.ts';
 import { formatVerdict } from '../kit/progress.ts';
@@ -36,7 +35,7 @@ async function trace(args: GatewayArgs): Promise<number> {
 /** @returns the exit code */
 async function run(args: GatewayArgs): Promise<number> {
   const tally = await runSeeds<GatewayArgs, Tally>(args, {
-    module: new URL(`./batch${EXTENSION}`, import.meta.url),
+    module: new URL('./batch.js', import.meta.url),
     runSeed,
     emptyTally,
     addTally,

@@ -1,5 +1,4 @@
 /** `npm run sim:ledger`: see --help, and docs/internals/ledger-simulation.md. */
-import { EXTENSION } from '#runtime/built.ts';
 import { runSeeds } from '../kit/jobs.ts';
 import { UsageError } from '../kit/options.ts';
 import { formatVerdict } from '../kit/progress.ts';
@@ -28,7 +27,7 @@ async function run(args: LedgerArgs): Promise<number> {
   const { rules } = args;
   const catches = ({ check }: Failure): boolean => rules !== null && check === BROKEN_RULES[rules].caughtBy;
   const { seeds, failures } = await runSeeds<LedgerArgs, Tally>(args, {
-    module: new URL(`./batch${EXTENSION}`, import.meta.url),
+    module: new URL('./batch.js', import.meta.url),
     runSeed,
     emptyTally,
     addTally,

@@ -1,6 +1,5 @@
 import { Worker } from 'node:worker_threads';
 import type { Logger } from 'pino';
-import { EXTENSION } from '#runtime/built.ts';
 import type { Clock } from '#runtime/clock.ts';
 import type { IndexTask } from './tasks.ts';
 
@@ -65,7 +64,7 @@ export class IndexThread {
 
   #start(): Worker {
     const { url, schema } = this.#options;
-    const worker = new Worker(new URL(`./index-worker${EXTENSION}`, import.meta.url), {
+    const worker = new Worker(new URL('./index-worker.js', import.meta.url), {
       workerData: { url, schema },
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MB },
     });
