@@ -1,4 +1,4 @@
-/** Utility's error codes. Clients see the first group as result codes (core/result-codes.ts). */
+/** Utility's error codes. Clients see the first group as result codes (core/ledger/result-codes.ts). */
 export const UTILITY_ERRORS = {
   TX_WRONG_NETWORK: 'The transaction is for another network.',
   TX_UNBOUND:
