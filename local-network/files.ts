@@ -79,7 +79,7 @@ export type NodeRole = z.infer<typeof roleSchema>;
 const nodeSchema = z.strictObject({
   /** Starts at 1. */
   number: z.int().min(1),
-  /** Absent if all nodes are public validators, so that earlier releases can read the file of such a network. */
+  /** Absent if all nodes are public validators. */
   role: roleSchema.optional(),
   address: z.string(),
   home: z.string(),

@@ -47,10 +47,7 @@ export const PAIR_BALANCES = 1 << PAIR_TRANSACTION_SHIFT;
 // An index page: see `index-pages.ts`.
 export const HEAD_BYTES = 3;
 export const COUNT_BYTES = 2;
-/**
- * Set in the key count of a page that has pairs. `db prune` of version 0.6.0 can run beside a later node. It fails on
- * such a page, and would otherwise merge it without its pairs.
- */
+/** Set in the key count of a page that has pairs. Pages that version 0.6.0 stored have none. */
 export const HAS_PAIRS = 0x8000;
 
 // A row of `index_tail`: see `tail-block.ts`.
