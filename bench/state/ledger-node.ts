@@ -1,6 +1,7 @@
 /** The utility and persistence actors of the checkout in the working directory, in one thread, on their own database. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
@@ -29,17 +30,20 @@ const COMPARED = [
   'address',
 ];
 
-const load = <T>(path: string): Promise<T> => import(pathToFileURL(resolve(`dist/actors/pocket/${path}.js`)).href);
+/** The baseline may be 1.0.0, which has it among the actors. */
+const CHAIN = existsSync('dist/chain') ? 'chain' : 'actors/pocket/chain';
+
+const load = <T>(path: string): Promise<T> => import(pathToFileURL(resolve(`dist/${path}.js`)).href);
 const envelope = (): Envelope => ({ from: 'bench', trace: '', deadlineMs: systemClock.monotonicMs() + TIMEOUT_MS });
 const packr = new Packr({ useBigIntExtension: true });
 /** In a node, the two actors exchange msgpack. */
 const transmit = (body: unknown): never => packr.unpack(new Uint8Array(packr.pack(body))) as never;
 
 const [genesis] = (await once(process, 'message')) as [string];
-const { connect, startActor, testServer } = await load<typeof Harness>('persistence/testing/harness');
-const { utilityConfigSchema } = await load<typeof Config>('utility/config');
-const { parseGenesis } = await load<typeof Genesis>('chain/genesis/parse-genesis');
-const { default: definition } = await load<typeof Utility>('utility/index');
+const { connect, startActor, testServer } = await load<typeof Harness>('actors/pocket/persistence/testing/harness');
+const { utilityConfigSchema } = await load<typeof Config>('actors/pocket/utility/config');
+const { parseGenesis } = await load<typeof Genesis>(`${CHAIN}/genesis/parse-genesis`);
+const { default: definition } = await load<typeof Utility>('actors/pocket/utility/index');
 
 const server = await testServer();
 const stop = (code: number): Promise<void> => server.stop().finally(() => process.exit(code));

@@ -2,11 +2,11 @@ import { defineProtocol, request } from '#runtime/messaging/protocol.ts';
 
 /** The fields of a consensus message. The signer encodes the signed bytes itself, so they cannot differ from these. */
 export interface SignRequest {
-  /** MESSAGE_PROPOSE or MESSAGE_VOTE of pocket/chain. */
+  /** MESSAGE_PROPOSE or MESSAGE_VOTE of chain/. */
   type: number;
   height: bigint;
   round: number;
-  /** STEP_NEWROUND … STEP_DECIDE of pocket/chain. */
+  /** STEP_NEWROUND … STEP_DECIDE of chain/. */
   step: number;
   /** 32 bytes, or null at NEWROUND. */
   blockHash: Uint8Array | null;

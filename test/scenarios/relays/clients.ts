@@ -13,7 +13,7 @@ import { installPython } from '#test/support/python.ts';
 import type { Fixture } from '#test/support/relays/fixture.ts';
 import { RunningProcess } from '#test/support/running-command.ts';
 
-const CLIENTS = join(ROOT, 'test', 'relays', 'clients');
+const CLIENTS = join(ROOT, 'test/scenarios/relays/clients');
 
 /** The path of the binary. Its npm wrapper is a script, and killing that would leave anvil running. */
 export function anvil(): string {

@@ -10,7 +10,7 @@ import { cached, digestOf } from '#test/support/cache.ts';
 import { withExtraCertificates } from '#test/support/environment.ts';
 import { ROOT } from '#test/support/pages.ts';
 
-const PACKAGE = join(ROOT, 'test', 'wallet', 'metamask');
+const PACKAGE = join(ROOT, 'test/scenarios/wallet/metamask');
 
 /** Returns the directory of the installed package. */
 export function installMetaMask(): string {

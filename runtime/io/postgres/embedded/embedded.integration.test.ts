@@ -506,7 +506,7 @@ function copyCode(): string {
   const directory = realpathSync(temporaryDirectory());
   cpSync(join(DIST, 'runtime'), join(directory, 'dist', 'runtime'), { recursive: true });
   cpSync(join(DIST, '..', 'node_modules', 'zod'), join(directory, 'node_modules', 'zod'), { recursive: true });
-  writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
+  cpSync(join(DIST, '..', 'package.json'), join(directory, 'package.json'));
   const script = readFileSync(OWNER, 'utf8')
     .replace(/^import \{ pino \}.*$/m, 'const pino = () => ({ debug() {}, info() {}, warn() {}, error() {} });')
     .replace('../embedded.js', './runtime/io/postgres/embedded/embedded.js');
