@@ -1,6 +1,6 @@
 /** Which proxy an outgoing connection uses, by the usual HTTP_PROXY, HTTPS_PROXY and NO_PROXY variables. */
-import { CodedError } from '#runtime/errors.ts';
-import { hostOf, isCoveredByRule, parseAddressRule } from '#runtime/formats/ip-address.ts';
+import { CodedError } from '../../../errors.ts';
+import { hostOf, isCoveredByRule, parseAddressRule } from '../../../formats/ip-address.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

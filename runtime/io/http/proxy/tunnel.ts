@@ -4,8 +4,8 @@ import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
 import { isIP, type Socket } from 'node:net';
 import * as querystring from 'node:querystring';
 import { connect as connectTls } from 'node:tls';
-import { CodedError, toErrorRecord } from '#runtime/errors.ts';
-import { hostOf } from '#runtime/formats/ip-address.ts';
+import { CodedError, toErrorRecord } from '../../../errors.ts';
+import { hostOf } from '../../../formats/ip-address.ts';
 import { isSecure, portOf, proxyFor } from './settings.ts';
 
 /** For the proxy's answer and the TLS handshake together. */

@@ -1,4 +1,4 @@
-import { findKeyLabels, mayBeKey } from '#runtime/formats/url-text.ts';
+import { findKeyLabels, mayBeKey } from '../../../formats/url-text.ts';
 import { BackendUrl, unescapeBytes } from './backend-url.ts';
 
 const CREDENTIAL_NAME = /key|token|secret|auth|pass|sig|cred|cookie|session|jwt/i;

@@ -1,5 +1,5 @@
-import { isPublicAddress } from '#runtime/formats/ip-address.ts';
-import { IP_ADDRESS } from '#runtime/formats/url-text.ts';
+import { isPublicAddress } from '../../../formats/ip-address.ts';
+import { IP_ADDRESS } from '../../../formats/url-text.ts';
 
 const PERCENT_ESCAPE = /%([0-9a-f]{2})/gi;
 /** Names that resolve only inside a private network. */

@@ -1,4 +1,4 @@
-import { toBuffer, toByteText } from '#runtime/util/buffer.ts';
+import { toBuffer, toByteText } from '../../../util/buffer.ts';
 import type { BackendSecrets } from './backend-secrets.ts';
 import { Redactor } from './redactor.ts';
 

@@ -16,7 +16,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import type { Logger } from 'pino';
-import { CodedError } from '#runtime/errors.ts';
+import { CodedError } from '../../../errors.ts';
 import { MIN_POSTGRES_VERSION } from '../session.ts';
 import { MAX_DIRECTORY_BYTES } from './data-path.ts';
 import { prepareStateDirectory } from './location.ts';

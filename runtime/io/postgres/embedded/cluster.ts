@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import { CodedError, toErrorRecord } from '../../../errors.ts';
 import { takeFileLock } from '../../files/file-lock.ts';
 import { withInitdb } from './binaries.ts';
 import { prepareDataPath } from './data-path.ts';

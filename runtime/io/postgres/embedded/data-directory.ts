@@ -1,6 +1,6 @@
 import { constants, fchmodSync, fstatSync } from 'node:fs';
 import { join } from 'node:path';
-import { CodedError, hasCode } from '#runtime/errors.ts';
+import { CodedError, hasCode } from '../../../errors.ts';
 import type { Binaries } from './binaries.ts';
 import type { Identity } from './program.ts';
 import { readSmallFile, withHandle } from './untrusted-files.ts';

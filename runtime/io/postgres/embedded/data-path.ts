@@ -1,6 +1,6 @@
 import { lstatSync, symlinkSync, unlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { CodedError } from '#runtime/errors.ts';
+import { CodedError } from '../../../errors.ts';
 import { ensurePrivateDirectory, type ServerLocation } from './location.ts';
 import type { Identity } from './program.ts';
 

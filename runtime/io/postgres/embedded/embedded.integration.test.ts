@@ -24,9 +24,9 @@ import { after, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { connect, silent } from '#actors/pocket/persistence/testing/harness.ts';
-import { ODD_NAME, ODD_PATH } from '#runtime/testing/odd-paths.ts';
-import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { until } from '#test/support/command.ts';
+import { ODD_NAME, ODD_PATH } from '../../../testing/odd-paths.ts';
+import { temporaryDirectory } from '../../../testing/temporary-directory.ts';
 import { isRunning } from '../../files/process-identity.ts';
 import { startEmbedded } from './embedded.ts';
 import { findOrphanedLocations } from './orphans.ts';
@@ -67,8 +67,8 @@ async function own(at: Directories, options: SpawnOptions = {}, command = [proce
   const [program, ...words] = [...command, at.home, at.stateDirectory];
   const owner = spawn(program, words, { ...options, stdio: ['pipe', 'pipe', 'inherit'] });
   owners.push(owner);
-  const [line] = (await once(createInterface({ input: owner.stdout! }), 'line')) as [string];
-  return { owner, report: JSON.parse(line) };
+  for await (const line of createInterface({ input: owner.stdout! })) return { owner, report: JSON.parse(line) };
+  assert.fail('The owner ended without a report');
 }
 
 async function kill(owner: ChildProcess): Promise<void> {
@@ -506,7 +506,7 @@ function copyCode(): string {
   const directory = realpathSync(temporaryDirectory());
   cpSync(join(DIST, 'runtime'), join(directory, 'dist', 'runtime'), { recursive: true });
   cpSync(join(DIST, '..', 'node_modules', 'zod'), join(directory, 'node_modules', 'zod'), { recursive: true });
-  cpSync(join(DIST, '..', 'package.json'), join(directory, 'package.json'));
+  writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
   const script = readFileSync(OWNER, 'utf8')
     .replace(/^import \{ pino \}.*$/m, 'const pino = () => ({ debug() {}, info() {}, warn() {}, error() {} });')
     .replace('../embedded.js', './runtime/io/postgres/embedded/embedded.js');

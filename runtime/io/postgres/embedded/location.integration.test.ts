@@ -14,7 +14,7 @@ import {
 import { join } from 'node:path';
 import { beforeEach, describe, it } from 'node:test';
 import { pino } from 'pino';
-import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../../testing/temporary-directory.ts';
 import { prepareLocation, recordLocation } from './location.ts';
 import { findOrphanedLocations, removeLocation } from './orphans.ts';
 import { stopOrphanedServer } from './server.ts';

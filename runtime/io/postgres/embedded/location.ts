@@ -12,10 +12,10 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Logger } from 'pino';
-import { CodedError, hasCode } from '#runtime/errors.ts';
-import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
-import { attempt } from '#runtime/util/attempt.ts';
-import { listDirectory } from '#runtime/util/list-directory.ts';
+import { CodedError, hasCode } from '../../../errors.ts';
+import { writeFileAtomically } from '../../../util/atomic-write.ts';
+import { attempt } from '../../../util/attempt.ts';
+import { listDirectory } from '../../../util/list-directory.ts';
 import { FIXED_MODES_FIX } from '../../files/secret-access.ts';
 import { canHoldSockets, temporarySocketDirectory } from '../../files/socket-directory.ts';
 import { countAnchorLinks, createAnchor, isAnchored, ORPHANED_LINK_COUNT } from './anchor.ts';

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import type { Logger } from 'pino';
-import { hasCode, toErrorRecord } from '#runtime/errors.ts';
+import { hasCode, toErrorRecord } from '../../../errors.ts';
 import { countAnchorLinks, ORPHANED_LINK_COUNT } from './anchor.ts';
 import { directoriesIn, isClaimed, outside, readLocation, type ServerLocation } from './location.ts';
 import { stopOrphanedServer } from './server.ts';

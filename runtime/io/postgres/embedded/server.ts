@@ -3,7 +3,7 @@ import { constants, existsSync, fstatSync, lstatSync, renameSync, rmSync, statSy
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { CodedError, hasCode } from '#runtime/errors.ts';
+import { CodedError, hasCode } from '../../../errors.ts';
 import { thisMachine } from '../../process/machine.ts';
 import type { Binaries } from './binaries.ts';
 import { prepareDataPath } from './data-path.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LARGE_MACHINE } from '#runtime/testing/machines.ts';
+import { LARGE_MACHINE } from '../../../testing/machines.ts';
 import { serverSettings } from './settings.ts';
 
 test('the settings depend on the version and the platform', () => {

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { CodedError } from '#runtime/errors.ts';
-import { attempt } from '#runtime/util/attempt.ts';
+import { CodedError } from '../../../errors.ts';
+import { attempt } from '../../../util/attempt.ts';
 import type { ProgramContext } from './program.ts';
 
 const NSS_WRAPPER = 'libnss_wrapper.so';

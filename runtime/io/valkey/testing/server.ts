@@ -4,9 +4,9 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { Redis } from 'iovalkey';
-import { findFreePort } from '#runtime/testing/free-port.ts';
 import { until } from '#test/support/command.ts';
 import { codeBlocks } from '#test/support/pages.ts';
+import { findFreePort } from '../../../testing/free-port.ts';
 
 const PROGRAM = ['valkey-server', 'redis-server']
   .flatMap((name) => (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, name)))

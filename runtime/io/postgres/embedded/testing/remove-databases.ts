@@ -1,5 +1,5 @@
 import { realpathSync, rmSync } from 'node:fs';
-import { attempt } from '#runtime/util/attempt.ts';
+import { attempt } from '../../../../util/attempt.ts';
 import { STATE_DIRECTORY } from '../location.ts';
 import { findOrphanedLocations, removeLocation } from '../orphans.ts';
 
