@@ -23,7 +23,10 @@ export const ALL_ROUTES: ReadonlyMap<string, Route> = new Map(
 export function checkResponse(path: string, status: number, body: unknown): void {
   const route = ALL_ROUTES.get(path);
   if (route === undefined) return;
-  const schema = status === 200 ? route.response : (route.errorResponses?.[status] ?? errorResponse);
+  // A request with the wrong method does not reach the route.
+  const isUnrouted = (body as { code?: unknown } | null)?.code === 'ROUTE_NOT_FOUND';
+  const errorSchema = (isUnrouted ? undefined : route.errorResponses?.[status]) ?? errorResponse;
+  const schema = status === 200 ? route.response : errorSchema;
   const parsed = schema.safeParse(body);
   assert.deepEqual(parsed, { success: true, data: body }, `${path} differs from its route in the table`);
 }
