@@ -61,8 +61,10 @@ test('the pages of a view are of one block, or the view is refused', async (t) =
   const node = await startHolders('pages');
   const genesis = parseGenesis(holderGenesis());
   const rules = rulesAt(ledgerRules(genesis), genesis.params, 2n);
-  const strangers = Array.from({ length: DELEGATORS_PER_STEP }, (_, n) => ({ address: new Uint8Array(20).fill(n) }));
-  const transactions = [...strangers, ALICE].map((one) =>
+  const otherDelegators = Array.from({ length: DELEGATORS_PER_STEP }, (_, n) => ({
+    address: new Uint8Array(20).fill(n),
+  }));
+  const transactions = [...otherDelegators, ALICE].map((one) =>
     prepareTransaction(signMessage(withdrawOf(one, A, BOB), BOB)),
   );
   const load = (at: Uint8Array | null) =>

@@ -11,7 +11,7 @@ const payment = z
   .meta({ title: 'Payment' });
 export type Payment = z.infer<typeof payment>;
 
-/** Who was paid, in a committed transaction and in its event. */
+/** The recipients, in a committed transaction and in its event. */
 export const paymentFields = {
   payments: z
     .array(payment)
