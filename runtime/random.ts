@@ -1,12 +1,4 @@
-import { createRequire } from 'node:module';
-
-let loaded: typeof import('node:crypto') | undefined;
-
-/** Loaded on first use, because it takes a twentieth of the start of a program's actor, which never needs it. */
-function crypto(): typeof import('node:crypto') {
-  loaded ??= createRequire(import.meta.url)('node:crypto');
-  return loaded!;
-}
+import { loadCrypto } from './util/load-crypto.ts';
 
 /** An injectable source of randomness. It is cryptographic in a node and seeded in a simulation. */
 export interface Random {
@@ -18,9 +10,9 @@ export interface Random {
 
 /** The system's cryptographic source. */
 export const systemRandom: Random = {
-  bytes: (size) => crypto().randomBytes(size),
+  bytes: (size) => loadCrypto().randomBytes(size),
   // 47 bits are all a fraction needs and fit a double exactly. `randomInt` draws from a cache, unlike `randomBytes`.
-  fraction: () => crypto().randomInt(2 ** 47) / 2 ** 47,
+  fraction: () => loadCrypto().randomInt(2 ** 47) / 2 ** 47,
 };
 
 /**

@@ -2,6 +2,8 @@
  * Replaces the main files of some packages with only the exports that we use. Otherwise every thread would load fifty
  * locales, proxy agents and more at start-up. Importing a name that is not listed here fails the build.
  */
+import { readFileSync } from 'node:fs';
+
 const NEEDED = [
   [/[\\/]zod[\\/]v4[\\/]locales[\\/]index\.js$/, { en: './en.js' }],
   [/[\\/]undici[\\/]index\.js$/, { Pool: './lib/dispatcher/pool.js', buildConnector: './lib/core/connect.js' }],
@@ -28,10 +30,14 @@ const COMPILERS = [
 const NO_COMPILER =
   "module.exports = () => () => { throw new Error('the default schema compilers are not bundled'); };";
 
+/** This file reads the platform's decoders for streams, which loads Node's web streams in every thread. */
+const DECODERS = /[\\/]@exodus[\\/]bytes[\\/]encoding-browser\.browser\.js$/;
+
 /** For each rewrite, an input that shows that it has applied. The build fails if the threads lack one. */
 export const LEAN_INPUTS = [
   ...NEEDED.map(([filter]) => filter),
   ...COMPILERS,
+  DECODERS,
   /\/@opentelemetry\/otlp-transformer\/build\/esm\//,
   /^empty:yaml$/,
   /^required:node:http$/,
@@ -52,6 +58,9 @@ export const leanPackages = {
     );
     onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
     for (const filter of COMPILERS) onLoad({ filter }, () => ({ contents: NO_COMPILER }));
+    onLoad({ filter: DECODERS }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replaceAll(', TextDecoderStream, TextEncoderStream', ''),
+    }));
     // Importing node:http into an ES module reads all its exports. Its WebSocket loads Node's fetch, TLS and HTTP/2.
     onResolve({ filter: /^node:http$/ }, ({ path, kind }) =>
       kind === 'import-statement' ? { path, namespace: 'required' } : undefined,

@@ -6,12 +6,29 @@ import { test } from 'node:test';
 /** Runs statements in a process with a heap of its own, and returns what they print. */
 function run(statements: string): unknown {
   const program = `import { getHeapStatistics } from 'node:v8';
-import { Collector, compactAfterStart } from ${JSON.stringify(import.meta.resolve('./collector.js'))};
+import { Collector, collectDuringStart, compactAfterStart } from ${JSON.stringify(import.meta.resolve('./collector.js'))};
 import { createRecorderMemory, FlightRecorder, readThreadStats } from ${JSON.stringify(import.meta.resolve('./flight-recorder.js'))};
 const hold = (mb) => { globalThis.held = Array.from({ length: mb }, () => new Array(2 ** 17).fill(0)); };
 ${statements}`;
   return JSON.parse(String(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '-e', program])));
 }
+
+test('dead buffers do not pile up during a start, and are left to V8 afterwards', () => {
+  const areFew = run(`let check;
+globalThis.setInterval = (task) => ((check = task), { unref() {} });
+globalThis.clearInterval = () => (check = undefined);
+function areFew() {
+  const before = getHeapStatistics().external_memory;
+  for (let step = 0; step < 32; step++) {
+    globalThis.held = new Uint8Array(2 ** 19);
+    check?.();
+  }
+  return getHeapStatistics().external_memory - before < 8e6;
+}
+const stop = collectDuringStart();
+console.log(JSON.stringify([areFew(), (stop(), areFew())]));`);
+  assert.deepEqual(areFew, [true, false]);
+});
 
 test('the garbage of a large start is collected', () => {
   const isSmall = run(`hold(100);

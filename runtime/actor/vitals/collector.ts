@@ -20,6 +20,9 @@ const MAX_STARTED_BYTES = 4 * QUICK_BYTES;
 const SETTLED_MS = 20_000;
 /** A process that uses more cores than this is under load. */
 const QUIET_CORES = 0.2;
+/** While a thread starts, it checks this often whether its buffers have grown by this much. */
+const START_CHECK_MS = 5;
+const START_GROWTH_BYTES = 2 ** 20;
 
 /**
  * Records the live heap of this thread: its size after a full garbage collection. The size in use says little, because
@@ -94,6 +97,22 @@ export class Collector {
     this.#liveBytes = getHeapStatistics().used_heap_size;
     this.#box.recordLiveHeap(this.#liveBytes);
   }
+}
+
+/**
+ * Frees dead buffers soon. Loading a state allocates little else, so V8 would let tens of megabytes of them pile up. The
+ * allocator cannot return those pages later, because the tables that stay have been allocated behind them.
+ * @returns a function that ends this
+ */
+export function collectDuringStart(): () => void {
+  let floorBytes = getHeapStatistics().external_memory;
+  const timer = setInterval(() => {
+    const bytes = getHeapStatistics().external_memory;
+    const hasGrown = bytes - floorBytes >= START_GROWTH_BYTES;
+    if (hasGrown) findExposedGc()?.({ type: 'minor' });
+    if (hasGrown || bytes < floorBytes) floorBytes = bytes;
+  }, START_CHECK_MS).unref();
+  return () => clearInterval(timer);
 }
 
 /**

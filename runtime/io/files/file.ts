@@ -1,4 +1,4 @@
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { CodedError } from '../../errors.ts';
 import { checkNesting, decodeText, type Source } from '../../formats/text.ts';
 
@@ -33,15 +33,17 @@ export function readParsed<T>(file: UserFile, parse: (text: string) => T): T {
 }
 
 /**
- * Reads an open file to its end. Bytes are counted while reading, because pipes report no size.
+ * Reads an open file to its end. Bytes are counted while reading, because pipes report no size. A regular file takes one
+ * buffer, because the allocator would keep the pages of many small ones.
  * @throws CodedError with the file's error code
  */
 export function readBytes(fd: number, { name, code, maxBytes }: UserFile): Buffer {
   const chunks: Buffer[] = [];
+  const expectedBytes = Math.min(fstatSync(fd).size, maxBytes);
   for (let size = 0; ; ) {
-    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+    const chunk = Buffer.allocUnsafe(size < expectedBytes ? expectedBytes - size : CHUNK_BYTES);
     const read = readSync(fd, chunk);
-    if (read === 0) return Buffer.concat(chunks);
+    if (read === 0) return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
     size += read;
     if (size > maxBytes)
       throw new CodedError(code, `${name} has more than ${maxBytes} bytes: check that it is the right file`, {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { closeSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { decodeText, lineOf, parseJson } from '../../formats/text.ts';
 import { temporaryDirectory } from '../../testing/temporary-directory.ts';
-import { readText } from './file.ts';
+import { readBytes, readText } from './file.ts';
 
 const source = { name: 'a.json', code: 'A_INVALID' };
 
@@ -84,4 +84,24 @@ test('a file that is too large is not read whole', () => {
   if (process.platform === 'linux') {
     assert.throws(() => readText({ ...source, name: '/dev/zero', maxBytes: 100_000 }), { code: 'A_INVALID' });
   }
+});
+
+test('a regular file is read into one buffer, from its current position and up to its limit', () => {
+  const file = { ...source, name: join(temporaryDirectory(), 'large'), maxBytes: 4 << 20 };
+  const content = Buffer.alloc(file.maxBytes, 'potoroo');
+  writeFileSync(file.name, content);
+  const read = (skipped: number, maxBytes = file.maxBytes): Buffer => {
+    const fd = openSync(file.name, 'r');
+    try {
+      readSync(fd, Buffer.alloc(skipped));
+      return readBytes(fd, { ...file, maxBytes });
+    } finally {
+      closeSync(fd);
+    }
+  };
+  const before = process.memoryUsage().arrayBuffers;
+  assert.ok(read(0).equals(content));
+  assert.ok(process.memoryUsage().arrayBuffers - before < 1.5 * content.length);
+  assert.ok(read(3).equals(content.subarray(3)));
+  assert.throws(() => read(0, content.length - 1), { code: 'A_INVALID', message: /has more than/ });
 });
