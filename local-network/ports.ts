@@ -22,6 +22,8 @@ export function isFree(port: number): Promise<boolean> {
   });
 }
 
+const reservedHere = new Set<number>();
+
 /**
  * Keeps other local networks from choosing a port while its node is starting or down, until this process ends. The
  * reservation is the UDP port of the same number. False if another network has it.
@@ -31,14 +33,22 @@ function reserve(port: number): Promise<boolean> {
     const socket = createSocket('udp4').unref();
     socket.once('error', (error) => socket.close(() => resolve(!hasCode(error, 'EADDRINUSE'))));
     socket.bind({ address: HOST, port, exclusive: true }, () => resolve(true));
+    socket.once('listening', () => reservedHere.add(port));
   });
+}
+
+/** Another network may have chosen an earlier port of this one while it was stopped. */
+async function canReuse(port: number): Promise<boolean> {
+  const isOwn = port < FIRST_PORT || port > LAST_PORT || reservedHere.has(port) || (await reserve(port));
+  return isOwn && isFree(port);
 }
 
 /** A free port that is not in `taken`. @throws PORTS_EXHAUSTED */
 async function freePort(taken: ReadonlySet<number>): Promise<number> {
   for (let tries = 0; tries < MAX_TRIES; tries++) {
     const port = randomInt(FIRST_PORT, LAST_PORT + 1);
-    if (!taken.has(port) && (await isFree(port)) && (await reserve(port))) return port;
+    // The probe listens for a moment, so it must not touch a port that another network has reserved.
+    if (!taken.has(port) && (await reserve(port)) && (await isFree(port))) return port;
   }
   throw new CodedError('PORTS_EXHAUSTED', 'No free port on 127.0.0.1. Stop some of the programs that listen there.');
 }
@@ -65,7 +75,7 @@ export async function choosePorts(
 ): Promise<NodePorts[]> {
   const taken = toPortSet(reserved);
   const choose = async (wanted: number | undefined): Promise<number> => {
-    const usable = wanted !== undefined && !taken.has(wanted) && (await isFree(wanted));
+    const usable = wanted !== undefined && !taken.has(wanted) && (await canReuse(wanted));
     const port = usable ? wanted : await freePort(taken);
     taken.add(port);
     return port;
@@ -92,5 +102,5 @@ export async function chooseAdditionalPorts(taken: readonly NodePorts[], count: 
 
 /** Returns this port if it is still free, otherwise another one. @throws PORTS_EXHAUSTED */
 export async function reusePort(port: number, taken: readonly NodePorts[]): Promise<number> {
-  return (await isFree(port)) ? port : (await chooseAdditionalPorts(taken, 1))[0]!;
+  return (await canReuse(port)) ? port : (await chooseAdditionalPorts(taken, 1))[0]!;
 }
