@@ -6,6 +6,7 @@ const LAYERS = [
   '^scripts/',
   '^cli/',
   '^local-network/',
+  '^load/',
   '^operator/',
   '^web/',
   '^sdk/',

@@ -38,6 +38,12 @@ export const CLI_ERRORS = {
   REPORT_UNREADABLE: 'The file is damaged, or is not a crash report or dead letter of this version.',
   CHAOS_NOT_RECOVERED:
     'An actor or node that --chaos killed did not recover in time. The message names it and its last state.',
+  BENCH_OUT_USED:
+    'The directory has the result of an earlier run, which is never overwritten. Name another with --out.',
+  BENCH_RUN_INVALID: 'The file is not a run.json that this version of `potoroo bench` can read.',
+  BENCH_START_MISSED:
+    'A shard was not ready at --start-at, so it sent no load. Run all shards again with a later time.',
+  BENCH_SHARDS_DIFFER: 'The results to merge are not exactly the shards of one run. The message says how they differ.',
   PORTS_EXHAUSTED: 'No free ports were found on the loopback interface.',
   CHAIN_STALLED: 'All nodes are running, but the next block is two minutes overdue.',
   GUARANTEE_BROKEN: 'The run completed, but a guarantee was violated. The report names it.',

@@ -27,6 +27,7 @@ const COMMANDS: Readonly<Record<string, Loaders>> = {
   },
   'Start and govern a network:': {
     localnet: async () => (await import('./commands/localnet/command.ts')).localnetCommand(),
+    bench: async () => (await import('./commands/bench/command.ts')).benchCommand(),
     genesis: async () => (await import('./commands/genesis/command.ts')).genesisCommand(),
     governance: async () => (await import('./commands/governance/command.ts')).governanceCommand(),
   },

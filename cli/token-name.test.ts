@@ -7,6 +7,7 @@ import { ROOT } from '#test/support/pages.ts';
 /** The ledger's errors, health reasons and help are written for POKT, and renamed in one place each. These are not. */
 const DIRECTORIES = [
   'cli',
+  'load',
   'local-network',
   'sdk',
   'web',

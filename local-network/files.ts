@@ -156,6 +156,10 @@ export function readStatus(layout: LocalnetLayout): LocalnetStatus {
   }
 }
 
+export function readLoadSeed(layout: LocalnetLayout): Uint8Array {
+  return Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex');
+}
+
 /** Owner only: the database URL may hold a password. */
 export function writeStatus(layout: LocalnetLayout, status: LocalnetStatus): void {
   writeFileAtomically(layout.status, `${JSON.stringify(status, null, 2)}\n`, 0o600);

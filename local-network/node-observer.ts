@@ -1,5 +1,6 @@
 import { getConsensusState, getHealth } from '#api/routes/node.ts';
 import { listUnconfirmedTxs } from '#api/routes/transactions/transactions.ts';
+import { sumMetric } from '#load/observer/exposition.ts';
 import { AdminClient } from '#nodes/admin.ts';
 import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
 import { latestHeight } from '#sdk/node/block-hashes.ts';
@@ -142,17 +143,4 @@ export class NodeObserver {
 /** The API returns -1 for values that are currently unknown. */
 export function known(value: number | undefined): number | null {
   return value === undefined || value < 0 ? null : value;
-}
-
-/** Sums all samples of a metric in the Prometheus text format. */
-export function sumMetric(text: string, name: string): number {
-  let sum = 0;
-  for (const line of text.split('\n')) {
-    if (!line.startsWith(name)) continue;
-    const next = line[name.length];
-    if (next !== '{' && next !== ' ') continue;
-    const value = Number(line.slice(line.lastIndexOf(' ') + 1));
-    if (Number.isFinite(value)) sum += value;
-  }
-  return sum;
 }

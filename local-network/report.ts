@@ -1,5 +1,5 @@
 import type { ChaosStats } from './chaos/recorder.ts';
-import type { LoadStats } from './load/driver.ts';
+import type { LoadStats } from './load.ts';
 import type { ChainVerification } from './verify.ts';
 
 /** The `--json` output. Field names and order are stable. */
@@ -38,7 +38,7 @@ export interface RunResults {
 
 export function buildReport(results: RunResults): LocalnetReport {
   const { verdict, load, accepted } = results;
-  const activeSeconds = (load.lastCommitMs - load.firstSubmitMs) / 1_000;
+  const { activeSeconds } = load;
   return {
     validators: results.validators,
     height: Math.max(0, verdict.height),

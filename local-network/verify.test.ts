@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { BlockHashes } from '#api/routes/blocks.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
-import { sumMetric } from './node-observer.ts';
+import { findShortfall } from './load.ts';
 import { brokenGuarantees, buildReport, percentile, type RunResults } from './report.ts';
 import { verifyChain, verifyNodes } from './verify.ts';
 
@@ -78,16 +78,7 @@ describe('the final check', () => {
 const RESULTS: RunResults = {
   validators: 4,
   verdict: { equal: true, height: 30, difference: '', committed: 90, repeated: 0, intervalsMs: [500, 510, 900] },
-  load: {
-    submitted: 91,
-    committed: 91,
-    unanswered: 0,
-    refused: {},
-    firstSubmitMs: 1_000,
-    lastCommitMs: 10_000,
-    latency_ms: { p50: 412.34, p99: 999.99 },
-    skipped: 0,
-  },
+  load: { activeSeconds: 9, latency_ms: { p50: 412.34, p99: 999.99 } },
   accepted: 91,
   actorRestarts: 1,
   nodeRestarts: 2,
@@ -111,6 +102,22 @@ describe('the report', () => {
     assert.equal(brokenGuarantees({ ...RESULTS, verdict }).length, 3);
   });
 
+  it('says that a load missed its rate, unless it only waited for its last block', () => {
+    const all = {
+      offered: 500,
+      unsent: 0,
+      refused: {},
+      unanswered: 0,
+      accepted: 500,
+      committed: 500,
+      lost: 0,
+      pending: 0,
+    };
+    assert.equal(findShortfall(50, all, 10, 10.9), null);
+    assert.match(findShortfall(50, all, 10, 13.9)!, /missed its rate of 50 .* 500 were committed in 13\.9 s/);
+    assert.match(findShortfall(50, { ...all, unsent: 140, committed: 360 }, 10, 10.2)!, /140 were not sent/);
+  });
+
   it('computes percentiles by nearest rank', () => {
     const hundred = Array.from({ length: 100 }, (_, index) => index + 1);
     assert.deepEqual(
@@ -118,10 +125,4 @@ describe('the report', () => {
       [0, 7, 50, 99],
     );
   });
-});
-
-it('sums metrics of exactly one name', () => {
-  const text = '# HELP a x\na{actor="p"} 2\na 3\na_total 100\nab 7\na{x="y"} 1e3\n';
-  assert.equal(sumMetric(text, 'a'), 1_005);
-  assert.equal(sumMetric(text, 'b'), 0);
 });

@@ -1,8 +1,10 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { Counter, type Registry } from 'prom-client';
 import { metricFactory } from '#runtime/metrics/metric-factory.ts';
 import { attempt } from '#runtime/util/attempt.ts';
 
+/** Linux counts CPU time in these, regardless of the kernel's tick rate. */
+const TICKS_PER_SECOND = 100;
 const START_TIME_S = Math.round(Date.now() / 1_000 - process.uptime());
 
 /** Metrics of the whole process, under the names that every Prometheus client library uses. */
@@ -19,22 +21,46 @@ export function processMetrics(registry: Registry): void {
     'Open file descriptors of the process, or 0 if the system does not report them.',
     openDescriptors,
   );
-  cpuCounter(registry, 'user', 'User CPU time of all threads of the process.');
-  cpuCounter(registry, 'system', 'System CPU time of all threads of the process.');
+  cpuCounter(registry, 'user', 'User CPU time of all threads of the process.', () => process.cpuUsage().user / 1e6);
+  cpuCounter(
+    registry,
+    'system',
+    'System CPU time of all threads of the process.',
+    () => process.cpuUsage().system / 1e6,
+  );
+  cpuCounter(
+    registry,
+    'children',
+    'CPU time of the child processes, which are the embedded database. Linux only.',
+    () => treeTicks(String(process.pid), false) / TICKS_PER_SECOND,
+  );
 }
 
-function cpuCounter(registry: Registry, kind: 'user' | 'system', help: string): void {
-  let seenUs = 0;
+function cpuCounter(registry: Registry, kind: string, help: string, readSeconds: () => number): void {
+  let seenSeconds = 0;
   new Counter({
     name: `process_cpu_${kind}_seconds_total`,
     help,
     registers: [registry],
     collect() {
-      const nowUs = process.cpuUsage()[kind];
-      this.inc((nowUs - seenUs) / 1e6);
-      seenUs = nowUs;
+      // A child that exits while it is read is missing once.
+      const seconds = Math.max(seenSeconds, readSeconds());
+      this.inc(seconds - seenSeconds);
+      seenSeconds = seconds;
     },
   });
+}
+
+/** The CPU time of a process's descendants, including those that have exited. See proc_pid_stat(5). */
+function treeTicks(pid: string, hasOwn: boolean): number {
+  const read = (file: string): string => attempt(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? '';
+  const times = read('stat')
+    .replace(/^.*\) /s, '')
+    .split(' ')
+    .slice(hasOwn ? 11 : 13, 15)
+    .map(Number);
+  const children = read(`task/${pid}/children`).match(/\d+/g) ?? [];
+  return [...times, ...children.map((child) => treeTicks(child, true))].reduce((sum, ticks) => sum + ticks, 0);
 }
 
 function openDescriptors(): number {

@@ -129,6 +129,7 @@ test('a scrape includes actor, process and collection metrics', async () => {
   assert.match(text, /^potoroo_height\{actor="consensus"\} 3$/m);
   assert.match(text, /^process_resident_memory_bytes\{actor="node"\} \d{7,}$/m);
   assert.match(text, /^process_cpu_user_seconds_total\{actor="node"\} [\d.]+$/m);
+  assert.match(text, /^process_cpu_children_seconds_total\{actor="node"\} [\d.]+$/m);
   assert.match(text, /^potoroo_actor_up\{actor="consensus"\} 1$/m);
   assert.match(text, /^potoroo_telemetry_scrapes_total\{actor="telemetry"\} 2$/m);
 });

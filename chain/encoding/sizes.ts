@@ -10,6 +10,7 @@ export const MAX_IBC_TRANSACTION_BYTES = 262_144;
 
 /** A network's max_block_bytes is at most this. */
 export const MAX_BLOCK_BYTES = 8_000_000;
+export const DEFAULT_BLOCK_BYTES = 4_000_000;
 
 /** The largest state value. An actor's chains and URL are bounded by the genesis file or by its staking transaction. */
 export const MAX_VALUE_BYTES = 524_288;

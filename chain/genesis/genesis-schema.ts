@@ -6,7 +6,7 @@ import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { NETWORK_ID } from '../encoding/canonical.ts';
 import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { hexSchema, userHexSchema } from '../encoding/schemas.ts';
-import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
+import { DEFAULT_BLOCK_BYTES, MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
 import { isStorableText, SERVICE_ID } from '../encoding/text.ts';
 import { DEFAULT_TOKEN, TOKEN_NAME, TOKEN_NAME_FIX } from '../encoding/token-name.ts';
 import { findTypeFix } from '../governance/param-spec.ts';
@@ -208,7 +208,7 @@ export const genesisSchema = z.strictObject({
     .default(DEFAULT_ADDRESS_PREFIX),
   /** The name of the network's own token. */
   token: z.string(TOKEN_NAME_FIX).regex(TOKEN_NAME, TOKEN_NAME_FIX).default(DEFAULT_TOKEN),
-  max_block_bytes: whole(1, MAX_BLOCK_BYTES).default(4_000_000),
+  max_block_bytes: whole(1, MAX_BLOCK_BYTES).default(DEFAULT_BLOCK_BYTES),
   block_interval_ms: whole(1, 3_600_000).default(500),
   empty_block_interval_ms: whole(1, 3_600_000).default(1_000),
   /** 1,000 blocks are 8 to 16 minutes: long enough to sign offline, short enough to keep the replay window small. */

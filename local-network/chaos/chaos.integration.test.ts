@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
+import { checkCrashPlan, crashActors } from '#load/observer/crashes.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { bundledProgram, until } from '#test/support/command.ts';
 import { localnetLayout } from '../files.ts';
@@ -63,6 +64,18 @@ describe('chaos', () => {
     await network.countRestarts();
     assert.equal(network.actorRestarts, actor_kills);
     assert.equal(network.nodeRestarts, 0);
+  });
+
+  it('under load, kills the named actors on the nodes in turn, and stops at one that fails', async () => {
+    const nodes = (await startNetwork()).status.nodes.map(({ home }, index) => ({ name: `node ${index + 1}`, home }));
+    const plan = { nodes, actors: ['p2p', 'rpc', 'signer', 'typo', 'utility'] };
+    await assert.rejects(checkCrashPlan(plan), { code: 'ACTOR_UNKNOWN' });
+    const crashes = await crashActors(plan, { from_s: 5, seconds: 0.1 });
+    assert.deepEqual(
+      crashes.map(({ node, actor, recovery_ms }) => `${node} ${actor} ${recovery_ms}`),
+      ['node 1 p2p 20', 'node 2 rpc 20', 'node 1 signer 20', 'node 2 typo null'],
+    );
+    assert.ok(crashes.every(({ at_s }) => at_s > 5));
   });
 
   it('kills and suspends nodes, and keeps the counts of killed nodes', async () => {

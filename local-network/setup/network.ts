@@ -12,6 +12,7 @@ import { loadConfig } from '#config/load.ts';
 import type { NodeConfigInput } from '#config/schema.ts';
 import { encodeKeyFile } from '#keys/key-format.ts';
 import { createKey } from '#keys/keystore.ts';
+import { loadAccounts } from '#load/generator/accounts.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { parseJson } from '#runtime/formats/text.ts';
 import { readText } from '#runtime/io/files/file.ts';
@@ -28,7 +29,6 @@ import {
   readStatus,
   writeStatus,
 } from '../files.ts';
-import { loadAccounts } from '../load/accounts.ts';
 import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from '../ports.ts';
 import { MAX_BACKENDS, parseServices, type ServiceBackends, type ServiceUrls } from './backend-urls.ts';
 import { assignBackends, fitToServicers } from './backends.ts';

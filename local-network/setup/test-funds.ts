@@ -3,9 +3,9 @@ import { isLocalNetwork } from '#api/test-funds.ts';
 import { fromHex } from '#chain/encoding/hex.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { encodeKeyFile } from '#keys/key-format.ts';
+import { loadAccount } from '#load/generator/accounts.ts';
 import { writeFileAtomically } from '#runtime/util/atomic-write.ts';
 import type { LocalnetLayout, LocalnetStatus } from '../files.ts';
-import { loadAccount } from '../load/accounts.ts';
 
 /** Lets the page of each node pay test funds. A load account pays, because networks of every release have funded it. */
 export async function writeTestFundsKeys(layout: LocalnetLayout, { network_id, nodes }: LocalnetStatus): Promise<void> {

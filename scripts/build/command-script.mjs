@@ -24,7 +24,7 @@ const SCRIPT_COMMANDS = [
 
 /** Modules that build schemas, and others that are slow to load and not always used. */
 const DEFERRED =
-  /^(#|[.#].*\/)(routes|chain|keys|config|local-network|sdk|wasm)\/|^(jsonc-parser|node:(crypto|https|tls|readline\/promises))$/;
+  /^(#|[.#].*\/)(routes|chain|keys|config|load|local-network|sdk|wasm)\/|^(jsonc-parser|node:(crypto|https|tls|readline\/promises))$/;
 
 /** A command that has succeeded has compiled what it needs. A node has changed V8's flags, so its cache would be useless. */
 export const COMMAND_SOURCE = `import './runtime/build-identity.ts';

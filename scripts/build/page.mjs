@@ -1,6 +1,7 @@
 /**
  * Bundles the web page into dist/page/: index.html, and assets with content hashes in their names. Each asset also gets
  * a gzipped copy, so that the node does not have to compress it. The node fills the chain's name into index.html.
+ * The script and the style of benchmark reports go there too.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -80,5 +81,11 @@ export async function bundlePage(dist) {
   for (const file of readdirSync(directory).filter((name) => !/\.(?:map|html)$/.test(name))) {
     writeFileSync(join(directory, `${file}.gz`), gzipSync(readFileSync(join(directory, file)), { level: 9 }));
   }
+  // load/report/html.ts copies these two into each report, so they have fixed names and carry their licence notice.
+  await bundle(['load/report/browser/report.ts', 'load/report/browser/report.css'], {
+    entryNames: '[name]',
+    format: 'iife',
+    banner: { js: '/* Includes uPlot. Copyright (c) Leon Sorokin. MIT License: https://github.com/leeoniya/uPlot */' },
+  });
   return metafiles;
 }

@@ -16,6 +16,7 @@ const PRODUCT = [
   'cli',
   'config',
   'keys',
+  'load',
   'local-network',
   'nodes',
   'operator',

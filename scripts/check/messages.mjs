@@ -11,6 +11,7 @@ const PRODUCT = [
   'chain',
   'cli',
   'keys',
+  'load',
   'local-network',
   'nodes',
   'operator/core',

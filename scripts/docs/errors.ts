@@ -15,7 +15,11 @@ const RESULTS = 'Result codes';
 const GROUPS: readonly Group[] = [
   ['HTTP API', "A node's error responses", /pocket\/rpc$/],
   ['Client library', 'Programs, extensions, the explorer, and commands that call a node', /client$|extensions$|^web/],
-  ['Commands and keys', 'The output of a command, or of a node that does not start', /^cli|^config|keys$|io\/http$/],
+  [
+    'Commands and keys',
+    'The output of a command, or of a node that does not start',
+    /^cli|^config|^load|keys$|io\/http$/,
+  ],
   ['Chain data', 'Checks of a genesis file, a proof, a block or a snapshot', /^chain$/],
   ['Running a node', "A node's log and health", /pocket\/(consensus|p2p|persistence|signer|utility)|telemetry|libp2p/],
   ['Kubernetes', "The operator's log and events", /^operator/],

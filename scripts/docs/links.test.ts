@@ -10,7 +10,7 @@ import { FileSet, findLinks, readProse } from './testing/links.ts';
 
 /** Other directories of a checkout hold builds, homes and local networks. */
 const SOURCES =
-  'actors api bench bin chain cli config deploy docs examples keys local-network nodes operator runtime scripts sdk test wasm web .ci'.split(
+  'actors api bench bin chain cli config deploy docs examples keys load local-network nodes operator runtime scripts sdk test wasm web .ci'.split(
     ' ',
   );
 const INSTALLED = /^(node_modules|dist|build|target)$/;

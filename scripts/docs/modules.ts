@@ -20,6 +20,7 @@ const SOURCES = [
   'keys',
   'nodes',
   'sdk',
+  'load',
   'local-network',
   'cli',
   'bench',

@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { waitUntilRunning } from '#nodes/actor-wait.ts';
 import { AdminClient, findActor } from '#nodes/admin.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { formatDuration } from '#runtime/logging/duration.ts';
@@ -8,7 +9,6 @@ import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { formatActorList, formatActorTree, toActorJson } from './format-status.ts';
 import { deadLettersCommand, reportCommand } from './record-commands.ts';
-import { waitUntilRunning } from './wait.ts';
 
 /** Covers the slowest recovery: a group that backs off, or a rebuild of the state trie. */
 const SERVING_LIMIT_MS = 120_000;

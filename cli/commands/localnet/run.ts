@@ -1,12 +1,11 @@
-import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readGenesis } from '#config/genesis-file.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { Chaos } from '#local-network/chaos/chaos.ts';
 import type { ChaosMode } from '#local-network/chaos/plan.ts';
-import { type LocalnetLayout, localnetLayout } from '#local-network/files.ts';
-import { type Goal, goalOf, isEndless, type Limits, STEP_MS, untilGoal } from '#local-network/goal.ts';
-import { Load } from '#local-network/load/load.ts';
+import { type LocalnetLayout, localnetLayout, readLoadSeed } from '#local-network/files.ts';
+import { type Goal, goalOf, isEndless, type Limits, untilGoal } from '#local-network/goal.ts';
+import { type LoadOutcome, LocalLoad, NO_LOAD } from '#local-network/load.ts';
 import type { Localnet } from '#local-network/localnet.ts';
 import { withLocalnet } from '#local-network/open.ts';
 import { brokenGuarantees, buildReport, type LocalnetReport, type RunResults } from '#local-network/report.ts';
@@ -33,8 +32,6 @@ export interface LocalnetOptions extends Limits, Omit<NetworkOptions, 'ibc'> {
   readonly script: string;
 }
 
-/** Time for accepted transactions to be committed after the goal is reached. */
-const DRAIN_MS = 60_000;
 /** With `--json`, the time allowed for the final check after Ctrl-C. A second Ctrl-C exits immediately. */
 const HURRIED_CHECK_MS = 30_000;
 
@@ -105,11 +102,11 @@ async function run(
     over.abort();
     chaos?.abort();
     await stopScreen();
-    await load?.terminate();
+    load?.close();
   }
 }
 
-function failure({ failed }: Load | Chaos): Promise<never> {
+function failure({ failed }: LocalLoad | Chaos): Promise<never> {
   return failed.then((error) => Promise.reject(error));
 }
 
@@ -123,25 +120,24 @@ export function reportInterrupted(options: Limits, screen: Screen): number {
   return EXIT_FAILED;
 }
 
-function startLoad(options: LocalnetOptions, layout: LocalnetLayout, network: Localnet): Load {
+function startLoad(options: LocalnetOptions, layout: LocalnetLayout, network: Localnet): LocalLoad {
   const { status } = network;
   const { genesis } = readGenesis(homeLayout(layout.home(1)).genesis);
   const fullNodes = withRole(status.nodes, 'full-node');
   // A hidden validator has no clients.
   const targets = fullNodes.length > 0 ? fullNodes : withRole(status.nodes, 'validator', 'sentry');
-  return new Load({
+  const plan = {
     urls: targets.map((node) => node.rpc_url),
-    rate: options.load as number | 'max',
-    seed: Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex'),
+    seed: readLoadSeed(layout),
     networkId: status.network_id,
     txWindowBlocks: genesis.txWindowBlocks,
-    remember: !isEndless(options) || options.json || options.chaos !== undefined,
-  });
+  };
+  return new LocalLoad(plan, options.load!, !isEndless(options) || options.json || options.chaos !== undefined);
 }
 
 /** What a run waits for. `enough` ends the wait as if the goal was reached, and `over` aborts all waiting. */
 interface Work {
-  readonly load: Load | undefined;
+  readonly load: LocalLoad | undefined;
   readonly chaos: Chaos | undefined;
   readonly goal: Goal;
 }
@@ -154,15 +150,12 @@ interface Ends {
 async function runUntil(network: Localnet, { load, chaos, goal }: Work, { enough, over }: Ends): Promise<void> {
   await untilGoal(network, chaos, goal, AbortSignal.any([enough, over]));
   if (!over.aborted) await chaos?.finish();
-  if (load === undefined) return;
-  load.halt();
-  const until = performance.now() + DRAIN_MS;
-  while (!over.aborted && !load.settled && performance.now() < until) await sleep(STEP_MS);
+  if (!over.aborted) await load?.drain();
 }
 
 interface Run {
   readonly from: number;
-  readonly load?: Load | undefined;
+  readonly load?: LocalLoad | undefined;
   readonly chaos?: Chaos | undefined;
   readonly isInterrupted: boolean;
   /** The user is waiting to exit, so slow checks are skipped. */
@@ -172,10 +165,10 @@ interface Run {
 /** Checks every guarantee on all nodes and reports. */
 async function conclude(options: LocalnetOptions, network: Localnet, run: Run, screen: Screen): Promise<number> {
   screen.print('checking blocks, states and transactions on all nodes');
-  const { report, broken } = await checkRun(options, network, run, screen);
+  const { report, broken, shortfall } = await checkRun(options, network, run, screen);
   if (options.json) printJson(report);
   else screen.printReport(report);
-  return printVerdict(broken, screen);
+  return printVerdict(broken, screen, shortfall);
 }
 
 /** The report of a run, and the guarantees that it broke. @throws INTERRUPTED */
@@ -184,7 +177,7 @@ export async function checkRun(
   network: Localnet,
   run: Run,
   screen: Screen,
-): Promise<{ report: LocalnetReport; broken: string[] }> {
+): Promise<{ report: LocalnetReport; broken: string[]; shortfall: string | null }> {
   const check = gather(network, run);
   const limit = sleep(HURRIED_CHECK_MS, 'late' as const, { ref: false });
   const results = await (run.hurried ? Promise.race([check, limit]) : check);
@@ -197,27 +190,28 @@ export async function checkRun(
   if (run.isInterrupted && !isEndless(options)) broken.push('the run was interrupted before it was complete');
   const refused = Object.entries(results.load.refused).map(([reason, count]) => `${reason} ${count}`);
   if (refused.length > 0) screen.print(`refused transactions: ${refused.join(', ')}`);
-  return { report, broken };
+  return { report, broken, shortfall: results.load.shortfall };
 }
 
 /** Returns the exit code. */
-export function printVerdict(broken: readonly string[], screen: Screen): number {
+export function printVerdict(broken: readonly string[], screen: Screen, shortfall: string | null = null): number {
   for (const reason of broken) screen.print(`GUARANTEE_BROKEN: ${reason}`);
   if (broken.length === 0) screen.print('all checks passed: equal blocks and states on all nodes, no transaction lost');
+  if (shortfall !== null) screen.print(`warning: ${shortfall}`);
   return broken.length === 0 ? EXIT_OK : EXIT_FAILED;
 }
 
-async function gather(network: Localnet, { from, load, chaos }: Run): Promise<RunResults> {
-  const { figures, accepted } = (await load?.finish()) ?? { figures: Load.NOTHING, accepted: [] };
+async function gather(network: Localnet, { from, load, chaos }: Run): Promise<RunResults & { load: LoadOutcome }> {
+  const outcome = (await load?.finish()) ?? NO_LOAD;
   await Promise.all([network.poll(), network.countRestarts()]);
-  const verdict = await network.verify(from, accepted, figures.committed);
+  const verdict = await network.verify(from, outcome.accepted, outcome.committed);
   return {
     validators: network.status.validators,
     sentries: withRole(network.status.nodes, 'sentry').length,
     fullNodes: withRole(network.status.nodes, 'full-node').length,
     verdict,
-    load: figures,
-    accepted: accepted.length,
+    load: outcome,
+    accepted: outcome.accepted.length,
     actorRestarts: network.actorRestarts,
     nodeRestarts: network.nodeRestarts,
     rss_mb: network.peakRssMb,

@@ -68,7 +68,7 @@ function findBadValidator(address: string, { chain, namedValidators = [] }: Revi
   return hazards;
 }
 
-function describeFlaw({ pausedHeight, missedBlocks, commission }: Actor): string | null {
+export function describeFlaw({ pausedHeight, missedBlocks, commission }: Actor): string | null {
   if (pausedHeight !== null) return 'is paused, so it earns nothing';
   if (missedBlocks >= EPOCH_ABSENT_AFTER_BLOCKS)
     return `has missed the last ${missedBlocks} blocks, so it may be slashed`;

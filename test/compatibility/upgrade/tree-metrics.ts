@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { parseExposition } from '#bench/support/exposition.ts';
+import { parseExposition } from '#load/observer/exposition.ts';
 import { fetchText } from '#test/support/http.ts';
 
 /** True if a node has both led and received a broadcast down the tree. @throws if it has counted a peer's violation */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Health } from '#api/routes/node.ts';
-import { sumMetric } from '#local-network/node-observer.ts';
+import { sumMetric } from '#load/observer/exposition.ts';
 import { AdminClient } from '#nodes/admin.ts';
 import { isRunning } from '#runtime/io/files/process-identity.ts';
 import { potorooOrThrow } from '#test/support/command.ts';

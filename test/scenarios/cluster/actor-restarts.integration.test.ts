@@ -1,9 +1,10 @@
 // @every-node: they differ in the code cache, the kernels' build and what libp2p needs
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { getConsensusState, getHealth } from '#api/routes/node.ts';
-import { TransactionSource } from '#local-network/load/transactions.ts';
+import { TransactionSource } from '#load/generator/transactions.ts';
 import { AdminClient } from '#nodes/admin.ts';
 import type { Fault } from '#runtime/supervision/child-spec.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
@@ -24,6 +25,7 @@ import { PrivateBuild } from './private-build.ts';
 
 /** Enough blocks after a crash for the node to have led one. */
 const BLOCKS_AFTER = 2;
+const LEAK_ROUNDS = 3;
 /** The other node accepts transfers while the target cannot. */
 const LOAD = { via: 2, transfers: 5, pauseMs: 1_000 };
 
@@ -199,6 +201,24 @@ for (const actors of [
     await advance(BLOCKS_AFTER);
   });
 }
+
+test('restarts leak no threads or descriptors', { skip: process.platform !== 'linux' }, async () => {
+  const actors = (await admin.status()).map(({ name }) => name);
+  const count = (kind: 'task' | 'fd'): number => readdirSync(`/proc/${network.node(1).pid}/${kind}`).length;
+  const restartAll = async (): Promise<void> => {
+    await restartAfter(actors, () => Promise.all(actors.map((actor) => admin.kill(actor, 'terminate'))));
+    await advance(1);
+  };
+  await restartAll();
+  const before = { task: count('task'), fd: count('fd') };
+  for (let round = 0; round < LEAK_ROUNDS; round++) await restartAll();
+  // Connection pools follow the load, so the counts vary. A leak adds at least one in each round.
+  await eventually(network, 'the counts are as before', () => {
+    for (const kind of ['task', 'fd'] as const) {
+      assert.ok(count(kind) < before[kind] + LEAK_ROUNDS, `${kind}: ${before[kind]}, then ${count(kind)}`);
+    }
+  });
+});
 
 test('accepted transactions are committed once on every node, and the chains are equal', async () => {
   await advance(1);

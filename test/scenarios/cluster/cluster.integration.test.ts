@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
+import { setMaxListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { PeerList } from '#actors/pocket/p2p/core/peer-control.ts';
 import { getBlock } from '#api/routes/blocks.ts';
-import { sumMetric } from '#local-network/node-observer.ts';
+import { sumMetric } from '#load/observer/exposition.ts';
 import { AdminClient } from '#nodes/admin.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { potoroo, potorooJson } from '#test/support/command.ts';
+import { floodWithGossip } from '#test/support/faults/gossip-flood.ts';
 import { fetchText } from '#test/support/http.ts';
 import { WITH_OUTAGES } from '#test/support/networks/chain-driver.ts';
 import { TestNetwork } from '#test/support/networks/test-network.ts';
@@ -15,6 +18,8 @@ import { TestNetwork } from '#test/support/networks/test-network.ts';
 /** Commands that affect a whole network of four validators. It must restart no actor and lose nothing. */
 
 const LIMIT_MS = 600_000;
+/** To each port of a flooded node. */
+const IDLE_CONNECTIONS = 200;
 
 let network: TestNetwork;
 /** The addresses of two funded accounts. */
@@ -100,5 +105,24 @@ describe('peers', { timeout: LIMIT_MS }, () => {
     assert.ok(peers.every((one) => one.address !== address));
     await peer('unban', address);
     await network.until('the connection', async () => (await metric(1, 'potoroo_p2p_validators_proven')) === 3);
+  });
+
+  it('a validator that is flooded with invalid gossip and idle connections keeps committing', async (t) => {
+    const { p2p_address, ports } = network.node(1);
+    const [stop, violations] = [new AbortController(), await metric(1, 'potoroo_p2p_violations_total')];
+    setMaxListeners(0, stop.signal);
+    const flood = floodWithGossip(p2p_address, network.status.network_id, stop.signal);
+    t.after(() => {
+      stop.abort();
+      return flood;
+    });
+    await network.until('the flood', async () => (await metric(1, 'potoroo_p2p_violations_total')) > violations);
+    await network.reaches(await network.advance(4, { via: 1 }));
+    for (let count = 0; count < IDLE_CONNECTIONS; count++) {
+      for (const port of [ports.p2p, ports.rpc]) {
+        connect({ port, host: '127.0.0.1', signal: stop.signal }).on('error', () => undefined);
+      }
+    }
+    await network.reaches(await network.advance(4, { via: 1 }));
   });
 });

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { fromHex } from '#chain/encoding/hex.ts';
 import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 import { loadKey } from '#keys/keystore.ts';
-import { sumMetric } from '#local-network/node-observer.ts';
+import { sumMetric } from '#load/observer/exposition.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { wipeHome } from '#test/support/edit-config.ts';
 import { eventually } from '#test/support/eventually.ts';

@@ -6,7 +6,7 @@ import { getHealth } from '#api/routes/node.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { loadConfig } from '#config/load.ts';
 import type { NodeConfigInput } from '#config/schema.ts';
-import { TransactionSource } from '#local-network/load/transactions.ts';
+import { TransactionSource } from '#load/generator/transactions.ts';
 import { NodeClient } from '#sdk/node/node-client.ts';
 import { findContradictions } from '#test/crashes/kill-sweep/checker.ts';
 import { SweepNetwork } from '#test/crashes/kill-sweep/network.ts';

@@ -11,6 +11,7 @@ import { LocalNetwork } from '#test/support/networks/local-network.ts';
 import { ROOT } from '#test/support/pages.ts';
 import { chooseParts, runScenario } from '#test/support/scenario.ts';
 import { step } from '#test/support/step.ts';
+import { loadRunning, Payer } from '../bench/running-network.ts';
 import { followReadme, followStart } from './first-steps.ts';
 import { halveNetwork } from './halve-network.ts';
 import { delegate, govern, holdReferendum, pay } from './holders.ts';
@@ -28,6 +29,7 @@ const SHORT_WAITS = {
 
 const PARTS = {
   readme: followReadme,
+  bench: async (network: LocalNetwork) => loadRunning(await Payer.of(network)),
   keys: recoverKey,
   offline: signOffline,
   delegate,
@@ -49,6 +51,7 @@ await runScenario('manual', async ({ directory, defer }) => {
   const run = async (name: keyof typeof PARTS) => chosen.includes(name) && step(name, () => PARTS[name](network));
 
   await run('readme');
+  await run('bench');
   await Promise.all([run('validator'), run('keys'), run('offline')]);
   await step('pause two validators', () => halveNetwork(network));
   // Governance raises the fee of a transfer, which would stop a list of payments.

@@ -63,8 +63,8 @@ const EXTRAS: readonly (readonly [RegExp, string])[] = [
   [/^genesis$/, `--validator ${toHex(A.publicKey)}@127.0.0.1:1`],
 ];
 
-/** They belong to another protocol, run where there are no keys, or name network addresses or the key to change. */
-const OTHER_COMMANDS = /^(?:byron|kubernetes|ibc (?:key|add-chain)|init|signer|peer add|keys (?!show)|tx sign)/;
+/** They belong to another protocol, run where there are no keys, load the node, or name network addresses or the key to change. */
+const OTHER_COMMANDS = /^(?:bench|byron|kubernetes|ibc (?:key|add-chain)|init|signer|peer add|keys (?!show)|tx sign)/;
 /** Their help mentions an address or an amount, but they take none. */
 const OTHER_VALUES =
   /^(?:--(?:address-prefix|allow|allow-private|denom|decimal-mark|salt|token)|service-url|receiver|csv|key@host:port)$/;

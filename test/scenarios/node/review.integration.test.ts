@@ -292,6 +292,7 @@ async function argumentsByCommand(): Promise<(readonly [RegExp, string])[]> {
   await succeed('referendum submit alice Poll --wait');
   await succeed('service add alice test Test --wait');
   return [
+    [/^bench$/, `--from alice --yes --out ${layout.home}/bench`],
     [/^account send$/, 'alice bob 1pokt'],
     [/^account send-many/, sendMany('bob,7upokt').replace('account send-many ', '')],
     [/^stake (?:un)?delegate/, 'alice validator 1pokt'],

@@ -18,6 +18,7 @@ import { testHolders } from './holders.ts';
 import { testLiveUpdates } from './live.ts';
 import { testNavigation } from './navigation.ts';
 import { testRelays } from './relays.ts';
+import { testReports } from './report.ts';
 import { testRestarts } from './restarts.ts';
 import { type Site, siteOf } from './site.ts';
 import { testTransactions } from './transactions.ts';
@@ -40,7 +41,7 @@ const PARTS: Record<string, (suite: TestContext, site: Site, examples: Examples)
   relays: testRelays,
   restarts: testRestarts,
 };
-const chosen = chooseParts(['validators', ...Object.keys(PARTS)], positionals);
+const chosen = chooseParts(['report', 'validators', ...Object.keys(PARTS)], positionals);
 
 test('the web page', { skip }, async (t) => {
   const browser = await launchBrowser();
@@ -50,6 +51,7 @@ test('the web page', { skip }, async (t) => {
     await run(siteOf(browser, network)).finally(() => network.stop());
   }
 
+  if (chosen.includes('report')) await t.test("a benchmark's report", () => testReports(browser));
   if (chosen.includes('validators')) {
     // Four is the smallest network whose quorum omits a validator.
     await withSite({ validators: 4, tree: 'always' }, (site) =>

@@ -1,7 +1,7 @@
 /**
  * `npm run docs:pictures`
  *
- * Takes the pictures of docs/images from a running network, in about three minutes. Keep the machine otherwise idle,
+ * Takes the pictures of docs/images from a running network, in about five minutes. Keep the machine otherwise idle,
  * because they show the time of a block and of a restart.
  */
 
@@ -9,9 +9,10 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { Client, createMnemonic, signerFromMnemonic } from '#sdk/client.ts';
-import { outputOf } from '#test/support/command.ts';
+import { BIN, outputOf } from '#test/support/command.ts';
 import type { LocalNetwork } from '#test/support/networks/local-network.ts';
 import { ROOT } from '#test/support/pages.ts';
 import { findProgram } from '#test/support/programs.ts';
@@ -28,6 +29,7 @@ const WINDOW = { viewport: { width: 1200, height: 900 }, deviceScaleFactor: 1.5,
 /** The graphs of the Node view span two minutes. These pauses fill them, and put the restart right of the middle. */
 const BEFORE_KILL_MS = 85_000;
 const AFTER_KILL_MS = 35_000;
+const BENCH_LIMIT_MS = 300_000;
 
 async function openPage(browser: Browser, url: string, colorScheme: 'light' | 'dark'): Promise<Page> {
   const page = await browser.newPage({ ...WINDOW, colorScheme });
@@ -87,12 +89,20 @@ async function takeWallet(page: Page, client: Client): Promise<void> {
   await save('wallet', holder.dialog.screenshot());
 }
 
+async function takeBench(browser: Browser, directory: string): Promise<void> {
+  const out = join(directory, 'after');
+  await outputOf([BIN, 'bench', '--kill', 'consensus,persistence', '--out', out], { timeout: BENCH_LIMIT_MS });
+  const page = await openPage(browser, pathToFileURL(join(out, 'report.html')).href, 'light');
+  await saveDownTo(page.getByText('A gap is a time').locator('..'), 'bench');
+}
+
 assert.ok(findProgram('pngquant'), 'Install pngquant.');
 assert.ok(await outputOf(['fc-list', FONT]), `Install the font ${FONT}. On Debian, its package is fonts-inter.`);
 
 await runScenario('pictures', async ({ directory, defer, onFailure }) => {
   const browser = await launchBrowser();
   defer(() => browser.close());
+  await step('bench.png', () => takeBench(browser, directory));
   process.env.POTOROO_RPC__CHAIN__NAME = 'Gem Network';
   const network = launch(directory);
   defer(() => network.end());

@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 import { chooseParts, runScenario, type ScenarioContext } from '#test/support/scenario.ts';
 import { step } from '#test/support/step.ts';
 import { checkArchive } from './archive.ts';
+import { checkBench } from './bench.ts';
 import { checkBrowserPages } from './browser-pages.ts';
 import { buildRelease } from './build.ts';
 import { checkClientPackage } from './client-package.ts';
@@ -29,7 +30,7 @@ const PROJECT_PARTS: Parts<Project> = {
   client: checkClientPackage,
   launch: ({ shellEnv }, context) => checkLaunch(shellEnv, context),
 };
-const NETWORK_PARTS: Parts<Network> = { programs: checkPrograms, browser: checkBrowserPages };
+const NETWORK_PARTS: Parts<Network> = { programs: checkPrograms, browser: checkBrowserPages, bench: checkBench };
 const STANDALONE_PARTS: Parts<ScenarioContext> = {
   archive: checkArchive,
   systemd: checkSystemd,

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getHttpStatus } from '#actors/pocket/rpc/errors.ts';
 import { isAccepted } from '#chain/transactions/submission-codes.ts';
-import type { SignedTransaction, TransactionSource } from '#local-network/load/transactions.ts';
+import type { SignedTransaction } from '#load/generator/plan.ts';
+import type { TransactionSource } from '#load/generator/transactions.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { NodeClient } from '#sdk/node/node-client.ts';
 import { LIMIT_MS } from '../command.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { sumMetric } from '#local-network/node-observer.ts';
+import { sumMetric } from '#load/observer/exposition.ts';
 import { Client, messages, signerFromKey } from '#sdk/client.ts';
 import { until } from '../command.ts';
 import { fetchJson, fetchText } from '../http.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { broadcastTxsSync } from '#api/routes/transactions/broadcast.ts';
 import { isAccepted } from '#chain/transactions/submission-codes.ts';
+import { TransactionSource } from '#load/generator/transactions.ts';
 import type { LocalnetLayout } from '#local-network/files.ts';
-import { TransactionSource } from '#local-network/load/transactions.ts';
 import { latestHeight } from '#sdk/node/block-hashes.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
 import { loadKeysOf } from '../checks/load.ts';

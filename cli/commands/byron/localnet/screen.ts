@@ -4,8 +4,8 @@ import { hashKey } from '#actors/byron/chain/hashes.ts';
 import { leaderAt } from '#actors/byron/ledger/core/delegation.ts';
 import { formatColumns } from '#cli/terminal/columns.ts';
 import { homeLayout } from '#config/home-layout.ts';
+import { sumMetric } from '#load/observer/exposition.ts';
 import type { ByronLocalnet, LocalnetNode } from '#local-network/byron/network.ts';
-import { sumMetric } from '#local-network/node-observer.ts';
 import { NodeClient } from '#sdk/node/node-client.ts';
 import type { LiveTable } from '../../localnet/display/table.ts';
 

@@ -4,7 +4,7 @@ import { hasDefaultNetwork } from '#cli/client/resolve-node.ts';
 import { displayPath, programName } from '#cli/terminal/terminal.ts';
 import type { ChaosStats } from '#local-network/chaos/recorder.ts';
 import type { LocalnetLayout, LocalnetStatus } from '#local-network/files.ts';
-import type { Load } from '#local-network/load/load.ts';
+import type { LocalLoad } from '#local-network/load.ts';
 import type { Localnet } from '#local-network/localnet.ts';
 import type { LocalnetReport } from '#local-network/report.ts';
 import { exampleCall } from '#local-network/setup/relays.ts';
@@ -66,7 +66,7 @@ export class Screen {
   }
 
   /** Displays the network until the returned function is called. That function waits for the last refresh. */
-  follow(network: Localnet, load: Load | undefined): () => Promise<void> {
+  follow(network: Localnet, load: LocalLoad | undefined): () => Promise<void> {
     const meter = new ThroughputMeter(network.status.nodes.map((node) => node.rpc_url));
     const stop = this.refresh(network.slowdown, async (isLive) => {
       const views = await network.poll();
@@ -137,11 +137,11 @@ function chaosText({ seed, actor_kills, node_kills, by, recovery_ms }: ChaosStat
   return `chaos ${seed}: ${counts}; slowest recovery: ${slowest.join(', ')}`;
 }
 
-function footer(tps: number, load: Load | undefined): string {
+function footer(tps: number, load: LocalLoad | undefined): string {
   return `tx/s ${tps.toFixed(1)}${load === undefined ? '' : `  ${loadText(load)}`}`;
 }
 
-function loadText(load: Load): string {
-  const { submitted, committed, skipped } = load.figures;
-  return `load: ${submitted} submitted, ${committed} committed${skipped > 0 ? `, ${skipped} skipped: the chain cannot keep up` : ''}`;
+function loadText(load: LocalLoad): string {
+  const { accepted: submitted = 0, committed = 0, unsent = 0 } = load.progress ?? {};
+  return `load: ${submitted} submitted, ${committed} committed${unsent > 0 ? `, ${unsent} not sent` : ''}`;
 }

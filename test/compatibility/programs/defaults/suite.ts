@@ -33,7 +33,7 @@ export async function checkDefaults(release: string, workspace: string): Promise
   mkdirSync(home);
   const network = await TestNetwork.start(join(workspace, 'defaults-network'), { genesis: GENESIS });
   const read = async (checkout: string, compiled: string): Promise<Defaults> => ({
-    ...readReferences(checkout),
+    ...readReferences(checkout, release),
     // What a build really does replaces what its references say of the same key.
     ...(await readConfiguration(compiled, home)),
     ...(await readActorDefaults(checkout, compiled)),
@@ -51,10 +51,13 @@ export async function checkDefaults(release: string, workspace: string): Promise
   }
 }
 
-function readReferences(checkout: string): Defaults {
+/** A command that the release lacks is left out, because no program can rely on it. */
+function readReferences(checkout: string, release: string): Defaults {
   const directory = join(checkout, 'docs', 'reference');
   const read = (page: string): string => readFileSync(join(directory, page), 'utf8');
-  const commands = ['cli.md', ...readdirSync(join(directory, 'cli')).map((page) => `cli/${page}`)];
+  const released = readdirSync(join(release, 'docs', 'reference', 'cli'));
+  const shared = readdirSync(join(directory, 'cli')).filter((page) => released.includes(page));
+  const commands = ['cli.md', ...shared.map((page) => `cli/${page}`)];
   const pages = [
     ...TABLES.map((name) => readTables(`${name} `, read(`${name}.md`))),
     readHelp(commands.map(read).join('\n')),

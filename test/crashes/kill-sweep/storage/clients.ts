@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { toHex } from '#chain/encoding/hex.ts';
 import type { Genesis } from '#chain/genesis/genesis.ts';
 import { signTransaction } from '#chain/transactions/transaction.ts';
-import { type LoadAccount, loadAccounts } from '#local-network/load/accounts.ts';
+import { type LoadAccount, loadAccounts } from '#load/generator/accounts.ts';
 import { latestHeight } from '#sdk/node/block-hashes.ts';
 import { NodeClient } from '#sdk/node/node-client.ts';
 

@@ -14,6 +14,9 @@ export const CHART = join(ROOT, 'deploy/helm/potoroo');
 /** Makes Helm wait until the pods are ready. */
 export const HELM_WAIT = ['--wait', `--timeout=${WAIT_MS / 1_000}s`];
 
+/** Pod Security only warns, so warnings fail. */
+const STRICT_DRY_RUN = ['apply', '--dry-run=server', '--validate=strict', '--warnings-as-errors'];
+
 const ADDRESS = 'ab'.repeat(20);
 const EXPOSED = {
   type: 'LoadBalancer',
@@ -148,6 +151,9 @@ const MONITORING_CRDS = ['ServiceMonitor', 'PrometheusRule'].map((kind) => ({
 export async function valuesScenario(cluster: Cluster): Promise<void> {
   const namespace = 'dry-run';
   await cluster.createNamespace(namespace);
+  await step("the benchmark's Job and volume pass a strict dry run", () =>
+    cluster.kubectl([...STRICT_DRY_RUN, '-n', namespace, '-f', join(ROOT, 'deploy/kubernetes')]),
+  );
   await step('lint, and a strict dry run on the server', () => checkValidValues(cluster, namespace));
   await step('bad values are rejected with the field and the fix', () => checkInvalidValues(cluster));
 }
@@ -169,9 +175,9 @@ function documentedValues(): object[] {
   return examples.map((_, index) => Object.assign({}, ...examples.slice(0, index + 1)));
 }
 
-/** Lints the chart and has the API server validate what it renders. Pod Security only warns, so warnings fail. */
+/** Lints the chart and has the API server validate what it renders. */
 async function checkValidValues(cluster: Cluster, namespace: string): Promise<void> {
-  const apply = ['apply', '-n', namespace, '--dry-run=server', '--validate=strict', '--warnings-as-errors', '-f', '-'];
+  const apply = [...STRICT_DRY_RUN, '-n', namespace, '-f', '-'];
   for (const crd of MONITORING_CRDS) {
     await cluster.kubectl(['apply', '-f', '-'], JSON.stringify(crd));
     await cluster.kubectl(['wait', '--for=condition=Established', `crd/${crd.metadata.name}`]);

@@ -9,7 +9,7 @@ import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 import { relayRulesOf } from '#chain/relays/relay-rules.ts';
 import { readEarnings } from '#cli/relays/earnings-command.ts';
-import { loadAccounts } from '#local-network/load/accounts.ts';
+import { loadAccounts } from '#load/generator/accounts.ts';
 import { potoroo, potorooOrThrow } from '#test/support/command.ts';
 import { wipeHome } from '#test/support/edit-config.ts';
 import type { TestNetwork } from '#test/support/networks/test-network.ts';

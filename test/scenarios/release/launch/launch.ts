@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { homeLayout } from '#config/home-layout.ts';
 import { loadConfig } from '#config/load.ts';
 import { loadKey } from '#keys/keystore.ts';
-import { sumMetric } from '#local-network/node-observer.ts';
+import { sumMetric } from '#load/observer/exposition.ts';
 import { Client } from '#sdk/client.ts';
 import { BATCH_RECIPIENT, BATCH_TRANSFERS, commitBatch } from '#test/support/checks/signature-pool.ts';
 import { until } from '#test/support/command.ts';

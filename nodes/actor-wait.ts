@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AdminClient } from '#nodes/admin.ts';
-import { findActor } from '#nodes/admin.ts';
 import { CodedError } from '#runtime/errors.ts';
 import type { ActorStatus } from '#runtime/supervision/child-spec.ts';
+import { type AdminClient, findActor } from './admin.ts';
 
 const POLL_MS = 100;
 
