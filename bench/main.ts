@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './support/measure.ts';
+import { UsageError } from './support/options.ts';
 
 /** Runs the named benchmark with the options that follow it, or lists the benchmarks. */
 const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => Promise<unknown>]>> = {
@@ -9,29 +10,17 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
     () => import('./cluster/main.ts'),
   ],
   wan: ['block interval, latency and traffic on slow links, compared with CometBFT', () => import('./wan/main.ts')],
-  requests: [
-    'cost of a send, a read and a CLI query, compared with the last release',
-    () => import('./requests/main.ts'),
-  ],
   regression: ['whether CPU time has risen by 3 % since the last release', () => import('./regression/main.ts')],
-  serial: ['time of a height per transfer, compared with the last release', () => import('./serial.ts')],
-  mix: ['throughput of transfers mixed with batches, delegations, claims and proofs', () => import('./mix/main.ts')],
-  'catch-up': ['time for a wiped node to sync, from blocks or from a snapshot', () => import('./catch-up.ts')],
   state: [
     'cost of each message; blocks, restarts and requests with millions of accounts',
     () => import('./state/main.ts'),
   ],
   sql: ['time of the obvious SQL queries on a long chain, and the cost of their rows', () => import('./sql/main.ts')],
   actors: ['CPU time of a call to an actor, compared with piscina and comlink', () => import('./actors/main.ts')],
-  restarts: ['recovery time of each actor after a crash', () => import('./restarts.ts')],
-  soak: ['growth of memory, threads, descriptors and files in an hour of crashes', () => import('./soak/main.ts')],
   endurance: ['growth of each actor, table and file in an hour of mixed load', () => import('./endurance/main.ts')],
   relays: ['CPU cost of a relay, compared with a plain HTTP proxy', () => import('./relays/main.ts')],
-  subscribers: ['effect of event subscribers on block intervals', () => import('./subscribers.ts')],
-  siege: ['effect of flooding one validator on block intervals and memory', () => import('./siege/main.ts')],
   overload: ['whether four starved validators survive three times their capacity', () => import('./overload/main.ts')],
   broadcast: ['bytes, copies and time of a broadcast to 4 to 1,000 validators', () => import('./broadcast.ts')],
-  checkpoints: ['CPU time that IBC checkpoints add to a block', () => import('./checkpoints.ts')],
   byron: ['validation speed of stored Byron blocks, compared with gouroboros', () => import('./byron/main.ts')],
   kernels: [
     'WebAssembly hashes, signatures and tries, compared with other libraries',
@@ -54,5 +43,9 @@ if (found === undefined) {
 } else if (process.argv.includes('--help')) {
   process.stdout.write(`${manual(name)}\n`);
 } else {
-  await found[1]();
+  await found[1]().catch((error: unknown) => {
+    if (!(error instanceof UsageError)) throw error;
+    process.stderr.write(`error: ${error.message}\nSee \`npm run bench -- ${name} --help\`.\n`);
+    process.exitCode = 2;
+  });
 }

@@ -7,7 +7,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { percentile } from '#local-network/report.ts';
 import { endlessLoop } from '../cluster/under-load.ts';
 import { describeMachine, ROOT, today, writeResult } from '../support/measure.ts';
-import { choices, parseOptions } from '../support/options.ts';
+import { choices, parseOptions, versionOfCheckout } from '../support/options.ts';
 import { table } from '../support/table.ts';
 import type { Sample } from './sample.ts';
 import { WORKLOADS } from './workloads.ts';
@@ -38,17 +38,15 @@ interface Column {
   readonly bundle?: string;
 }
 
-function versionIn(directory: string): string {
-  return JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')).version;
-}
-
 function dependency(library: string): Column {
-  return { title: `${library} ${versionIn(join(ROOT, 'node_modules', library))}`, library };
+  const { version } = JSON.parse(readFileSync(join(ROOT, 'node_modules', library, 'package.json'), 'utf8'));
+  return { title: `${library} ${version}`, library };
 }
 
 function otherBuild(checkout: string): Column {
+  const title = `Potoroo ${versionOfCheckout(checkout)}`;
   const path = createRequire(resolve(checkout, 'package.json')).resolve('potoroo/actors');
-  return { title: `Potoroo ${versionIn(checkout)}`, library: 'potoroo', bundle: pathToFileURL(path).href };
+  return { title, library: 'potoroo', bundle: pathToFileURL(path).href };
 }
 
 function sample({ library, bundle }: Column, workload: string, calls: number): Sample {

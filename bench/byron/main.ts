@@ -14,7 +14,7 @@ import { replay } from '#actors/byron/ledger/core/replay.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { goProgram } from '../support/go-program.ts';
 import { describeMachine, today, writeResult } from '../support/measure.ts';
-import { parseOptions } from '../support/options.ts';
+import { checkFile, parseOptions, UsageError } from '../support/options.ts';
 import { ownCpuUs } from '../support/processes.ts';
 import { table } from '../support/table.ts';
 import { startPeer } from './gouroboros.ts';
@@ -33,7 +33,8 @@ const flags = parseOptions({
   passes: 9,
 });
 if ((flags.blocks === undefined) !== (flags.genesis === undefined))
-  throw new Error('usage: npm run bench -- byron [--blocks FILE --genesis FILE]');
+  throw new UsageError('give both --blocks and --genesis, or neither');
+for (const name of ['blocks', 'genesis'] as const) if (flags[name] !== undefined) checkFile(name, flags[name]);
 
 /** CPU time in µs per block, or per transaction if the blocks have any. */
 interface Row {

@@ -1,8 +1,13 @@
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { openFileLimit } from '#runtime/io/process/machine.ts';
-import { writeResult } from '../support/measure.ts';
-import { choices, parseOptions, wholeNumber } from '../support/options.ts';
+import { describeMachine, ROOT, today, writeResult } from '../support/measure.ts';
+import { choices, parseOptions, UsageError, wholeNumber } from '../support/options.ts';
+import { table } from '../support/table.ts';
+import { CATCH_UP_CHAIN, measureCatchUp } from './comparison/catch-up.ts';
 import { measureIdle, measureLight, measureWarmIdle, QUICK_BLOCKS } from './comparison/idle.ts';
 import { AMPLE_PENDING, findLimit } from './comparison/limit.ts';
+import { renderClusterPage } from './comparison/page.ts';
 import { poolTurns } from './comparison/pool.ts';
 import { measureQuiet } from './comparison/quiet.ts';
 import { measureReads } from './comparison/reads.ts';
@@ -22,11 +27,11 @@ import { groupRows, medianRows } from './median.ts';
 import type { NetworkPlan } from './network.ts';
 import { computeRatios } from './ratios.ts';
 import { BASELINE, chooseSystems, planRuns, protocolVersions, SYSTEM_OPTIONS } from './systems.ts';
-import { formatPayments, formatProfile, formatReads, formatTable, type Row } from './table.ts';
+import { formatProfile, type Row, tabulateRows } from './table.ts';
 import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from './workload.ts';
 
 /** Workloads that follow each other on one new chain for each system. */
-interface Chain extends Pick<NetworkPlan, 'entries' | 'validators' | 'tuning'> {
+interface Chain extends Pick<NetworkPlan, 'entries' | 'config' | 'validators' | 'tuning'> {
   readonly workloads: readonly {
     readonly name: string;
     readonly measure: (contenders: readonly Contender[], settings: Settings) => Promise<Turn[]>;
@@ -73,6 +78,7 @@ const USUAL = [COLD, QUIET, LOADED, ALONE, WARM];
 const SINGLE: readonly Chain[] = [
   { workloads: [{ name: 'busy', measure: measureBusy }], isLoaded: true },
   { workloads: [{ name: 'sustained', measure: measureSustained }], isLoaded: true },
+  { workloads: [{ name: 'catch-up', measure: measureCatchUp }], ...CATCH_UP_CHAIN },
 ];
 const PENDING = [SATURATION_OPTIONS.pending, AMPLE_PENDING];
 /** Room for the load, whose connections must outlast a freeze. The CometBFT application has no such limits. */
@@ -94,6 +100,8 @@ const flags = parseOptions({
   ...SYSTEM_OPTIONS,
   /** A built checkout, which runs as a system of its own. */
   baseline: undefined,
+  /** Comma-separated features, with which Potoroo runs as another system. */
+  features: undefined,
   ...WORKLOAD_OPTIONS,
   /** The `block_interval_ms` of the chains at full load. */
   interval: undefined,
@@ -119,7 +127,7 @@ const systems = chooseSystems(flags);
 const { isComplete, runCount } = planRuns(flags, systems, isSustained || namesOf([COLD, LOADED]).every(isWanted));
 // This process keeps the connections to all systems open.
 if (isWanted('wallets') && systems.size * flags.wallets + SPARE_FILES > openFileLimit()) {
-  throw new Error(
+  throw new UsageError(
     `Too few open files for ${systems.size} × ${flags.wallets} wallets. Raise \`ulimit -n\`, or lower --wallets.`,
   );
 }
@@ -134,7 +142,7 @@ async function measureChain({ workloads, isLoaded, ...plan }: Chain): Promise<vo
   const entries = { ...plan.entries, ...(isLoaded && givenInterval) };
   await withContenders(
     [...systems],
-    { ...plan, workload, entries, config: { rpc: RPC_LIMITS } },
+    { ...plan, workload, entries, config: { ...plan.config, rpc: { ...RPC_LIMITS, ...plan.config?.rpc } } },
     async (contenders) => {
       for (const { name, measure, seconds = MERGE_CYCLE_SECONDS, warmUpShare = 1 } of chosen) {
         process.stderr.write(`${name}, after ${process.uptime().toFixed(0)} s\n`);
@@ -151,9 +159,9 @@ async function measureChain({ workloads, isLoaded, ...plan }: Chain): Promise<vo
         runs.push(...rows);
         turns.push(...measured.map(({ threads: _threads, validators: _validators, ...totals }) => totals));
         const profiles = flags.profile ? rows.map(formatProfile).join('\n') : '';
-        process.stderr.write(
-          `${formatTable(measured)}${formatReads(measured)}${formatPayments(measured)}${profiles}\n`,
-        );
+        const [, ...figures] = tabulateRows(rows);
+        const titles = rows.map(({ measurement, system }) => `${measurement}, ${system}`);
+        process.stderr.write(`${table(['', ...titles], figures)}${profiles}\n`);
       }
     },
   );
@@ -168,9 +176,17 @@ function report(): void {
     : `The options are \`${options.join(' ')}\`. CPU time is the total of all validators.`;
   const rows = medianRows(runs).map((row): Row => ({ ...row, limit: findLimit(row) }));
   const result = { rows, ratios: computeRatios(rows, HEADLINES, turns), runs, turns, serial };
-  const text = formatReport(result, { ...flags, method });
-  if (isComplete) writeResult(flags.out, isSustained ? 'cluster-sustained' : 'cluster', result, text);
-  else process.stdout.write(text);
+  const setup = `Four validators (one in \`alone\`) and ${flags.accounts.toLocaleString('en')} accounts on one machine: ${describeMachine()}; ${today()}. ${method}`;
+  const text = formatReport(result, setup, flags.builds !== undefined);
+  // A partial run must not replace the published result.
+  if (!isComplete && resolve(flags.out) === join(ROOT, 'bench', 'results')) {
+    process.stdout.write(`${text}\nThis partial run wrote no report. To get one, add --out DIRECTORY.\n`);
+    return;
+  }
+  const name = isSustained ? 'cluster-sustained' : 'cluster';
+  writeResult(flags.out, name, result, text);
+  writeFileSync(join(flags.out, `${name}.html`), renderClusterPage(result, setup));
+  process.stdout.write(`\nThe report is ${join(flags.out, name)}.html\n`);
 }
 
 for (let run = 1; run <= runCount && namesOf(USUAL).some(isWanted); run++) {

@@ -6,8 +6,8 @@ import { parseGenesisFile } from '#config/genesis-file.ts';
 import { writeConfig } from '#config/home.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import type { NodeConfigInput } from '#config/schema.ts';
+import type { WorkloadPlan } from '#load/generator/plan.ts';
 import { type LocalnetLayout, localnetLayout } from '#local-network/files.ts';
-import type { LoadOptions } from '#local-network/load/driver.ts';
 import { prepareNetwork } from '#local-network/setup/network.ts';
 import { latestHeight } from '#sdk/node/block-hashes.ts';
 import { NodeClient } from '#sdk/node/node-client.ts';
@@ -49,7 +49,7 @@ export interface Network {
   /** The processes of the validators, in order. Whoever stops or restarts one updates this list. */
   readonly processes: RunningProcess[];
   /** What the load generator needs to sign transfers itself. */
-  readonly signer: Pick<LoadOptions, 'seed' | 'networkId' | 'txWindowBlocks'>;
+  readonly signer: WorkloadPlan;
   readonly blockIntervalMs: number;
 }
 
@@ -128,7 +128,8 @@ async function createHomes(
     address: plan.workload.address(account).toString('hex'),
     amount: BALANCE,
   }));
-  const file = { ...local, ...plan.entries, chain_id: NETWORK_ID, accounts: [...local.accounts, ...funded] };
+  const entries = { ...plan.entries, ...(plan.system.features && { features: plan.system.features }) };
+  const file = { ...local, ...entries, chain_id: NETWORK_ID, accounts: [...local.accounts, ...funded] };
   const genesis = parseGenesisFile(JSON.stringify(file), 'genesis');
   const text = genesisJson(genesis);
   const sites = nodes.map(({ number, home, ports }): Site => {

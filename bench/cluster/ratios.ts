@@ -67,20 +67,25 @@ function computeSpread(ratio: number, rounds: readonly number[]): Spread | null 
   return { standard_error, lowest: Math.min(...usable), highest: Math.max(...usable) };
 }
 
-/** The table of `computeRatios`. Empty if there is nothing to compare. */
-export function formatRatios<R extends Named>(
-  rows: readonly R[],
-  headlines: readonly Headline<R>[],
-  turns: readonly R[] = [],
-): string {
-  const ratios = computeRatios(rows, headlines, turns);
+/** A row for each figure, and a column for each pair of systems. The first row is the header. */
+export function tabulateRatios(ratios: readonly Ratio[]): string[][] {
   const figures = [...new Set(ratios.map(({ figure }) => figure))];
   const pairs = [...new Set(ratios.map(({ systems }) => systems))];
   const body = figures.map((title) => [
     title,
     ...pairs.map((pair) => formatRatio(ratios.find(({ figure, systems }) => figure === title && systems === pair))),
   ]);
-  return body.length === 0 ? '' : `\n${table(['', ...pairs], body)}`;
+  return [['Figure', ...pairs], ...body];
+}
+
+/** The same in Markdown. Empty if there is nothing to compare. */
+export function formatRatios<R extends Named>(
+  rows: readonly R[],
+  headlines: readonly Headline<R>[],
+  turns: readonly R[] = [],
+): string {
+  const [head, ...body] = tabulateRatios(computeRatios(rows, headlines, turns));
+  return body.length === 0 ? '' : `\n${table(head!, body)}`;
 }
 
 function formatRatio(found: Ratio | undefined): string {

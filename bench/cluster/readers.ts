@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Connection } from './connection.ts';
+import { Connection } from '#load/generator/connection.ts';
 import { Tally } from './tally.ts';
 import type { Refusals } from './window.ts';
 
@@ -48,8 +48,8 @@ export class Readers {
     this.#connections.push(connection);
     while (!this.#isClosed) {
       const sentMs = performance.now();
-      const { status } = await connection.post(query.path, query.nextBody(node));
-      if (status === 200) this.#tally.succeed(sentMs);
+      const { status } = await connection.request(query.path, query.nextBody(node));
+      if (status === 200) this.#tally.succeed(performance.now() - sentMs);
       else this.#tally.refuse(`read: HTTP ${status}`);
     }
   }

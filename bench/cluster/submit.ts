@@ -1,10 +1,8 @@
 import * as z from 'zod';
 import { isAccepted } from '#chain/transactions/submission-codes.ts';
-import type { SignedTransaction } from '#local-network/load/transactions.ts';
+import type { SignedTransaction } from '#load/generator/plan.ts';
+import { MAX_BATCH } from '#load/generator/submitter.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
-
-/** As in the load generator. */
-const MAX_BATCH = 250;
 
 const answerSchema = z.object({ results: z.array(z.object({ code: z.int(), message: z.string() })) });
 

@@ -1,10 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
-import { LATEST_VERSION } from '#chain/governance/versions.ts';
+import { basename, resolve } from 'node:path';
+import { FEATURES, LATEST_VERSION } from '#chain/governance/versions.ts';
 import { goProgram } from '../support/go-program.ts';
 import { ROOT } from '../support/measure.ts';
-import { choices, wholeNumber } from '../support/options.ts';
+import { choices, UsageError, versionOfCheckout, wholeNumber } from '../support/options.ts';
 import { VALIDATORS } from './network.ts';
 import { type Build, cometBft, potoroo, type System } from './validator.ts';
 
@@ -18,12 +17,13 @@ export const SYSTEM_OPTIONS = {
   'protocol-version': String(LATEST_VERSION),
 };
 
-/** Potoroo on each runtime and protocol version, the build of `--baseline`, and CometBFT if it is available, by name. */
+/** Potoroo on each runtime and protocol version, with `--features`, the build of `--baseline`, and CometBFT if it is available, by name. */
 export function chooseSystems(flags: {
   systems: string;
   node: string;
   builds: string | undefined;
   baseline?: string | undefined;
+  features?: string | undefined;
   'protocol-version': string;
 }): Map<string, System> {
   const wanted = choices('systems', flags.systems, ['potoroo', 'cometbft']);
@@ -38,11 +38,15 @@ export function chooseSystems(flags: {
       systems.set(`Potoroo on Node.js ${[...versions].join(' and ')}${suffix}`, system);
     }
   }
+  if (flags.features !== undefined) {
+    const features = choices('features', flags.features, Object.keys(FEATURES));
+    const system = potoroo([findBuild(ROOT, flags.node.split(',')[0]!)]);
+    systems.set(`Potoroo with ${features.join(' and ')}`, Object.assign(system, { features }));
+  }
   if (flags.baseline !== undefined) {
     const build = findBuild(flags.baseline, flags.node.split(',')[0]!);
-    const { version } = JSON.parse(readFileSync(join(build.checkout, 'package.json'), 'utf8')) as { version: string };
     const system = Object.assign(potoroo([build]), { protocolVersion: Math.min(...protocols) });
-    systems.set(`Baseline ${version} on Node.js ${build.version}`, system);
+    systems.set(`Baseline ${build.release} on Node.js ${build.version}`, system);
   }
   const program = wanted.includes('cometbft') ? goProgram('cometbft', BASELINE, 'pebbledb') : null;
   if (program !== null) systems.set(BASELINE, cometBft(program));
@@ -50,7 +54,8 @@ export function chooseSystems(flags: {
 }
 
 export function protocolVersions(flags: { 'protocol-version': string }): number[] {
-  return flags['protocol-version'].split(',').map((text) => wholeNumber('protocol-version', text));
+  const known = Array.from({ length: LATEST_VERSION }, (_, at) => `${at + 1}`);
+  return choices('protocol-version', flags['protocol-version'], known).map(Number);
 }
 
 /** Only a complete run writes a result, and it measures three times by default. Partial runs are for development. */
@@ -67,18 +72,16 @@ export function planRuns(
 
 function parseBuilds(list: string, defaultNode: string): Build[] {
   const entries = list.split(',').map((entry) => entry.split(':'));
-  if (entries.length > VALIDATORS) throw new Error(`--builds takes at most ${VALIDATORS} builds`);
+  if (entries.length > VALIDATORS) throw new UsageError(`--builds takes at most ${VALIDATORS} builds`);
   return entries.map(([checkout = '', node = defaultNode]) => findBuild(checkout, node));
 }
 
 /** @param node the path of a Node.js binary, or its name on the PATH */
 export function findBuild(checkout: string, node: string): Build {
-  if (!existsSync(join(checkout, 'dist', 'threads', 'main.js'))) {
-    throw new Error(`${checkout} is not a built checkout: run \`npm run build\` there`);
-  }
+  const release = versionOfCheckout(checkout);
   const { stdout } = spawnSync(node, ['-p', "process.versions.node + '\\n' + process.execPath"], { encoding: 'utf8' });
   const [version = '', path = ''] = (stdout ?? '').split('\n');
   // The launcher finds its runtime by this name.
-  if (basename(path) !== 'node') throw new Error(`${node} is not a Node.js binary named \`node\``);
-  return { checkout: resolve(checkout), node: path, version };
+  if (basename(path) !== 'node') throw new UsageError(`${node} is not a Node.js binary named \`node\``);
+  return { checkout: resolve(checkout), release, node: path, version };
 }

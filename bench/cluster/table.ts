@@ -1,3 +1,4 @@
+import { formatValue } from '#load/report/content.ts';
 import { table } from '../support/table.ts';
 import type { Limit, LimitEvidence } from './comparison/limit.ts';
 import type { PaymentFigures } from './comparison/payments.ts';
@@ -13,67 +14,42 @@ export interface Row extends LimitEvidence, Partial<PaymentFigures> {
   readonly limit?: Limit | undefined;
 }
 
-const COLUMNS: Readonly<Record<string, (row: Row) => string | undefined>> = {
-  'transfers/s': (row) => row.payments_per_s?.toFixed(0),
-  'limited by': (row) => row.limit,
-  'blocks/s': (row) => row.blocks_per_s?.toFixed(2),
-  'last height': (row) => row.height?.toFixed(0),
-  'cores busy': (row) => row.cores?.toFixed(2),
-  'load generator, cores': (row) => row.generator_cores?.toFixed(2),
-  'machine busy, %': ({ machine_busy }) => (machine_busy === undefined ? undefined : (100 * machine_busy).toFixed(0)),
-  'CPU per block, ms': (row) => row.cpu_ms_per_block?.toFixed(0),
-  'CPU per transfer, µs': (row) => row.cpu_us_per_payment?.toFixed(0),
-  pending: (row) => row.pending?.toFixed(0),
-  'latency p50, ms': (row) => row.latency_ms?.p50.toFixed(0),
-  'latency p99, ms': (row) => row.latency_ms?.p99.toFixed(0),
-  'longest pause, s': (row) => row.pause_s?.toFixed(1),
-  'largest node, MB': (row) => row.largest_node_mb?.toFixed(0),
-  'index merges': (row) => row.index_merges?.toFixed(0),
-  'disk per transfer, B': (row) => row.disk_bytes_per_payment?.toFixed(0),
-};
+/** The unit and the value of each figure that a report shows. */
+export const FIGURES = {
+  transfers: ['tx/s', (row) => row.payments_per_s],
+  reads: ['req/s', (row) => row.reads_per_s],
+  'latency p50': ['ms', (row) => (row.latency_ms ?? row.payment_ms)?.p50],
+  'latency p90': ['ms', (row) => row.payment_ms?.p90],
+  'latency p99': ['ms', (row) => row.latency_ms?.p99],
+  'mean latency': ['ms', (row) => row.payment_ms?.mean],
+  'three in a row': ['ms', (row) => row.three_in_a_row_ms],
+  'read p50': ['ms', (row) => row.read_latency_ms?.p50],
+  'read p99': ['ms', (row) => row.read_latency_ms?.p99],
+  blocks: ['per s', (row) => row.blocks_per_s],
+  'longest pause': ['s', (row) => row.pause_s],
+  'CPU time': ['cores', (row) => row.cores],
+  'CPU time per block': ['ms', (row) => row.cpu_ms_per_block],
+  'CPU time per transfer': ['µs', (row) => row.cpu_us_per_payment],
+  'load generator': ['cores', (row) => row.generator_cores],
+  'machine busy': ['%', (row) => row.machine_busy && 100 * row.machine_busy],
+  memory: ['MB', (row) => row.largest_node_mb],
+  'disk per transfer': ['B', (row) => row.disk_bytes_per_payment],
+  pending: ['', (row) => row.pending],
+  'index merges': ['', (row) => row.index_merges],
+} satisfies Record<string, readonly [unit: string, value: (row: Row) => number | undefined]>;
 
-const READ_COLUMNS: typeof COLUMNS = {
-  'reads/s': (row) => row.reads_per_s?.toFixed(0),
-  'read p50, ms': (row) => row.read_latency_ms?.p50.toFixed(1),
-  'read p99, ms': (row) => row.read_latency_ms?.p99.toFixed(1),
-};
-
-const PAYMENT_COLUMNS: typeof COLUMNS = {
-  payments: (row) => row.samples_ms?.single.length.toFixed(0),
-  'mean, ms': (row) => row.payment_ms?.mean.toFixed(0),
-  'median, ms': (row) => row.payment_ms?.p50.toFixed(0),
-  'p90, ms': (row) => row.payment_ms?.p90.toFixed(0),
-  'series of three': (row) => row.samples_ms?.three.length.toFixed(0),
-  'three in a row, mean, ms': (row) => row.three_in_a_row_ms?.toFixed(0),
-};
-
-/** Empty if no row has single payments. */
-export function formatPayments(rows: readonly Row[]): string {
-  const withPayments = rows.filter(({ payment_ms }) => payment_ms !== undefined);
-  return withPayments.length === 0 ? '' : formatTable(withPayments, PAYMENT_COLUMNS);
-}
-
-/** Empty if nothing was refused. */
-export function formatRefusals(rows: readonly Row[]): string {
-  const body = rows.flatMap(({ measurement, system, refused = {} }) =>
-    Object.entries(refused).map(([reason, count]) => [`${measurement}, ${system}`, reason, `${count}`]),
-  );
-  return body.length === 0 ? '' : table(['', 'reason', 'refusals'], body);
-}
-
-/** Empty if no row has reads. */
-export function formatReads(rows: readonly Row[]): string {
-  const withReads = rows.filter(({ reads_per_s }) => reads_per_s !== undefined);
-  return withReads.length === 0 ? '' : formatTable(withReads, READ_COLUMNS);
-}
-
-export function formatTable(rows: readonly Row[], columns = COLUMNS): string {
-  const titles = ['', ...Object.keys(columns)];
-  const body = rows.map((row) => {
-    const cells = Object.values(columns).map((text) => text(row)?.replace('Infinity', '–') ?? '');
-    return [`${row.measurement}, ${row.system}`, ...cells];
+/** A column for each row, without the figures that none of them has. The first line is the header. */
+export function tabulateRows(rows: readonly Row[]): string[][] {
+  const reasons = new Set(rows.flatMap(({ refused = {} }) => Object.keys(refused)));
+  const figures = Object.entries(FIGURES).map(([name, [unit, value]]) => {
+    return [unit === '' ? name : `${name}, ${unit}`, ...rows.map((row) => formatValue(value(row)))];
   });
-  return table(titles, body);
+  return [
+    ['Figure', ...rows.map(({ system }) => system)],
+    ['limited by', ...rows.map(({ limit }) => limit ?? '–')],
+    ...figures,
+    ...[...reasons].map((code) => [`refused: ${code}`, ...rows.map(({ refused }) => formatValue(refused?.[code]))]),
+  ].filter(([, ...cells]) => cells.some((cell) => cell !== '–'));
 }
 
 /** The resources of each validator, and how the mean of each build differs from that of the first build. */
@@ -101,26 +77,16 @@ export function formatValidators(validators: readonly ValidatorUsage[]): string 
   );
 }
 
-/** CPU time by actor, in percent. */
-export function computeCpuShares(rows: readonly Row[]): string {
-  const parts = partsOf(rows);
-  const body = rows.map((row) => [
-    `${row.measurement}, ${row.system}`,
-    ...parts.map((part) => ((100 * coresOf(row, part)) / (row.cores ?? 0)).toFixed(0)),
-  ]);
-  return table(['', ...parts], body);
-}
-
 /** Helper threads form one group, whether or not the runtime names them, and PostgreSQL processes another. */
 export function partOf(thread: string): string {
   return /^(node-)?(V8Worker|libuv-worker|DelayedTask|SignalInspect)/.test(thread) ? 'helper' : thread.split(' ')[0]!;
 }
 
-function partsOf(profiles: readonly Pick<Row, 'threads'>[]): string[] {
+export function partsOf(profiles: readonly Pick<Row, 'threads'>[]): string[] {
   return [...new Set(profiles.flatMap(({ threads = {} }) => Object.keys(threads).map(partOf)))].sort();
 }
 
-function coresOf({ threads = {} }: Pick<Row, 'threads'>, part: string): number {
+export function coresOf({ threads = {} }: Pick<Row, 'threads'>, part: string): number {
   return Object.entries(threads).reduce((sum, [thread, used]) => sum + (partOf(thread) === part ? used : 0), 0);
 }
 

@@ -1,13 +1,12 @@
-import { createHistogram } from 'node:perf_hooks';
-import type { TransactionStats } from '#local-network/load/transaction-tracker.ts';
+import { createHistogram, percentileMs, recordMs } from '#load/record/histogram.ts';
 
 /** The latencies of successful requests, and the reasons of the others. */
 export class Tally {
-  readonly #latencyUs = createHistogram();
+  #latency = createHistogram();
   #refused: Record<string, number> = {};
 
-  succeed(sentMs: number): void {
-    this.#latencyUs.record(Math.max(1, Math.round(1_000 * (performance.now() - sentMs))));
+  succeed(latencyMs: number): void {
+    recordMs(this.#latency, latencyMs);
   }
 
   refuse(reason: string): void {
@@ -15,12 +14,12 @@ export class Tally {
   }
 
   reset(): void {
-    this.#latencyUs.reset();
+    this.#latency = createHistogram();
     this.#refused = {};
   }
 
-  figures(): Pick<TransactionStats, 'latency_ms' | 'refused'> & { count: number } {
-    const latency_ms = { p50: this.#latencyUs.percentile(50) / 1_000, p99: this.#latencyUs.percentile(99) / 1_000 };
-    return { count: this.#latencyUs.count, latency_ms, refused: { ...this.#refused } };
+  figures(): { count: number; latency_ms: { p50: number; p99: number }; refused: Record<string, number> } {
+    const latency_ms = { p50: percentileMs(this.#latency, 50) ?? 0, p99: percentileMs(this.#latency, 99) ?? 0 };
+    return { count: this.#latency.totalCount, latency_ms, refused: { ...this.#refused } };
   }
 }

@@ -1,20 +1,16 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LoadDriver, type LoadSupply } from '#local-network/load/driver.ts';
-import { type Network, urlsOf } from './network.ts';
-import { type Driver, deductUnindexed, type LoadMetrics, measureDuring } from './window.ts';
+import { Driver } from './driver.ts';
+import type { Network } from './network.ts';
+import { deductUnindexed, type LoadMetrics, measureDuring } from './window.ts';
 import type { Workload } from './workload.ts';
 
 /** The interval and the limit of the wait for the event that starts or ends a window. */
 const EDGE_TICK_MS = 10;
 const EDGE_LIMIT_MS = 120_000;
 
-export interface Load {
-  /** Transfers per second. 0 means no load. */
-  readonly rate: number | 'max';
-  /** The number of competing CPU-bound processes. */
-  readonly others: number;
-}
+/** Transfers per second. 0 means no load. */
+export type Rate = number | 'max';
 
 /** The options of the benchmark that apply to every load. */
 interface Run {
@@ -23,39 +19,24 @@ interface Run {
   readonly workload: Workload;
   /** The number of uncommitted transfers that an unthrottled load maintains. */
   readonly pending: number;
-  /** In seconds after the load starts, in ascending order. */
-  readonly windows: readonly { readonly from: number; readonly to: number }[];
+  /** In seconds after the load starts. */
+  readonly window: { readonly from: number; readonly to: number };
 }
 
-/** Applies the load to one network without a pause, and measures each window. */
+/** Applies a load to one network, and measures a window of it. */
 export async function measureUnderLoad(
   network: Network,
-  { rate, others }: Load,
-  { workload, pending, windows, sentBytes }: Run,
-): Promise<LoadMetrics[]> {
-  const { validators } = network;
-  const driver = createDriver(network, rate, { source: workload.supply(), open: pending });
-  const busy = Array.from({ length: others }, endlessLoop);
+  rate: Rate,
+  { workload, pending, window: { from, to }, sentBytes }: Run,
+): Promise<LoadMetrics> {
+  const driver = rate === 0 ? null : new Driver(network, workload.supply());
   try {
-    const diskBefore = validators[0]!.diskBytes();
-    if (rate !== 0) await driver.start();
-    const startMs = performance.now();
-    const measured: LoadMetrics[] = [];
-    for (const { from, to } of windows) {
-      await sleep(Math.max(0, startMs + from * 1_000 - performance.now()));
-      const metrics = await measureWindow(network, rate === 0 ? null : driver, to - from, sentBytes);
-      const disk = (validators[0]!.diskBytes() - diskBefore) / driver.figures().committed;
-      measured.push({ ...metrics, ...(rate === 'max' && { disk_bytes_per_payment: disk }) });
-    }
-    return measured;
+    await driver?.start(rate, rate === 'max' ? pending : undefined);
+    await sleep(1_000 * from);
+    return await measureWindow(network, driver, to - from, sentBytes);
   } finally {
-    driver.close();
-    for (const one of busy) one.kill('SIGKILL');
+    driver?.close();
   }
-}
-
-export function createDriver(network: Network, rate: Load['rate'], supply: LoadSupply): LoadDriver {
-  return new LoadDriver({ ...network.signer, urls: urlsOf(network), rate, remember: false }, supply);
 }
 
 /** A CPU-bound process that exits with this one. It runs in its own session, like the validators. */

@@ -58,12 +58,17 @@ export interface System {
   (site: Site, all: readonly Site[]): Validator;
   /** Of its genesis file. The default is the latest. */
   readonly protocolVersion?: number;
+  /** Those that its genesis file turns on. */
+  readonly features?: readonly string[];
 }
 
 /** A built checkout, and the Node.js binary that runs it. */
 export interface Build {
   readonly checkout: string;
+  /** The version of Potoroo. */
+  readonly release: string;
   readonly node: string;
+  /** The version of Node.js. */
   readonly version: string;
 }
 

@@ -1,10 +1,10 @@
 import { availableParallelism } from 'node:os';
-import type { LoadDriver, LoadStats } from '#local-network/load/driver.ts';
 import { latestHeight } from '#sdk/node/block-hashes.ts';
 import { NodeClient } from '#sdk/node/node-client.ts';
 import { ProcessTable } from '../support/processes.ts';
 import { pssMb } from '../support/resource-usage.ts';
 import { mean, sum } from '../support/sums.ts';
+import type { Driver } from './driver.ts';
 import type { Network } from './network.ts';
 import { coresBetween, readCpuTimes, readMachineTicks, sumByName } from './threads.ts';
 
@@ -15,15 +15,8 @@ const MEMORY_EVERY_MS = 5_000;
 /** The indexer waits for 40,000 transactions, and one more block can arrive while it merges them. */
 const INDEX_BATCH = 50_000;
 
-/** A load whose windows can be measured. */
-export interface Driver extends Pick<LoadDriver, 'height' | 'included' | 'uncommitted' | 'close' | 'forgetLatencies'> {
-  figures(): Pick<LoadStats, 'latency_ms' | 'refused'>;
-  /** Refusals that `figures` leaves out. */
-  readonly retried?: Refusals;
-}
-
 /** The transfers or reads that were answered without a result, or not at all, by reason. A retry counts again. */
-export type Refusals = LoadStats['refused'];
+export type Refusals = Readonly<Record<string, number>>;
 
 interface WindowOptions {
   /** What the validators have sent to each other so far. */
@@ -86,7 +79,7 @@ export async function measureDuring<T>(
   const pids = processes.map(({ pid }) => pid);
   const client = new NodeClient(validators[0]!.url);
   const read = async () => ({
-    height: driver === null ? await latestHeight(client) : Number(driver.height),
+    height: driver === null ? await latestHeight(client) : driver.height,
     payments: driver?.included ?? 0,
     atMs: performance.now(),
     cpu: readCpuTimes(pids),
@@ -95,13 +88,12 @@ export async function measureDuring<T>(
     sent: sentBytes?.() ?? 0,
   });
   const before = await read();
-  driver?.forgetLatencies();
-  const earlier = listRefusals(driver).map(([reason, count]) => [reason, -count] as const);
+  driver?.tally.reset();
   const { result, pauseMs, samplesMb } = await watch(driver, isUndisturbed ? null : pids, work);
   const after = await read();
   client.close();
   if (samplesMb.length === 0) samplesMb.push(sampleMemory(pids));
-  const refused = sumByName([...listRefusals(driver), ...earlier]);
+  const refused = driver?.tally.figures().refused ?? {};
   reportRefusals(validators[0]!.name, refused);
   const windowSeconds = (after.atMs - before.atMs) / 1_000;
   const usage = validators.map(({ name }, index): ValidatorUsage => {
@@ -137,16 +129,12 @@ export async function measureDuring<T>(
     ...(driver !== null && {
       payments_per_s: payments / windowSeconds,
       cpu_us_per_payment: (cores * windowSeconds * 1e6) / payments,
-      latency_ms: driver.figures().latency_ms,
+      latency_ms: driver.tally.figures().latency_ms,
       pause_s: pauseMs / 1_000,
       refused,
     }),
   };
   return [metrics, result];
-}
-
-function listRefusals(driver: Driver | null): [reason: string, count: number][] {
-  return [driver?.figures().refused, driver?.retried].flatMap((counts = {}) => Object.entries(counts));
 }
 
 function reportRefusals(system: string, refused: Refusals): void {

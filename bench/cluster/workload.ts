@@ -2,8 +2,8 @@ import { hash } from 'node:crypto';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { addressOf } from '#chain/encoding/address.ts';
 import { hasRule, LATEST_VERSION } from '#chain/governance/versions.ts';
-import { encodeTransaction, signedPart } from '#chain/transactions/transaction.ts';
-import type { SignedTransaction } from '#local-network/load/transactions.ts';
+import type { SignedTransaction, TransferSupply } from '#load/generator/plan.ts';
+import { NONCE_CHARACTERS, TransferTemplate } from '#load/generator/transfer-template.ts';
 
 export const NETWORK_ID = 'localnet-00000000';
 /** A little less than the default replay window, because nodes differ by a few blocks. */
@@ -12,8 +12,6 @@ export const VALID_BLOCKS = 950n;
 const MAX_FEE = 20_000n;
 const ADDRESS_BYTES = 20;
 const POINT_BYTES = 32;
-/** As long as the nonces of `potoroo localnet --load`. */
-const NONCE_DIGITS = 19;
 
 export const WORKLOAD_OPTIONS = {
   /** The accounts that send and receive the transfers. */
@@ -52,7 +50,7 @@ export class Workload {
   }
 
   /** The transfers in order, from the given index. Every new chain gets the same senders and recipients. */
-  supply(first = 0): { next(height: bigint): SignedTransaction } {
+  supply(first = 0): TransferSupply {
     let index = first;
     let template = templateAt(0n, this.#hasMaxFee);
     return {
@@ -63,23 +61,19 @@ export class Workload {
     };
   }
 
-  #sign(index: number, { bytes, challenge, at }: Template): SignedTransaction {
+  #sign(index: number, { transfer, challenge, signature }: Template): SignedTransaction {
     const sender = index % this.accounts;
     const [publicKey, r] = [this.#point(2 * sender), this.#point(2 * sender + 1)];
-    bytes.set(this.address(sender), at.from);
-    bytes.set(this.address(scramble(index) % this.accounts), at.to);
-    bytes.write(String(index).padStart(NONCE_DIGITS, '0'), at.nonce, 'latin1');
-    bytes.set(publicKey, at.publicKey);
-    bytes.set(r, at.signature);
-
+    const [to, nonce] = [this.address(scramble(index) % this.accounts), String(index).padStart(NONCE_CHARACTERS, '0')];
     challenge.set(r);
     challenge.set(publicKey, POINT_BYTES);
-    bytes.copy(challenge, 2 * POINT_BYTES, 0, at.nonce + NONCE_DIGITS);
+    challenge.set(transfer.fill(this.address(sender), to, nonce), 2 * POINT_BYTES);
     const k = BigInt(`0x${Buffer.from(hash('sha512', challenge), 'hex').reverse().toString('hex')}`);
     const secret = BigInt(2 * sender + 1);
     const s = (secret + 1n + k * secret) % ed25519.Point.Fn.ORDER;
-    bytes.set(Buffer.from(s.toString(16).padStart(64, '0'), 'hex').reverse(), at.signature + POINT_BYTES);
-    return { hash: hash('sha3-256', bytes), bytes: bytes.toString('hex') };
+    signature.set(r);
+    signature.set(Buffer.from(s.toString(16).padStart(64, '0'), 'hex').reverse(), POINT_BYTES);
+    return transfer.seal(publicKey, signature);
   }
 
   #point(index: number): Buffer {
@@ -87,34 +81,20 @@ export class Workload {
   }
 }
 
-/** An encoded transfer, whose variable fields are overwritten for each new one. */
+/** The buffers that each transfer of one height overwrites. */
 interface Template {
   readonly height: bigint;
-  readonly bytes: Buffer;
-  /** What Ed25519 hashes: R, the public key and the signed bytes. Up to the nonce, those equal `bytes`. */
+  readonly transfer: TransferTemplate;
+  /** What Ed25519 hashes: R, the public key and the signed bytes. */
   readonly challenge: Buffer;
-  readonly at: Readonly<Record<'from' | 'to' | 'nonce' | 'publicKey' | 'signature', number>>;
+  readonly signature: Buffer;
 }
 
 function templateAt(height: bigint, hasMaxFee: boolean): Template {
-  const [from, to] = [Buffer.alloc(ADDRESS_BYTES, 'F'), Buffer.alloc(ADDRESS_BYTES, 'T')];
-  const [publicKey, signature] = [Buffer.alloc(POINT_BYTES, 'K'), Buffer.alloc(2 * POINT_BYTES, 'S')];
-  const nonce = 'N'.repeat(NONCE_DIGITS);
-  const message = { type: 'utility.MessageSend', from, to, amount: 1n } as const;
-  const binding = {
-    networkId: NETWORK_ID,
-    validUntilHeight: height + VALID_BLOCKS,
-    ...(hasMaxFee && { maxFee: MAX_FEE }),
-  };
-  const bytes = Buffer.from(encodeTransaction({ message, nonce, ...binding, publicKey, signature }));
-  const at = {
-    from: bytes.indexOf(from),
-    to: bytes.indexOf(to),
-    nonce: bytes.indexOf(nonce),
-    publicKey: bytes.indexOf(publicKey),
-    signature: bytes.indexOf(signature),
-  };
-  return { height, bytes, challenge: Buffer.concat([Buffer.alloc(2 * POINT_BYTES), signedPart(bytes)]), at };
+  const limit = hasMaxFee && { maxFee: MAX_FEE };
+  const transfer = new TransferTemplate({ networkId: NETWORK_ID, validUntilHeight: height + VALID_BLOCKS, ...limit });
+  const challenge = Buffer.alloc(2 * POINT_BYTES + transfer.signedLength);
+  return { height, transfer, challenge, signature: Buffer.alloc(2 * POINT_BYTES) };
 }
 
 function multiplesOfBase(count: number): Buffer {

@@ -1,11 +1,12 @@
 /** Runs a network under load for an hour or a number of blocks, and fails if anything grows without a stated limit. */
 
-import { collectSamples, LONG_RUN_OPTIONS } from '../long-run/run.ts';
+import { join } from 'node:path';
 import { writeResult } from '../support/measure.ts';
-import { parseOptions } from '../support/options.ts';
+import { checkFile, parseOptions, UsageError } from '../support/options.ts';
 import { formatReport } from './markdown.ts';
 import { runEndurance } from './run.ts';
 import { progressOf, type Sample, type Settings } from './sample.ts';
+import { readSamples } from './sample-file.ts';
 import { judge } from './verdict.ts';
 
 /** In a shorter run, caches are still filling in the second half. */
@@ -16,7 +17,13 @@ const PROGRESS_SECONDS = 60;
 const seeksLeaks = process.argv.some((argument) => /^--blocks(=|$)/.test(argument));
 const { out, from, ...settings } = parseOptions(
   {
-    ...LONG_RUN_OPTIONS,
+    seconds: 3_600,
+    validators: 4,
+    /** Seconds between samples. */
+    every: 10,
+    /** The samples of an earlier run, to report on instead of running a network. */
+    from: undefined,
+    crashes: false,
     /** The block interval in ms. */
     interval: 200,
     blocks: 0,
@@ -24,6 +31,8 @@ const { out, from, ...settings } = parseOptions(
   },
   seeksLeaks ? [] : ['blocks'],
 );
+if (settings.blocks && settings.crashes) throw new UsageError('give --blocks or --crashes, but not both');
+if (from !== undefined) checkFile('from', from);
 
 const shownProblems = new Set<string>();
 let nextProgressSeconds = 0;
@@ -40,7 +49,8 @@ function printProgress({ at_s, work, problems }: Sample): void {
   print(totals.join(', '));
 }
 
-function nameOf({ blocks }: Settings): string {
+function nameOf({ blocks, crashes }: Settings): string {
+  if (crashes) return 'endurance-crashes';
   return blocks ? 'endurance-blocks' : 'endurance';
 }
 
@@ -61,5 +71,14 @@ function conclude(samples: readonly Sample[]): number {
   return isFinished && verdict.faults.length === 0 ? 0 : 1;
 }
 
-const record = (file: string, stop: AbortController) => runEndurance(settings, file, stop, printProgress);
-process.exitCode = conclude(await collectSamples<Sample>(nameOf(settings), { out, from }, record));
+const file = from ?? join(out, `${nameOf(settings)}.jsonl`);
+if (from === undefined) {
+  // An interrupted run still has a report.
+  const stop = new AbortController();
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
+  process.stderr.write(`samples: ${file}\n`);
+  await runEndurance(settings, file, stop, printProgress);
+}
+const samples = readSamples<Sample>(file);
+if (samples[0]?.settings === undefined) throw new UsageError(`${file} has no samples`);
+process.exitCode = conclude(samples);

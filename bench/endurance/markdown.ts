@@ -6,12 +6,14 @@ import { KINDS, type Kind, type Settings, WORK } from './sample.ts';
 import { format, type Trend, type Verdict } from './verdict.ts';
 
 export function formatReport(settings: Settings, verdict: Verdict): string {
-  const { seconds, blocks, validators, interval, every } = settings;
+  const { seconds, blocks, crashes, validators, interval, every } = settings;
   const { length_s, cores, disturbed, work, trends, faults } = verdict;
-  const sections = (Object.keys(KINDS) as Kind[]).map((kind) => formatKind(kind, trends));
+  const { kinds, allowances } = rulesOf(settings);
+  const sections = kinds.map((kind) => formatKind(kind, trends));
+  const explained = allowances.filter(({ kind }) => kinds.includes(kind));
   return `# Endurance, ${today()}
 
-\`npm run bench -- endurance ${blocks ? `--blocks ${blocks}` : `--seconds ${seconds}`} --validators ${validators} --interval ${interval} --every ${every}\` on ${describeMachine()}.
+\`npm run bench -- endurance ${blocks ? `--blocks ${blocks}` : `--seconds ${seconds}`} --validators ${validators} --interval ${interval} --every ${every}${crashes ? ' --crashes' : ''}\` on ${describeMachine()}.
 It ran for ${(length_s / 60).toFixed(0)} minutes. The nodes, their databases and the load used ${cores.toFixed(2)} cores on average.
 ${disturbed ? 'Other programs were busier at the end, so the time per block is reported but not judged.\n' : ''}
 ## Faults
@@ -26,7 +28,7 @@ ${table(
 )}
 ## Explained growth
 
-${table(['kind', 'name', 'may grow', 'reason'], rulesOf(settings).allowances.map(allowanceRow))}
+${table(['kind', 'name', 'may grow', 'reason'], explained.map(allowanceRow))}
 ## Growth in the second half
 
 Each row shows the node that came closest to a fault. The floors are those of ${blocks ? 'the third and the last quarter of the blocks' : 'the first and the last third of the second half'}. The

@@ -12,6 +12,7 @@ import type { Settings } from './sample.ts';
 import type { Tally } from './tally.ts';
 
 export const ETHEREUM_SERVICE = '0021';
+export const NODE_EXITED = 'A node exited';
 /** A new node syncs from a snapshot once the chain is longer. */
 export const SNAPSHOT_THRESHOLD_BLOCKS = 200;
 
@@ -85,7 +86,7 @@ function withNetwork(
   );
   const options = { validators, fullNodes: 1, genesis, ...setup.options };
   const note = (detail: string): void =>
-    detail.includes(' exited ') ? tally.report({ what: 'A node exited', detail }) : undefined;
+    detail.includes(' exited ') ? tally.report({ what: NODE_EXITED, detail }) : undefined;
   return withLocalnet(layout, options, { script: BIN, note }, async (network) => {
     for (const { home } of network.status.nodes) setup.configure(home);
     await network.start();

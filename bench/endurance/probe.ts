@@ -2,15 +2,16 @@ import { join } from 'node:path';
 import type { Sql } from '#actors/pocket/persistence/io/pool.ts';
 import { readTableSizes } from '#actors/pocket/persistence/io/pruning/disk-usage.ts';
 import { listNodeActors } from '#api/routes/diagnostics.ts';
+import { parseExposition } from '#load/observer/exposition.ts';
 import type { NodeStatus } from '#local-network/files.ts';
+import { findDataDirectory } from '#runtime/io/postgres/embedded/location.ts';
 import { NodeClient } from '#sdk/node/node-client.ts';
 import { openSql } from '#test/support/checks/chain-audit.ts';
 import { fetchText } from '#test/support/http.ts';
-import { dataOf, memoryOf, type ProcessSample, processSample, serverOf } from '../long-run/process-sample.ts';
-import { parseExposition } from '../support/exposition.ts';
-import { measureFiles, namesIn } from '../support/files.ts';
 import type { ProcessTable } from '../support/processes.ts';
-import { anonymousMb, listeners } from '../support/resource-usage.ts';
+import { countOf, pssMb, residentMb } from '../support/resource-usage.ts';
+import { sum } from '../support/sums.ts';
+import { measureFiles, namesIn } from './files.ts';
 import type { Gauges, Problem, Work } from './sample.ts';
 
 /** The work that a node counts itself: its metric, and the `state` label if it has one. */
@@ -51,20 +52,26 @@ export class Probe {
       fetchText(`${node.metrics_url}/metrics`).then(parseExposition),
       readTableSizes(this.#sql as unknown as Sql),
     ]);
-    const listening = listeners();
-    const processes = [
-      ...processSample('node', [node.pid!], table, listening),
-      ...processSample('database', serverOf(node, table), table, listening),
-    ];
-    const files = measureHome(node);
+    const [pid, data] = [node.pid!, findDataDirectory(node.home)!];
+    const database = table.workingIn(data);
+    const count = (kind: 'fd' | 'task'): Record<string, number> => ({
+      node: countOf(pid, kind),
+      database: sum(database.map((one) => countOf(one, kind))),
+    });
+    const files = measureHome(node.home, data);
     const gauges: Gauges = {
       heap: byName(actors, ({ live_heap_bytes }) => megabytes(live_heap_bytes)),
       external: byName(actors, ({ external_bytes }) => megabytes(external_bytes)),
-      memory: { ...byName(processes, memoryOf), 'node without file pages': anonymousMb(node.pid!) },
-      descriptors: byName(processes, countDescriptors),
-      threads: byName(processes, ({ threads }) => threads),
+      memory: {
+        node: residentMb(pid, 'VmRSS'),
+        // Backends share most of their memory.
+        database: sum(database.map(pssMb)),
+        'node without file pages': residentMb(pid, 'RssAnon'),
+      },
+      descriptors: count('fd'),
+      threads: count('task'),
       files: byName(files, ({ bytes }) => megabytes(bytes)),
-      counts: { files: files.reduce((sum, { count }) => sum + count, 0), 'metric series': metrics.length },
+      counts: { files: sum(files.map((file) => file.count)), 'metric series': metrics.length },
       tables: byName(tables, ({ rowBytes, indexBytes }) => megabytes(rowBytes + indexBytes)),
       block: perBlock,
     };
@@ -101,18 +108,14 @@ export class Probe {
 }
 
 /** Each entry of the home. The database may be elsewhere, and its write-ahead log has a limit of its own. */
-function measureHome(node: NodeStatus): { name: string; bytes: number; count: number }[] {
-  const [data, wal] = [measureFiles(dataOf(node)), measureFiles(join(dataOf(node), 'pg_wal'))];
-  const names = namesIn(node.home).filter((name) => name !== 'database');
+function measureHome(home: string, dataDirectory: string): { name: string; bytes: number; count: number }[] {
+  const [data, wal] = [measureFiles(dataDirectory), measureFiles(join(dataDirectory, 'pg_wal'))];
+  const names = namesIn(home).filter((name) => name !== 'database');
   return [
-    ...names.map((name) => ({ name, ...measureFiles(join(node.home, name)) })),
+    ...names.map((name) => ({ name, ...measureFiles(join(home, name)) })),
     { name: 'database', bytes: data.bytes - wal.bytes, count: data.count - wal.count },
     { name: 'write-ahead log', ...wal },
   ];
-}
-
-function countDescriptors({ sockets, files, pipes, others }: ProcessSample): number {
-  return sockets + files + pipes + others;
 }
 
 function byName<T extends { name: string }>(items: readonly T[], value: (item: T) => number | null) {

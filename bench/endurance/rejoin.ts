@@ -6,9 +6,9 @@ import type { Localnet } from '#local-network/localnet.ts';
 import { withClient } from '#sdk/node/node-client.ts';
 import { LIMIT_MS, pauseBetweenPolls, retryUntil } from '#test/support/command.ts';
 import { wipeHome } from '#test/support/edit-config.ts';
-import { pause } from '../long-run/sample-file.ts';
 import type { LogWatcher } from './logs.ts';
 import { SNAPSHOT_THRESHOLD_BLOCKS } from './network.ts';
+import { pause } from './sample-file.ts';
 import type { Tally } from './tally.ts';
 
 /** The full node leaves this often. */

@@ -3,8 +3,8 @@ import { EthereumBackend } from '#actors/pocket/gateway/testing/ethereum-backend
 import { homeLayout } from '#config/home-layout.ts';
 import type { NodeStatus } from '#local-network/files.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
-import { recordSamples } from '../long-run/sample-file.ts';
 import { ProcessTable } from '../support/processes.ts';
+import { isFaultDespiteCrashes, keepCrashing } from './crashes.ts';
 import { LogWatcher } from './logs.ts';
 import { withPlainNetwork, withRelayNetwork } from './network.ts';
 import { NodeLoad } from './node-load.ts';
@@ -12,6 +12,7 @@ import { Probe } from './probe.ts';
 import { keepRejoining } from './rejoin.ts';
 import { RelayLoad } from './relay-load.ts';
 import { progressOf, type Sample, type Settings, type Work } from './sample.ts';
+import { recordSamples } from './sample-file.ts';
 import { Tally } from './tally.ts';
 
 /** A run ends early once a node has had no block for this long. */
@@ -38,7 +39,9 @@ export function runEndurance(
     try {
       await recordSamples(file, settings.every, stop.signal, async (atSeconds) => {
         for (const watcher of logs) tally.report(...watcher.read());
-        const sample = { settings, at_s: atSeconds, ...(await measure(probes, tally)) };
+        const measured = await measure(probes, tally);
+        const problems = tally.takeProblems().filter((one) => !settings.crashes || isFaultDespiteCrashes(one));
+        const sample = { settings, at_s: atSeconds, ...measured, problems };
         const { blocks = 0 } = sample.work;
         if (blocks > advanced.blocks) advanced = { blocks, atSeconds };
         if (progressOf(sample) >= 1 || atSeconds - advanced.atSeconds > STALL_SECONDS) stop.abort();
@@ -68,6 +71,7 @@ async function runMixed(settings: Settings, tally: Tally, watch: Watch): Promise
         new NodeLoad(validators, layout, tally).run(),
         new RelayLoad(status, backend, tally).run(),
         keepRejoining(network, logs.at(-1)!, tally),
+        ...(settings.crashes ? [keepCrashing(validators, tally)] : []),
       ]);
     });
   } finally {
@@ -85,7 +89,10 @@ function watchLogs({ number, home }: NodeStatus): LogWatcher {
   return new LogWatcher(`node ${number}`, homeLayout(home).logs);
 }
 
-async function measure(probes: readonly Probe[], tally: Tally): Promise<Omit<Sample, 'settings' | 'at_s'>> {
+async function measure(
+  probes: readonly Probe[],
+  tally: Tally,
+): Promise<Omit<Sample, 'settings' | 'at_s' | 'problems'>> {
   const table = new ProcessTable();
   const readings = await Promise.all(probes.map((probe) => probe.read(table))).catch((error: unknown) => {
     tally.report({ what: 'A sample failed', detail: `${error}` });
@@ -103,6 +110,5 @@ async function measure(probes: readonly Probe[], tally: Tally): Promise<Omit<Sam
     machine_cpu_s: cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys, 0) / 1_000,
     work: { ...tally.work },
     validators: readings.map(({ gauges }) => gauges),
-    problems: tally.takeProblems(),
   };
 }

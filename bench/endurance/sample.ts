@@ -34,6 +34,7 @@ export const WORK = {
   snapshot_height: 'Height of the latest snapshot, at the node with the oldest',
   rejoins: 'Rejoins of the full node after a stop',
   restores: 'Rejoins of the wiped full node from a snapshot',
+  crashes: 'Crashes of an actor',
 } as const;
 export type Work = keyof typeof WORK;
 
@@ -42,6 +43,8 @@ export interface Settings {
   readonly seconds: number;
   /** Selects the search for leaks, which ends at this height. */
   readonly blocks?: number;
+  /** True if the validators' actors are crashed in turn. */
+  readonly crashes?: boolean;
   readonly validators: number;
   readonly interval: number;
   readonly every: number;

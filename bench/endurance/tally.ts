@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
-import { pause } from '../long-run/sample-file.ts';
 import type { Problem, Work } from './sample.ts';
+import { pause } from './sample-file.ts';
 
 /** Runs the loops of the load, and collects their work and their failures. */
 export class Tally {

@@ -161,3 +161,12 @@ test('in a run of blocks, memory may rise by 2 % from the third quarter of the b
   );
   assert.match(faultsWith((blocks) => 300 + blocks / 3_000).join(), /^Memory of processes, node, node 2: rose by/);
 });
+
+test('with crashes, a thread that each restart leaves is a fault, and the crash reports are not', () => {
+  const withCrashes = (kind: Kind, name: string): readonly string[] =>
+    judge(
+      hour(kind, name, (seconds) => seconds / 8).map((one) => ({ ...one, settings: { ...SETTINGS, crashes: true } })),
+    ).faults;
+  assert.match(withCrashes('threads', 'node').join(), /^Threads, node, node 2: rose by/);
+  assert.deepEqual(withCrashes('files', 'crashes'), []);
+});

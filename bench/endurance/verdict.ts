@@ -1,7 +1,7 @@
 import { percentile } from '#local-network/report.ts';
-import { fitSlope, type Point, type Slope } from '../support/slope.ts';
 import { rulesOf } from './rules.ts';
 import { KINDS, type Kind, type Problem, progressOf, type Sample, WORK, type Work } from './sample.ts';
+import { fitSlope, type Point, type Slope } from './slope.ts';
 
 /** The floor of a stretch of samples. Unlike the minimum, it ignores a single dip. */
 const FLOOR_PERCENT = 10;
@@ -105,7 +105,7 @@ function describeProblems(samples: readonly Sample[]): string[] {
 
 function findTrends(half: readonly Sample[]): Trend[] {
   const nodes = Math.max(...half.map(({ validators }) => validators.length));
-  return (Object.keys(KINDS) as Kind[]).flatMap((kind) =>
+  return rulesOf(half[0]!.settings).kinds.flatMap((kind) =>
     Array.from({ length: nodes }).flatMap((_, index) => {
       const names = new Set(half.flatMap(({ validators }) => Object.keys(validators[index]?.[kind] ?? {})));
       return [...names].map((name) => trendOf(half, kind, name, index + 1));

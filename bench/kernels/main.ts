@@ -1,8 +1,8 @@
 /** Compares the WebAssembly kernels with alternative libraries in one process. */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { resultJson, writeResult } from '../support/measure.ts';
-import { parseOptions } from '../support/options.ts';
+import { createDirectory, parseOptions, UsageError } from '../support/options.ts';
 import { ratioChart } from './chart.ts';
 import { ecvrfRows } from './ecvrf.ts';
 import { ed25519Rows } from './ed25519.ts';
@@ -22,16 +22,15 @@ const flags = parseOptions({
 
 const wanted = (id: string): boolean => id.includes(flags.filter);
 
+if (flags.json !== undefined) createDirectory('json', dirname(flags.json));
 installPeers();
 const rows: Row[] = [];
 for (const [what, suite] of Object.entries({ sha256Rows, relayRows, ed25519Rows, ecvrfRows, trieRows })) {
   process.stderr.write(`${what}\n`);
   rows.push(...(await suite(wanted)));
 }
-if (flags.json !== undefined) {
-  mkdirSync(dirname(resolve(flags.json)), { recursive: true });
-  writeFileSync(flags.json, resultJson({ rows }));
-}
+if (rows.length === 0) throw new UsageError(`--filter takes a part of a row's ID; not ${flags.filter}`);
+if (flags.json !== undefined) writeFileSync(flags.json, resultJson({ rows }));
 if (flags.filter === '') {
   writeResult(flags.out, 'kernels', { rows }, formatKernelReport(rows));
   writeFileSync(join(flags.out, 'kernels.svg'), ratioChart(rows));

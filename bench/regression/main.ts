@@ -1,5 +1,5 @@
 import { WORKLOAD_OPTIONS, Workload } from '../cluster/workload.ts';
-import { COMPARISON_OPTIONS, chooseComparison } from '../support/comparison.ts';
+import { chooseComparison } from '../support/comparison.ts';
 import { resultJson, saveResult } from '../support/measure.ts';
 import { parseOptions, wholeNumber } from '../support/options.ts';
 import { fillCodeCaches, measureNetwork, type NetworkRun } from './network.ts';
@@ -7,7 +7,10 @@ import { hasEnoughNetworks, placeBuilds } from './plan.ts';
 import { computeReport, formatFigures, formatReport, type Report } from './report.ts';
 
 const flags = parseOptions({
-  ...COMPARISON_OPTIONS,
+  /** These two are built checkouts. The defaults are the last release and this checkout. */
+  baseline: undefined,
+  candidate: undefined,
+  node: process.execPath,
   accounts: WORKLOAD_OPTIONS.accounts,
   /** The number of networks. The default is as many as the verdict needs. */
   runs: undefined,

@@ -1,14 +1,17 @@
+import { RELEASED_VERSION } from '#test/e2e/releases.ts';
 import { withNetwork } from '../cluster/network.ts';
+import { partOf } from '../cluster/table.ts';
+import { sumByName } from '../cluster/threads.ts';
 import { measureUnderLoad } from '../cluster/under-load.ts';
-import type { Build } from '../cluster/validator.ts';
+import { type Build, potoroo, type System } from '../cluster/validator.ts';
 import type { ValidatorUsage } from '../cluster/window.ts';
 import { SATURATION_OPTIONS, Workload } from '../cluster/workload.ts';
-import { comparedSystem, type Pair, pairOf, SETTLE_SECONDS, type Side } from '../support/comparison.ts';
-import { sumByPart } from '../support/parts.ts';
+import { type Pair, pairOf, type Side } from '../support/comparison.ts';
 
 /** Transfers per second. */
 export const RATES = { light: 50, heavy: 1_000 } as const;
-const IDLE_WINDOW = { from: SETTLE_SECONDS, to: SETTLE_SECONDS + 1 };
+/** An idle node compacts its heaps 20 s after its start, which would distort a measurement. */
+const IDLE_WINDOW = { from: 24, to: 25 };
 
 export type Usage = Pick<ValidatorUsage, 'cores' | 'threads' | 'memory_mb'>;
 
@@ -25,6 +28,11 @@ interface Plan {
   readonly window: { readonly from: number; readonly to: number };
 }
 
+/** Validators of these builds, at a protocol version that the last release has too. */
+function comparedSystem(builds: readonly Build[]): System {
+  return Object.assign(potoroo(builds), { protocolVersion: RELEASED_VERSION });
+}
+
 /** A build's first start writes V8's code cache. Without this, only one of the builds might have to compile. */
 export function fillCodeCaches({ baseline, candidate }: Pair<Build>): Promise<void> {
   const plan = { system: comparedSystem([baseline, candidate]), workload: new Workload(1), validators: 2 };
@@ -35,11 +43,11 @@ export function fillCodeCaches({ baseline, candidate }: Pair<Build>): Promise<vo
 export function measureNetwork(places: readonly Side[], { builds, workload, window }: Plan): Promise<NetworkRun> {
   return withNetwork({ system: comparedSystem(places.map((side) => builds[side])), workload }, async (network) => {
     const measure = async (rate: number): Promise<Phase> => {
-      const run = { ...SATURATION_OPTIONS, workload, windows: [rate === 0 ? IDLE_WINDOW : window] };
-      const { validators, payments_per_s = 0 } = (await measureUnderLoad(network, { rate, others: 0 }, run))[0]!;
+      const run = { ...SATURATION_OPTIONS, workload, window: rate === 0 ? IDLE_WINDOW : window };
+      const { validators, payments_per_s = 0 } = await measureUnderLoad(network, rate, run);
       const usage = validators.map(({ cores, threads, memory_mb }) => ({
         cores,
-        threads: sumByPart(threads),
+        threads: sumByName(Object.entries(threads).map(([thread, used]) => [partOf(thread), used])),
         memory_mb,
       }));
       return { ...pairOf((side) => usage.filter((_, at) => places[at] === side)), transfers_per_s: payments_per_s };

@@ -2,7 +2,7 @@ import { homeLayout } from '#config/home-layout.ts';
 import { editConfig } from '#test/support/edit-config.ts';
 import { withNetwork } from '../cluster/network.ts';
 import { findBuild } from '../cluster/systems.ts';
-import { type Load, measureUnderLoad } from '../cluster/under-load.ts';
+import { measureUnderLoad, type Rate } from '../cluster/under-load.ts';
 import { potoroo, type System } from '../cluster/validator.ts';
 import type { ValidatorUsage } from '../cluster/window.ts';
 import { SATURATION_OPTIONS, Workload } from '../cluster/workload.ts';
@@ -27,21 +27,21 @@ export interface WriteCost {
 export async function measureWriteCosts(accounts: number, seconds: number): Promise<WriteCost[]> {
   const workload = new Workload(accounts);
   const costs: WriteCost[] = [];
-  for (const rate of RATES) costs.push(await measureWriteCost(workload, { rate, others: 0 }, seconds));
+  for (const rate of RATES) costs.push(await measureWriteCost(workload, rate, seconds));
   return costs;
 }
 
 /** Every second validator of one network has `database.sql_rows`, so other activity affects both kinds alike. */
-async function measureWriteCost(workload: Workload, load: Load, seconds: number): Promise<WriteCost> {
+async function measureWriteCost(workload: Workload, load: Rate, seconds: number): Promise<WriteCost> {
   const plain = potoroo([findBuild(ROOT, process.execPath)]);
   const system: System = (site, all) => {
     const sql_rows = site.number % 2 === 0;
     editConfig(homeLayout(site.home), (config) => ({ ...config, database: { ...config.database, sql_rows } }));
     return plain(site, all);
   };
-  const run = { workload, pending: SATURATION_OPTIONS.pending, windows: [{ from: seconds, to: 2 * seconds }] };
-  const [metrics] = await withNetwork({ system, workload }, (network) => measureUnderLoad(network, load, run));
-  const { validators, payments_per_s: rate = Number.NaN } = metrics!;
+  const run = { workload, pending: SATURATION_OPTIONS.pending, window: { from: seconds, to: 2 * seconds } };
+  const metrics = await withNetwork({ system, workload }, (network) => measureUnderLoad(network, load, run));
+  const { validators, payments_per_s: rate = Number.NaN } = metrics;
   const costOf = (first: number): NodeCost => {
     const mean = (figure: (usage: ValidatorUsage) => number) =>
       (figure(validators[first]!) + figure(validators[first + 2]!)) / 2;

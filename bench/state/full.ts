@@ -1,7 +1,6 @@
 /** Real nodes on a state that has reached its limit: one starts and writes a snapshot, and another joins from that. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seedOf, testGenesis, VALIDATOR } from '#actors/pocket/persistence/testing/harness.ts';
@@ -15,6 +14,7 @@ import { potoroo, potorooOrThrow } from '#test/support/command.ts';
 import { RunningCommand } from '#test/support/running-command.ts';
 import { scrape } from '../support/exposition.ts';
 import { ProcessTable } from '../support/processes.ts';
+import { residentMb } from '../support/resource-usage.ts';
 import { table } from '../support/table.ts';
 
 const FILL_BLOCKS = 20;
@@ -59,10 +59,8 @@ class BenchNode {
     const wall_s = (performance.now() - beganMs) / 1_000;
     const [{ pid }, before] = [this.#process, this.#cpuSeconds];
     this.#cpuSeconds = new ProcessTable().cpuOfTree(pid);
-    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-    const megabytes = (field: string): number => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)![1]) / 1_024;
     const { restarts } = JSON.parse((await potoroo('status', '--json', '--home', this.#home)).stdout);
-    const memory = { rss_mb: megabytes('VmRSS'), peak_rss_mb: megabytes('VmHWM') };
+    const memory = { rss_mb: residentMb(pid, 'VmRSS'), peak_rss_mb: residentMb(pid, 'VmHWM') };
     const result = { step, wall_s, cpu_s: this.#cpuSeconds - before, ...memory, restarts };
     process.stderr.write(`${JSON.stringify(result)}\n`);
     return result;

@@ -4,8 +4,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildCommit } from '#runtime/io/process/build-commit.ts';
 import { version, versionWithCommit } from '#runtime/io/process/version.ts';
-import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
-import { LocalNetwork } from '#test/support/networks/local-network.ts';
 
 /** The repository root, relative to the compiled file. */
 export const ROOT = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
@@ -26,20 +24,6 @@ const MACHINE = {
 export function describeMachine(): string {
   const { cores, cpu, memory_gb, system, node, load_before } = MACHINE;
   return `${cores} × ${cpu}, ${memory_gb} GB, ${system}, Node ${node}, Potoroo ${versionWithCommit()}, load average before: ${load_before}`;
-}
-
-/** Runs a measurement on a `potoroo localnet` in a temporary directory, once all its nodes run. */
-export async function withLocalnet<T>(
-  parameters: readonly string[],
-  measure: (network: LocalNetwork) => Promise<T>,
-): Promise<T> {
-  const network = new LocalNetwork(temporaryDirectory(), ...parameters);
-  try {
-    await network.allRunning();
-    return await measure(network);
-  } finally {
-    await network.end();
-  }
 }
 
 export function today(): string {

@@ -12,14 +12,11 @@ export function ownCpuUs(): number {
 interface ProcessStat {
   readonly parent: number;
   readonly cpuSeconds: number;
-  /** Seconds since boot. */
-  readonly startedSeconds: number;
 }
 
 /** A snapshot of all processes. CPU times include exited children. Linux only. */
 export class ProcessTable {
   readonly #stats = new Map<number, ProcessStat>();
-  readonly #nowSeconds = Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]);
 
   constructor() {
     for (const name of readdirSync('/proc')) {
@@ -54,16 +51,6 @@ export class ProcessTable {
     return children.flatMap((child) => [child, ...this.descendants(child)]);
   }
 
-  parentOf(pid: number): number | undefined {
-    return this.#stats.get(pid)?.parent;
-  }
-
-  /** Time since the process started, or undefined if it has exited. */
-  ageOf(pid: number): number | undefined {
-    const stat = this.#stats.get(pid);
-    return stat && Math.max(0, this.#nowSeconds - stat.startedSeconds);
-  }
-
   /** The processes with this working directory: a database server and its backends. */
   workingIn(directory: string): number[] {
     return [...this.#stats.keys()].filter(
@@ -89,12 +76,8 @@ export function readProc(path: string): string {
 function statOf(pid: string): ProcessStat {
   const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
   // The fields after the parenthesized name are state, parent and so on. From the 12th: user time, system time, and
-  // the same for children. The 20th is the start time.
+  // the same for children.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   const ticks = fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
-  return {
-    parent: Number(fields[1]),
-    cpuSeconds: ticks / TICKS_PER_SECOND,
-    startedSeconds: Number(fields[19]) / TICKS_PER_SECOND,
-  };
+  return { parent: Number(fields[1]), cpuSeconds: ticks / TICKS_PER_SECOND };
 }

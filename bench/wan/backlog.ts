@@ -1,48 +1,34 @@
-import { BlockFollower } from '#local-network/load/block-follower.ts';
-import { type TransactionStats, TransactionTracker } from '#local-network/load/transaction-tracker.ts';
-import type { SignedTransaction } from '#local-network/load/transactions.ts';
-import { NodeClient } from '#sdk/node/node-client.ts';
-import { until } from '#test/support/command.ts';
-import { submit } from '../cluster/submit.ts';
+import { Load } from '#load/generator/load.ts';
+import type { TransferSupply } from '#load/generator/plan.ts';
+import { type Network, urlsOf } from '../cluster/network.ts';
+import { Tally } from '../cluster/tally.ts';
 
 const LIMIT_MS = 180_000;
+/** All transfers are due within this time. A power of two, so that the rate times the time is exact. */
+const BURST_SECONDS = 2 ** -10;
 
-export interface Backlog extends Pick<TransactionStats, 'latency_ms'> {
+export interface Backlog {
   /** From the first submission until every transfer is in a durable block of the validator that accepted it. */
   readonly seconds: number;
   readonly blocks: number;
+  readonly latency_ms: { readonly p50: number; readonly p99: number };
 }
 
 /** Submits an equal share of the transfers to each validator at once, and waits until all are committed. */
-export async function commitBacklog(
-  urls: readonly string[],
-  transfers: readonly SignedTransaction[],
-): Promise<Backlog> {
-  const tracker = new TransactionTracker({ remember: false });
-  const clients = urls.map((url) => new NodeClient(url));
-  let height = 0;
-  const followers = clients.map(
-    (client, index) =>
-      new BlockFollower(client, (seen, hashes) => {
-        if (tracker.open > 0 || tracker.figures().submitted === 0) height = Math.max(height, seen);
-        for (const hash of hashes) tracker.seen(hash, index, performance.now());
-      }),
+export async function commitBacklog(network: Network, source: TransferSupply, transfers: number): Promise<Backlog> {
+  const tally = new Tally();
+  const load = await Load.open(
+    { ...network.signer, urls: urlsOf(network) },
+    { source, onCommit: (ms) => tally.succeed(ms) },
   );
   try {
-    await Promise.all(followers.map((follower) => follower.start()));
-    const [firstHeight, startMs] = [height, performance.now()];
-    const submitShare = async (client: NodeClient, index: number): Promise<void> => {
-      const share = transfers.filter((_, at) => at % clients.length === index);
-      for (const { hash } of share) tracker.sending(hash, startMs);
-      await submit(client, share);
-      for (const { hash } of share) tracker.accepted(hash, index);
-    };
-    await Promise.all(clients.map(submitShare));
-    await until('the backlog is committed', () => tracker.open === 0, LIMIT_MS);
-    const { lastCommitMs, latency_ms } = tracker.figures();
-    return { seconds: (lastCommitMs - startMs) / 1_000, blocks: height - firstHeight, latency_ms };
+    const [firstHeight, startMs] = [load.height, performance.now()];
+    await load.run({ rate: transfers / BURST_SECONDS, seconds: BURST_SECONDS });
+    await load.settle(LIMIT_MS);
+    const { count, latency_ms } = tally.figures();
+    if (count < transfers) throw new Error(`the backlog was not committed: ${JSON.stringify(load.progress)}`);
+    return { seconds: (performance.now() - startMs) / 1_000, blocks: load.height - firstHeight, latency_ms };
   } finally {
-    for (const follower of followers) follower.stop();
-    for (const client of clients) client.close();
+    await load.close();
   }
 }

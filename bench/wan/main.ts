@@ -5,23 +5,22 @@ import { medianRows } from '../cluster/median.ts';
 import { type Network, withNetwork } from '../cluster/network.ts';
 import { formatRatios, type Headline } from '../cluster/ratios.ts';
 import { BASELINE, chooseSystems, planRuns, protocolVersions, SYSTEM_OPTIONS } from '../cluster/systems.ts';
-import { type Load, measureUnderLoad } from '../cluster/under-load.ts';
+import { measureUnderLoad, type Rate } from '../cluster/under-load.ts';
 import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from '../cluster/workload.ts';
 import { describeMachine, today, writeResult } from '../support/measure.ts';
-import { choices, parseOptions } from '../support/options.ts';
+import { choices, createDirectory, parseOptions } from '../support/options.ts';
 import { table } from '../support/table.ts';
 import { type Backlog, commitBacklog } from './backlog.ts';
 import { type Hosts, type Links, withHosts } from './hosts.ts';
 import { findMissing, runIsolated } from './isolation.ts';
 
-const LIGHT = { rate: 50, others: 0 };
-const SATURATED: Load = { rate: 'max', others: 0 };
+const LIGHT_RATE = 50;
 /** The backlog has no steady load. */
-const WORKLOADS: Readonly<Record<string, Links & { readonly load?: Load }>> = {
-  'rtt-150': { rttMs: 150, load: LIGHT },
-  'rtt-300': { rttMs: 300, load: LIGHT },
-  'saturated-150': { rttMs: 150, megabits: 20, load: SATURATED },
-  'saturated-300': { rttMs: 300, megabits: 20, load: SATURATED },
+const WORKLOADS: Readonly<Record<string, Links & { readonly load?: Rate }>> = {
+  'rtt-150': { rttMs: 150, load: LIGHT_RATE },
+  'rtt-300': { rttMs: 300, load: LIGHT_RATE },
+  'saturated-150': { rttMs: 150, megabits: 20, load: 'max' },
+  'saturated-300': { rttMs: 300, megabits: 20, load: 'max' },
   backlog: { rttMs: 300, megabits: 20 },
 };
 const EVERYTHING = Object.keys(WORKLOADS);
@@ -66,13 +65,14 @@ const flags = parseOptions({
   /** A directory for the logs and the final metrics of the nodes. */
   logs: undefined,
 });
+if (flags.logs !== undefined) createDirectory('logs', flags.logs);
 const wanted = choices('only', flags.only, EVERYTHING);
 const { seconds, 'warm-up': warmUp, transfers: backlog, accounts, pending } = flags;
 
-async function measureLoad(network: Network, { sentBytes }: Hosts, workload: Workload, load: Load): Promise<Figures> {
-  const run = { workload, pending, windows: [{ from: warmUp, to: warmUp + seconds }], sentBytes };
-  const [metrics] = await measureUnderLoad(network, load, run);
-  const { blocks_per_s, cores, latency_ms, payments_per_s, sent_bytes_per_s } = metrics!;
+async function measureLoad(network: Network, { sentBytes }: Hosts, workload: Workload, load: Rate): Promise<Figures> {
+  const run = { workload, pending, window: { from: warmUp, to: warmUp + seconds }, sentBytes };
+  const metrics = await measureUnderLoad(network, load, run);
+  const { blocks_per_s, cores, latency_ms, payments_per_s, sent_bytes_per_s } = metrics;
   return {
     transfers_per_s: payments_per_s!,
     cores,
@@ -84,14 +84,9 @@ async function measureLoad(network: Network, { sentBytes }: Hosts, workload: Wor
 }
 
 async function measureBacklog(network: Network, { sentBytes }: Hosts, workload: Workload): Promise<Figures> {
-  const [warm] = await measureUnderLoad(network, LIGHT, { workload, pending, windows: [{ from: 0, to: warmUp }] });
-  const supply = workload.supply(FIRST_OF_BACKLOG);
-  const transfers = Array.from({ length: backlog }, () => supply.next(BigInt(warm!.height)));
+  await measureUnderLoad(network, LIGHT_RATE, { workload, pending, window: { from: 0, to: warmUp } });
   const before = sentBytes();
-  const { seconds, blocks, latency_ms } = await commitBacklog(
-    network.validators.map(({ url }) => url),
-    transfers,
-  );
+  const { seconds, blocks, latency_ms } = await commitBacklog(network, workload.supply(FIRST_OF_BACKLOG), backlog);
   const sent = sentBytes() - before;
   return {
     block_interval_ms: (1_000 * seconds) / blocks,
@@ -155,7 +150,7 @@ async function compare(systems: ReturnType<typeof chooseSystems>): Promise<void>
   const medians = `\nEach figure is the median of ${runCount} alternating runs:\n\n${formatTable(runs)}`;
   const text = `# Wide-area network
 
-Four validators and ${accounts.toLocaleString('en')} accounts in network namespaces on one machine: ${describeMachine()}; ${today()}. After ${warmUp} s of warm-up, the \`rtt\` rows measure ${LIGHT.rate} transfers/s for ${seconds} s, with that round trip in ms. The \`saturated\` rows keep ${pending.toLocaleString('en')} transfers pending, on links of 20 Mbit/s. \`backlog\` is ${backlog.toLocaleString('en')} transfers at once, on links of 20 Mbit/s with a round trip of 300 ms. Bytes are the total of all validators.
+Four validators and ${accounts.toLocaleString('en')} accounts in network namespaces on one machine: ${describeMachine()}; ${today()}. After ${warmUp} s of warm-up, the \`rtt\` rows measure ${LIGHT_RATE} transfers/s for ${seconds} s, with that round trip in ms. The \`saturated\` rows keep ${pending.toLocaleString('en')} transfers pending, on links of 20 Mbit/s. \`backlog\` is ${backlog.toLocaleString('en')} transfers at once, on links of 20 Mbit/s with a round trip of 300 ms. Bytes are the total of all validators.
 
 ${formatTable(rows)}${formatRatios(rows, HEADLINES)}${runCount > 1 ? medians : '\nEach figure is from a single run.\n'}`;
   if (isComplete) writeResult(flags.out, 'wan', { rows, runs }, text);

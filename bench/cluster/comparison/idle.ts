@@ -1,11 +1,12 @@
 /** The workloads that leave most of the machine idle. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LoadSupply } from '#local-network/load/driver.ts';
+import type { TransferSupply } from '#load/generator/plan.ts';
+import { Driver } from '../driver.ts';
 import type { Network } from '../network.ts';
 import { thaw } from '../process.ts';
 import { BASELINE } from '../systems.ts';
-import { createDriver, waitForEdge } from '../under-load.ts';
-import { type Driver, measureDuring } from '../window.ts';
+import { waitForEdge } from '../under-load.ts';
+import { measureDuring } from '../window.ts';
 import { splitIntoTurns } from './schedule.ts';
 import { type Contender, runRound, type Settings, type Turn } from './turns.ts';
 
@@ -27,7 +28,7 @@ export function measureIdle(contenders: readonly Contender[], settings: Settings
 }
 
 export function measureLight(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
-  const supplies = new Map(contenders.map(({ network }) => [network, { source: settings.workload.supply() }]));
+  const supplies = new Map(contenders.map(({ network }) => [network, settings.workload.supply()]));
   return measureWindows(contenders, 'light', settings, (network, use) =>
     withLightLoad(network, supplies.get(network)!, use),
   );
@@ -36,7 +37,7 @@ export function measureLight(contenders: readonly Contender[], settings: Setting
 /** V8 optimizes the code that runs once in a block only after many blocks. */
 export async function measureWarmIdle(contenders: readonly Contender[], settings: Settings): Promise<Turn[]> {
   const warm = ({ system, network }: Contender): Promise<void> =>
-    withLightLoad(network, { source: settings.workload.supply() }, async (driver) => {
+    withLightLoad(network, settings.workload.supply(), async (driver) => {
       const blocks = settings.warmUp * (system === BASELINE ? WARM_BLOCKS.cometBft : WARM_BLOCKS.potoroo);
       for (let height = 1; height <= blocks; height++) {
         await waitForEdge(`height ${height} of ${system}`, () => driver.height >= height);
@@ -69,12 +70,16 @@ async function measureWindows(
 }
 
 /** Returns once all its transfers are committed. */
-async function withLightLoad<T>(network: Network, supply: LoadSupply, use: (driver: Driver) => Promise<T>): Promise<T> {
-  const driver = createDriver(network, LIGHT_RATE, supply);
+async function withLightLoad<T>(
+  network: Network,
+  supply: TransferSupply,
+  use: (driver: Driver) => Promise<T>,
+): Promise<T> {
+  const driver = new Driver(network, supply);
   try {
-    await driver.start();
+    await driver.start(LIGHT_RATE);
     const result = await use(driver);
-    driver.halt();
+    driver.pause();
     await waitForEdge('the last commit', () => driver.uncommitted === 0);
     return result;
   } finally {

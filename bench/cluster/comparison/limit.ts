@@ -1,12 +1,11 @@
 /** What limited a row that measures the highest rate of transfers or reads. */
 import { MAX_BLOCK_TRANSACTIONS } from '#actors/pocket/utility/core/ledger/rules.ts';
+import { EXHAUSTED } from '#load/verdict/limit.ts';
 import type { ReadFigures } from '../readers.ts';
 import type { LoadMetrics } from '../window.ts';
 
 /** One block in consensus, a full one waiting, and the transfers on their way. More would only wait. */
 export const AMPLE_PENDING = 2.4 * MAX_BLOCK_TRANSACTIONS;
-/** A resource counts as exhausted from this share, because the start and the end of a turn are not at full load. */
-const EXHAUSTED = 0.85;
 
 /** The limits that are settings of the chain or of the benchmark, and how to lift each. */
 const CEILINGS = {

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { broadcastTxCommit } from '#api/routes/transactions/broadcast.ts';
+import { Connection } from '#load/generator/connection.ts';
+import { describeError, hasCommit } from '#load/generator/submitter.ts';
 import { percentile } from '#local-network/report.ts';
 import { mean } from '../../support/sums.ts';
-import { Connection } from '../connection.ts';
 import { Tally } from '../tally.ts';
-import { findRefusal } from '../wallets.ts';
 import type { Refusals } from '../window.ts';
 import type { Workload } from '../workload.ts';
 
@@ -49,13 +49,14 @@ export class Payer {
     const json = `{"raw_hex_bytes":"${this.#supply.next(this.#height).bytes}"}`;
     const sentMs = performance.now();
     for (;;) {
-      const response = await connection.post(broadcastTxCommit.path, json);
+      const response = await connection.request(broadcastTxCommit.path, json);
       const tookMs = performance.now() - sentMs;
-      const refusal = findRefusal(response);
-      if (refusal === null) {
+      if (hasCommit(response)) {
         this.#height = BigInt(/"height":(\d+)/.exec(response.body)![1]!);
         return tookMs;
       }
+      const refusal =
+        response.status === 200 ? `code ${/"code":(\d+)/.exec(response.body)?.[1]}` : describeError(response);
       if (tookMs > COMMIT_LIMIT_MS) throw new Error(`no commit within ${COMMIT_LIMIT_MS} ms: ${refusal}`);
       this.#tally.refuse(refusal);
       await sleep(RETRY_MS);

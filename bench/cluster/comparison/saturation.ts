@@ -1,12 +1,12 @@
 /** The workloads that send as many transfers as a network commits. */
-import { urlsOf } from '../network.ts';
-import { createDriver, endlessLoop, waitForEdge } from '../under-load.ts';
-import { Wallets } from '../wallets.ts';
-import { type Driver, deductUnindexed, measureDuring } from '../window.ts';
+import { MAX_BATCH } from '#load/generator/submitter.ts';
+import { Driver } from '../driver.ts';
+import { endlessLoop, waitForEdge } from '../under-load.ts';
+import { deductUnindexed, measureDuring } from '../window.ts';
 import { choosePending, sendingSeconds, turnsWithMerge } from './schedule.ts';
 import { type Contender, followIndex, runRound, type Settings, type Turn } from './turns.ts';
 
-export const FIRST_MINUTE = 'first minute';
+const FIRST_MINUTE = 'first minute';
 const WARM_UP = 'warm-up';
 const MINUTE = 60;
 const BUSY_PROCESSES = 8;
@@ -16,9 +16,8 @@ type Phase = readonly [measurement: string, seconds: number];
 /** A load that replaces each committed transfer with a new one. */
 interface ClosedLoop {
   readonly driver: Driver;
-  /** Starts to send, and returns the number of transfers that it keeps pending. */
-  send(earlier: readonly Turn[]): Promise<number>;
-  pause(): void;
+  /** The number of transfers that it keeps pending in the next turn. */
+  choosePending(earlier: readonly Turn[]): number;
   measureDisk?(): Pick<Turn, 'disk_bytes_per_payment'>;
 }
 
@@ -75,33 +74,20 @@ export function measureWallets(contenders: readonly Contender[], settings: Setti
 }
 
 function bulkLoop({ network }: Contender, { workload, pending }: Settings): ClosedLoop {
-  const driver = createDriver(network, 'max', {
-    source: workload.supply(),
-    open: Math.max(...pending),
-    isUnthrottled: true,
-  });
+  // All of them may be in flight at once, so that the number of requests never limits the rate.
+  const driver = new Driver(network, workload.supply(), { connections: Math.ceil(Math.max(...pending) / MAX_BATCH) });
   const validator = network.validators[0]!;
   const diskBefore = validator.diskBytes();
   return {
     driver,
-    async send(earlier) {
-      const chosen = choosePending(pending, earlier);
-      driver.maintain(chosen);
-      if (earlier.length === 0) await driver.start();
-      return chosen;
-    },
-    pause: () => driver.maintain(0),
+    choosePending: (earlier) => choosePending(pending, earlier),
     measureDisk: () => ({ disk_bytes_per_payment: (validator.diskBytes() - diskBefore) / driver.included }),
   };
 }
 
 function walletLoop({ network }: Contender, { workload, wallets }: Settings): ClosedLoop {
-  const driver = new Wallets(urlsOf(network), { workload, wallets, rate: 'max' });
-  return {
-    driver,
-    send: () => driver.start().then(() => wallets),
-    pause: () => driver.pause(),
-  };
+  const driver = new Driver(network, workload.supply(), { send: 'wallets', connections: wallets });
+  return { driver, choosePending: () => wallets };
 }
 
 async function saturate(
@@ -137,15 +123,16 @@ async function takeTurn(
   earlier: readonly Turn[],
 ): Promise<Turn> {
   const { system, network, index } = contender;
-  const pending = await loop.send(earlier);
   const { driver } = loop;
+  const pending = loop.choosePending(earlier);
+  await driver.start('max', pending);
   const [startMs, rate] = [performance.now(), earlier.at(-1)?.payments_per_s];
   const hasSentEnough = (): boolean =>
     performance.now() - startMs >= 1_000 * sendingSeconds(seconds, driver.uncommitted, rate);
   const isDrained = (): boolean => driver.uncommitted === 0;
   const [metrics, [index_merges]] = await measureDuring(network, driver, async () => {
     await waitForEdge('the end of sending', hasSentEnough);
-    loop.pause();
+    driver.pause();
     return Promise.all([followIndex(contender), waitForEdge(`the last commit of ${system}`, isDrained)]);
   });
   const indexed = deductUnindexed(metrics, index.unindexed, contender.index.unindexed);

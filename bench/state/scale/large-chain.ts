@@ -5,11 +5,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sendOf } from '#actors/pocket/utility/testing/fixtures.ts';
 import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import { LARGEST_STATE_BYTES } from '#chain/encoding/sizes.ts';
+import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import { signTransaction } from '#chain/transactions/transaction.ts';
-import { waitUntilRunning } from '#cli/commands/actor/wait.ts';
 import { nodeConfigSchema } from '#config/schema.ts';
-import { loadAccounts } from '#local-network/load/accounts.ts';
+import { loadAccounts } from '#load/generator/accounts.ts';
+import { waitUntilRunning } from '#nodes/actor-wait.ts';
 import { AdminClient, findActor } from '#nodes/admin.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { loadKeysOf } from '#test/support/checks/load.ts';
@@ -17,6 +18,7 @@ import { until } from '#test/support/command.ts';
 import { enlargeGenesis, holderAddress, type StateSize } from '#test/support/networks/large-genesis.ts';
 import { TestNetwork } from '#test/support/networks/test-network.ts';
 import { submit } from '../../cluster/submit.ts';
+import { ROOT } from '../../support/measure.ts';
 import { ownCpuUs, ProcessTable } from '../../support/processes.ts';
 
 export const STEP_LIMIT_MS = 1_800_000;
@@ -36,18 +38,14 @@ export interface Cost {
 }
 
 /** A stopped validator with that state, and a full node. The chain makes no empty blocks. */
-export async function withLargeChain<T>(
-  { checkout, version }: { checkout: string; version: number },
-  size: StateSize,
-  use: (network: TestNetwork) => Promise<T>,
-): Promise<T> {
+export async function withLargeChain<T>(size: StateSize, use: (network: TestNetwork) => Promise<T>): Promise<T> {
   const directory = temporaryDirectory();
   // Under root the databases run as another user.
   chmodSync(directory, 0o711);
   const network = await TestNetwork.create(directory, {
-    mode: { script: join(checkout, 'bin', 'potoroo') },
+    mode: { script: join(ROOT, 'bin', 'potoroo') },
     fullNodes: 1,
-    genesis: { protocol_version: version, params: { max_state_bytes: String(LARGEST_STATE_BYTES) } },
+    genesis: { protocol_version: LATEST_VERSION, params: { max_state_bytes: String(LARGEST_STATE_BYTES) } },
     config: {
       supervision: { stall_timeout_ms: nodeConfigSchema.parse({ version: 1 }).supervision.stall_timeout_ms },
       database: { snapshot_interval_blocks: SNAPSHOT_HEIGHT },
@@ -67,7 +65,7 @@ export async function costOf(work: () => Promise<unknown>): Promise<Cost> {
   const [before, beganMs] = [childrenCpuSeconds(), performance.now()];
   await work();
   const wall_s = (performance.now() - beganMs) / 1_000;
-  await untilIdle();
+  await until('the end of background work', isIdle, STEP_LIMIT_MS);
   return { wall_s, cpu_s: childrenCpuSeconds() - before };
 }
 
@@ -99,10 +97,6 @@ export async function commitBlocks(network: TestNetwork, holders: number, blocks
     await network.reaches(height + 1, [1]);
     await network.until('an empty mempool', async () => (await network.pending(1)) === 0);
   }
-}
-
-export async function untilIdle(): Promise<void> {
-  await until('the end of background work', isIdle, STEP_LIMIT_MS);
 }
 
 async function isIdle(): Promise<boolean> {

@@ -3,14 +3,12 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { getRetention } from '#api/routes/node.ts';
-import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import { genesisStatePath } from '#config/home-layout.ts';
 import { AdminClient } from '#nodes/admin.ts';
 import { BIN, outputOf, pauseBetweenPolls, retryUntil } from '#test/support/command.ts';
 import type { StateSize } from '#test/support/networks/large-genesis.ts';
 import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { scrape } from '../../support/exposition.ts';
-import { ROOT } from '../../support/measure.ts';
 import { pssMb } from '../../support/resource-usage.ts';
 import { table } from '../../support/table.ts';
 import {
@@ -41,7 +39,7 @@ export function measureLifeCycle(size: StateSize): Promise<LifeCycle> {
     steps[name] = await costOf(work);
     process.stderr.write(`${size.accounts} accounts: ${name}: ${JSON.stringify(steps[name])}\n`);
   };
-  return withLargeChain({ checkout: ROOT, version: LATEST_VERSION }, size, async (network) => {
+  return withLargeChain(size, async (network) => {
     const { home } = network.node(1);
     await step('first start, from the genesis file', () => network.control('start', 1));
     await network.json('referendum', 'submit', network.accounts[0]!, 'A poll', '--wait');

@@ -1,4 +1,4 @@
-import { mean, sum } from './sums.ts';
+import { mean, sum } from '../support/sums.ts';
 
 export interface Point {
   readonly x: number;
@@ -17,28 +17,20 @@ export interface Slope {
 const MAX_CORRELATION = 0.99;
 
 /**
- * Fits one least-squares slope to several groups of points, each with its own intercept. The standard error is widened
- * by the lag-1 autocorrelation of the residuals, because consecutive samples are not independent. Returns null if
- * there are too few points.
+ * Fits a least-squares slope to points in the order of time. The standard error is widened by the lag-1 autocorrelation
+ * of the residuals, because consecutive samples are not independent. Returns null if there are too few points.
  */
-export function fitCommonSlope(groups: readonly (readonly Point[])[]): Slope | null {
-  const used = groups.filter((group) => group.length > 1);
-  const centred = used.flatMap((group) => {
-    const [x, y] = [mean(group.map((point) => point.x)), mean(group.map((point) => point.y))];
-    return group.map((point) => ({ at: point.x, x: point.x - x, y: point.y - y }));
-  });
+export function fitSlope(points: readonly Point[]): Slope | null {
+  const [meanX, meanY] = [mean(points.map(({ x }) => x)), mean(points.map(({ y }) => y))];
+  const centred = points.map(({ x, y }) => ({ x: x - meanX, y: y - meanY }));
   const spread = sum(centred.map(({ x }) => x * x));
-  const freedom = centred.length - used.length - 1;
+  const freedom = points.length - 2;
   if (freedom < 1 || spread === 0) return null;
   const slope = sum(centred.map(({ x, y }) => x * y)) / spread;
-  const residuals = centred.sort((a, b) => a.at - b.at).map(({ x, y }) => y - slope * x);
+  const residuals = centred.map(({ x, y }) => y - slope * x);
   const square = sum(residuals.map((one) => one * one));
   const error = Math.sqrt(square / freedom / spread) * widening(residuals, square);
-  return { slope, error, points: centred.length };
-}
-
-export function fitSlope(points: readonly Point[]): Slope | null {
-  return fitCommonSlope([points]);
+  return { slope, error, points: points.length };
 }
 
 /** The factor by which the error exceeds that of independent residuals. */

@@ -12,8 +12,8 @@ test('samples replace those of an earlier run, and can be read after a kill in t
   let count = 0;
   await recordSamples(file, 0.001, stop.signal, async () => {
     if (++count === 3) stop.abort();
-    return count === 2 ? undefined : { count };
+    return { count };
   });
   appendFileSync(file, '{"cou');
-  assert.deepEqual(readSamples(file), [{ count: 1 }, { count: 3 }]);
+  assert.deepEqual(readSamples(file), [{ count: 1 }, { count: 2 }, { count: 3 }]);
 });

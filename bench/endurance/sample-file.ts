@@ -1,11 +1,11 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { UsageError } from '../support/options.ts';
 
 /**
  * Replaces the file, and appends a line of JSON for each sample until the signal aborts. Samples are written
  * immediately, so they survive a killed run.
- * @param take returns undefined to skip a sample
  */
 export async function recordSamples(
   file: string,
@@ -18,7 +18,7 @@ export async function recordSamples(
   const beganMs = performance.now();
   for (let count = 1; !signal.aborted; count++) {
     const sample = await take(Math.round((performance.now() - beganMs) / 100) / 10);
-    if (sample !== undefined) appendFileSync(file, `${JSON.stringify(sample)}\n`);
+    appendFileSync(file, `${JSON.stringify(sample)}\n`);
     await pause(beganMs + count * everySeconds * 1_000 - performance.now(), signal);
   }
 }
@@ -26,7 +26,11 @@ export async function recordSamples(
 /** Leaves out a last line that a killed run did not finish. */
 export function readSamples<Sample>(file: string): Sample[] {
   const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
-  return lines.map((line) => JSON.parse(line) as Sample);
+  try {
+    return lines.map((line) => JSON.parse(line) as Sample);
+  } catch {
+    throw new UsageError(`${file} is not a file of samples`);
+  }
 }
 
 /** Sleeps, and ends early when the signal aborts. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fitCommonSlope, fitSlope, type Point } from './slope.ts';
+import { fitSlope, type Point } from './slope.ts';
 
 /** A fixed sequence that looks random, between -1 and 1. */
 function noise(index: number): number {
@@ -51,12 +51,4 @@ test('a slow oscillation gives a larger error than fast noise of the same amplit
   const wave = fitSlope(Array.from({ length: 400 }, (_, x) => ({ x, y: Math.sin(x / 20) })))!;
   const quick = fitSlope(Array.from({ length: 400 }, (_, x) => ({ x, y: Math.sin(x * 2) })))!;
   assert.ok(wave.error > 5 * quick.error, JSON.stringify({ wave, quick }));
-});
-
-test('groups at different levels share a slope', () => {
-  // Each process starts low, so one fit over all points would show a decrease.
-  const run = (start: number, level: number): Point[] =>
-    [0, 1, 2, 3].map((age) => ({ x: start + age, y: level + 3 * age }));
-  near(fitCommonSlope([run(0, 100), run(10, 50), run(20, 10)])?.slope, 3);
-  near(fitCommonSlope([[{ x: 100, y: 1e9 }], run(0, 5)])?.slope, 3);
 });

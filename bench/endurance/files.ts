@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { unlessGone } from './processes.ts';
+import { unlessGone } from '../support/processes.ts';
 
 /** The entries of a directory, or none if it does not exist. */
 export function namesIn(directory: string): string[] {
