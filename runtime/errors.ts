@@ -123,6 +123,8 @@ export const RUNTIME_ERRORS = {
   MESSAGE_UNKNOWN: 'An actor sent a message that its protocol does not declare. This is a bug.',
   INTENSITY_EXCEEDED:
     'An actor crashed too often in a short time, so the node exits. The message names the last cause.',
+  PROFILE_FAILED:
+    'A CPU profile could not be recorded, because another is running, or the thread crashed or is blocked in a system call. The message says which.',
   SUPERVISOR_FAILED: 'The main thread failed, so the node exits.',
   SUPERVISOR_STOPPED: 'The actors are stopping or have stopped.',
   INSTALLATION_CHANGED:

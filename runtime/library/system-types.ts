@@ -3,6 +3,7 @@ import type { Listener } from '../actor/behaviour.ts';
 import type { CodedError } from '../errors.ts';
 import type { Protocol } from '../messaging/protocol.ts';
 import type { RestartPolicy } from '../supervision/child-spec.ts';
+import type { CpuProfile } from '../supervision/threads/cpu-profile.ts';
 import type { ActorHandle } from './define-actor.ts';
 
 /** One actor to run. docs/reference/actors.md lists the defaults. */
@@ -52,6 +53,8 @@ export interface ActorSystem {
   stopActor(actor: Protocol | string): Promise<void>;
   /** Like `restartActor`, but only for an actor that was stopped or has ended. */
   startActor(actor: Protocol | string): Promise<void>;
+  /** Samples an actor's thread, even a busy one. Save the result as JSON. @throws ACTOR_UNKNOWN, ACTOR_DOWN, PROFILE_FAILED */
+  profile(actor: Protocol | string, durationMs: number): Promise<CpuProfile>;
   /** Lets the actors finish their messages, and stops them in reverse order. */
   stop(): Promise<void>;
   /** Rejects if the supervisor gives up, once it has stopped all actors. Left unhandled, that ends the process. */

@@ -14,6 +14,7 @@ import { monitorThreads } from './monitor.ts';
 import { DeathRecords } from './records/death-records.ts';
 import { restartSet } from './restart-set.ts';
 import type { SupervisorOptions } from './supervisor-options.ts';
+import type { CpuProfile } from './threads/cpu-profile.ts';
 import { type ActorThread, type Death, type Threads, workerThreads } from './threads/thread.ts';
 
 const NO_MAIN_PART: MainPart = { uses: [], observes: false, started: () => undefined };
@@ -204,6 +205,14 @@ export class Supervisor {
     // An actor that restarts in the meantime gets the new level too.
     this.#launcher.setLogLevel(level);
     await Promise.allSettled(this.#children.map(({ thread }) => thread?.renewLog(level, COMMAND_TIMEOUT_MS)));
+  }
+
+  /** Records a CPU profile of an actor's thread. @throws ACTOR_UNKNOWN, ACTOR_DOWN, PROFILE_FAILED */
+  async profile(name: string, durationMs: number): Promise<CpuProfile> {
+    const { thread } = this.#child(name);
+    if (!thread) throw new CodedError('ACTOR_DOWN', `${name} is currently down. Retry shortly.`, { name });
+    if (thread.profile) return thread.profile(durationMs);
+    throw new CodedError('PROFILE_FAILED', `cannot profile ${name}: it has no thread of its own`, { name });
   }
 
   status(): ActorStatus[] {

@@ -20,6 +20,8 @@ import type { LogLevel } from '../../logging/logging.ts';
 import { suspendHeapSize } from '../../v8-flags.ts';
 import { afterOwnTime, type ThreadUsage } from '../limits/own-time.ts';
 import { ControlCalls } from './control-calls.ts';
+import type { CpuProfile } from './cpu-profile.ts';
+import { Profiler } from './profiler.ts';
 import { measureWorker } from './thread-memory.ts';
 import { readUsage, readUsageWithAsyncIo } from './thread-usage.ts';
 import { entryPointOf, givenHeapFlags, leaveDeletedDirectory, residentBytes } from './worker-process.ts';
@@ -94,6 +96,8 @@ export interface ActorThread {
   usage?(): ThreadUsage;
   /** The bytes in its heap and buffers, even while it is blocked. Null if it cannot be measured. */
   measureMemory?(): Promise<number | null>;
+  /** Absent if it has no thread of its own. A termination ends the profile early. @throws PROFILE_FAILED */
+  profile?(durationMs: number): Promise<CpuProfile>;
   /** Sets the log level and reopens the log file. */
   renewLog(level: LogLevel, timeoutMs: number): Promise<void>;
   /** Passes a new configuration to the actor. Rejects with the actor's error. */
@@ -147,6 +151,7 @@ export class WorkerThread implements ActorThread {
   readonly #worker: Worker;
   readonly #control: Remote<WorkerControl>;
   readonly #options: ThreadOptions;
+  readonly #profiler: Profiler;
   readonly #callUsage = (): ThreadUsage => readUsageWithAsyncIo(this.box);
   #isStopRequested = false;
   #verdict: CodedError | undefined;
@@ -171,6 +176,10 @@ export class WorkerThread implements ActorThread {
       if (isNotice(message)) options.onNotice(message);
     });
     this.died = this.#death();
+    this.#profiler = new Profiler(start.name, options.clock, {
+      worker: this.#worker,
+      ping: () => this.#control.beat(),
+    });
     this.#calls = new ControlCalls(start.name, options.clock, this.died);
   }
 
@@ -206,6 +215,10 @@ export class WorkerThread implements ActorThread {
       this.#measurement = undefined;
     });
     return this.#measurement;
+  }
+
+  profile(durationMs: number): Promise<CpuProfile> {
+    return this.#profiler.record(durationMs);
   }
 
   probe(): void {
@@ -258,6 +271,8 @@ export class WorkerThread implements ActorThread {
    * that have already arrived, and each may loop again. So it is repeated, until `late` settles.
    */
   async #terminateWorker(late: Promise<void>): Promise<void> {
+    const profiled = this.#profiler.finish();
+    if (profiled !== undefined) await profiled;
     // See `measureWorker`. A thread that does not answer could not be terminated either.
     if (this.#measurement !== undefined) await Promise.race([this.#measurement, this.died]);
     const { clock } = this.#options;
