@@ -3,7 +3,7 @@
  * all of them. No API lists memories, so they are noted when a program creates one or reads an instance's exports.
  */
 import { getHeapStatistics } from 'node:v8';
-import { afterIo } from '../../clock.ts';
+import { type Context, createContext, Script } from 'node:vm';
 
 /** The key of a global function that returns the size of the heap and the external memory, for the inspector. */
 export const MEMORY_PROBE = 'potoroo.memoryBytes';
@@ -11,23 +11,28 @@ export const MEMORY_PROBE = 'potoroo.memoryBytes';
 const REPORTS_UNSHARED = Number.parseInt(process.versions.node, 10) < 26;
 
 /**
- * A new WeakRef keeps its target until the task ends, so a loop that creates and drops instances would keep them all.
- * Further memories of one task count with the size that they have when they are noted.
+ * A new WeakRef pins its target until the task ends, so a loop that creates and drops instances would keep them all.
+ * They are unpinned when there are this many, or when they have grown this large.
  */
-const MAX_FOLLOWED_PER_TASK = 16;
+const MAX_PINNED = 16;
+const MAX_PINNED_BYTES = 32 * 2 ** 20;
+
+type Reference = WeakRef<WebAssembly.Memory>;
 
 const noted = new WeakSet<WebAssembly.Instance | WebAssembly.Memory>();
-const followed = new Set<WeakRef<WebAssembly.Memory>>();
-let followedInTask = 0;
-let fixedBytes = 0;
-const fixedSizes = new FinalizationRegistry<number>((bytes) => {
-  fixedBytes -= bytes;
-});
+const followed = new Set<Reference>();
+/** The memories that were noted since the last call of `unpin`. */
+let recent: Reference[] = [];
+let checkpoint: { readonly script: Script; readonly context: Context } | undefined;
 
-/** The bytes in buffers and WebAssembly memories. No memory can be collected until the calling task has ended. */
+/** The bytes in buffers and WebAssembly memories. It pins the memories until the calling task has ended. */
 export function externalBytes({ external_memory: reportedBytes } = getHeapStatistics()): number {
-  let bytes = reportedBytes + fixedBytes;
-  for (const reference of followed) {
+  return reportedBytes + measure(followed);
+}
+
+function measure(references: Iterable<Reference>): number {
+  let bytes = 0;
+  for (const reference of references) {
     const memory = reference.deref();
     if (memory === undefined) followed.delete(reference);
     else bytes += memory.buffer.byteLength;
@@ -58,12 +63,19 @@ export function countWasmMemories(): void {
 function note(memory: WebAssembly.Memory): WebAssembly.Memory {
   if (noted.has(memory) || (REPORTS_UNSHARED && memory.buffer instanceof ArrayBuffer)) return memory;
   noted.add(memory);
-  if (followedInTask++ === 0) afterIo(() => (followedInTask = 0));
-  if (followedInTask <= MAX_FOLLOWED_PER_TASK) {
-    followed.add(new WeakRef(memory));
-  } else {
-    fixedBytes += memory.buffer.byteLength;
-    fixedSizes.register(memory, memory.buffer.byteLength);
-  }
+  if (recent.length >= MAX_PINNED || measure(recent) >= MAX_PINNED_BYTES) unpin();
+  const reference = new WeakRef(memory);
+  followed.add(reference);
+  recent.push(reference);
   return memory;
+}
+
+/**
+ * V8 unpins the targets of all WeakRefs whenever it has drained a microtask queue. This context has a queue of its own,
+ * so none of the program's microtasks run early.
+ */
+function unpin(): void {
+  checkpoint ??= { script: new Script(''), context: createContext({}, { microtaskMode: 'afterEvaluate' }) };
+  checkpoint.script.runInContext(checkpoint.context);
+  recent = [];
 }

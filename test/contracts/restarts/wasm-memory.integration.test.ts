@@ -22,7 +22,7 @@ const SOURCES = {
 async function start(t: TestContext, body: string, maxHeapMb = 1_024) {
   const source = `const KERNEL = Buffer.from('${KERNEL.toString('hex')}', 'hex');
     const kept = [];
-    const run = async ({ pages }) => { ${body} };
+    const run = async ({ pages, isKept }) => { ${body} };
     export default { protocol: ${JSON.stringify(protocol)}, start: () => ({ ask: { run } }) };`;
   const module = `data:text/javascript,${encodeURIComponent(source)}`;
   const crashes = new EventEmitter();
@@ -32,7 +32,7 @@ async function start(t: TestContext, body: string, maxHeapMb = 1_024) {
   });
   t.after(() => system.stop());
   return {
-    run: (mb: number) => system.peer(protocol).ask('run', { pages: 16 * mb }),
+    run: (mb: number, isKept = false) => system.peer(protocol).ask('run', { pages: 16 * mb, isKept }),
     crash: once(crashes, 'crash').then(([error]) => error),
   };
 }
@@ -43,31 +43,33 @@ function assertCounted({ code, data }: { code: string; data: { external_bytes: n
   assert.ok(countedMb >= mb && countedMb < mb + 16, `${countedMb} MiB for ${mb}`);
 }
 
+/** Statements that create this many memories, grow each by `pages`, and keep them if asked to. */
+const churn = (memory: string, count: number): string =>
+  `for (let i = 0; i < ${count}; i++) { const memory = ${memory}; memory.grow(pages); if (isKept) kept.push(memory); }`;
+
+async function checkPool(t: TestContext, memory: string): Promise<void> {
+  const create = `while (kept.length < 40) kept.push(${memory});`;
+  const { run, crash } = await start(t, `${create} kept[0].grow(pages); kept[20].grow(pages); kept[39].grow(pages);`);
+  await run(0);
+  await run(33);
+  assertCounted(await crash, 99);
+}
+
+async function checkChurn(t: TestContext, memory: string): Promise<void> {
+  const { run, crash } = await start(t, churn(memory, 50));
+  // A leak is found after two heartbeats, which come once a second. Each batch drops eight times the limit.
+  for (const endMs = Date.now() + 3_500; Date.now() < endMs; await sleep(20)) await run(10);
+  await run(2, true);
+  assertCounted(await crash, 100);
+}
+
 test('WebAssembly memory', { concurrency: true, timeout: TIMEOUT_MS }, async (suite) => {
-  const counted = Object.entries(SOURCES).map(([name, memory]) =>
-    suite.test(`from ${name} counts once`, async (t) => {
-      const { run, crash } = await start(t, `kept.push(${memory}); kept[0].grow(pages);`);
-      await run(100);
-      assertCounted(await crash, 100);
-    }),
+  await Promise.all(
+    Object.entries(SOURCES).flatMap(([name, memory]) => [
+      suite.test(`from ${name} counts once, as any member of a pool grows`, (t) => checkPool(t, memory)),
+      suite.test(`from ${name} counts only while it is kept`, (t) => checkChurn(t, memory)),
+    ]),
   );
-  const many = 'for (let i = 0; i < 50; i++) kept.push(new WebAssembly.Memory({ initial: pages }));';
-  await Promise.all([
-    ...counted,
-    suite.test('counts if one task creates many', async (t) => {
-      const { run, crash } = await start(t, many);
-      await run(2);
-      assertCounted(await crash, 100);
-    }),
-    suite.test('does not count as garbage', async (t) => {
-      const { run, crash } = await start(t, `kept.length = 0; ${many} kept.length = pages === 32 ? 50 : 0;`);
-      await run(10);
-      // A leak is found after two heartbeats, which come once a second.
-      await sleep(3_000);
-      await run(2);
-      assertCounted(await crash, 100);
-    }),
-  ]);
 
   await suite.test('counts while its module never returns', async (t) => {
     const { run, crash } = await start(
