@@ -58,6 +58,7 @@ const BUILD = {
     const { bundleThreads } = await import('./bundle.mjs');
     const { bundleClient } = await import('./client.mjs');
     const { buildKernels } = await import('./kernels.mjs');
+    const { LIBRARY_FILE } = await import('./library.mjs');
     const { bundlePage } = await import('./page.mjs');
     const { checkRewrittenInputs } = await import('./rewritten-inputs.mjs');
     for (const directory of [types, PROTO]) rmSync(directory, { recursive: true, force: true });
@@ -72,6 +73,8 @@ const BUILD = {
     checkRewrittenInputs(threads);
     checkNamedFiles(root, join(dist, 'threads'));
     writeFileSync(join(dist, 'threads', 'LICENSES.txt'), licences(root, bundledPackages(threads)));
+    const library = threads.filter(({ outputs }) => Object.keys(outputs).some((path) => LIBRARY_FILE.test(path)));
+    writeFileSync(join(dist, 'actors-licenses.txt'), licences(root, bundledPackages(library, { hasKernels: false })));
     writeFileSync(join(dist, 'client', 'LICENSES.txt'), licences(root, bundledPackages([client])));
     writeFileSync(join(dist, 'page', 'LICENSES.txt'), licences(root, bundledPackages(page)));
     writeFileSync(join(dist, 'sbom.cdx.json'), sbom(root, bundledPackages([...threads, client, ...page])));
@@ -89,6 +92,7 @@ const BUILD = {
       'page',
       'types',
       'sbom.cdx.json',
+      'actors-licenses.txt',
       '.product',
       '.checked',
       '.tsbuildinfo',

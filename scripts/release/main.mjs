@@ -1,6 +1,6 @@
 /**
  * `npm run release` writes release/: an archive that runs without Node.js or npm, OCI images of the node and the
- * operator, the client package, and their checksums. The archive and the images are for this machine's platform. It
+ * operator, the libraries' packages, and their checksums. The archive and the images are for this machine's platform. It
  * needs no container engine and no registry. `--no-images` leaves the images out.
  */
 import { execFileSync } from 'node:child_process';
@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findCommit } from '../build/commit.mjs';
 import { copyNode, copyPackage, setLauncher } from './installation.mjs';
+import { LIBRARIES, packLibrary } from './library-packages.mjs';
 import { writeImage } from './oci-image.mjs';
 import { createRootFileSystem, HOME } from './root-file-system.mjs';
 import { packDirectory, sha256File } from './tar.mjs';
@@ -90,9 +91,11 @@ async function writeImages(installation) {
   await writeOperatorImage();
 }
 
-function writeClientPackage() {
-  announce(`potoroo-client-${version}.tgz`);
-  execFileSync(process.execPath, [join(root, 'scripts/release/client-package.mjs'), output], { stdio: 'inherit' });
+function writeLibraryPackages() {
+  for (const library of Object.keys(LIBRARIES)) {
+    announce(`potoroo-${library}-${version}.tgz`);
+    packLibrary(root, library, join(scratch, library), output);
+  }
 }
 
 /** In the format of `sha256sum --check`. */
@@ -107,7 +110,7 @@ process.umask(0o022);
 try {
   rmSync(output, { recursive: true, force: true });
   mkdirSync(output);
-  writeClientPackage();
+  writeLibraryPackages();
   const installation = writeArchive();
   if (!process.argv.includes('--no-images')) await writeImages(installation);
   await writeChecksums();

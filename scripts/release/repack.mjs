@@ -1,6 +1,7 @@
 /**
  * Runs after `npm pack`, and replaces its tarball with one whose manifest omits the bundled libraries, which npm would
- * otherwise install a second time. Editing package.json before packing would leave it modified after a failure.
+ * otherwise install a second time, and whose source maps are smaller. Editing package.json before packing
+ * would leave it modified after a failure.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

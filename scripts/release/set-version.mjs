@@ -14,7 +14,7 @@ const KEPT = ['CHANGELOG.md', 'bench/results', 'test', '*.test.ts', '*go.sum', '
 const RECORDED = 'actors/pocket/rpc/io/openapi/recorded-examples.ts';
 
 const VERSION = `(?<![\\d.])${oldVersion.replace(/[.+]/g, '\\$&')}(?!\\.?\\d)`;
-const IN_NAME = `(?<=\\bpotoroo(?:-client|-operator)?[-:])${VERSION}`;
+const IN_NAME = `(?<=\\bpotoroo(?:-actors|-client|-operator)?[-:])${VERSION}`;
 
 function fail(message) {
   console.error(`potoroo: ${message}`);

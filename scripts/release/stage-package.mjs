@@ -1,8 +1,9 @@
 /** Copies the files of the package `potoroo`, with the manifest that users get. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { UNBUNDLED } from '../build/installed-packages.mjs';
+import { reduceToLines } from './source-map.mjs';
 
 /** Runs `npm pack` without scripts, and returns its report. Windows can start npm only through its script. */
 export function npmPack(cwd, ...parameters) {
@@ -13,8 +14,15 @@ export function npmPack(cwd, ...parameters) {
   )[0];
 }
 
+/** Copies a file into a package. A source map loses its columns. */
+export function copyShipped(source, target) {
+  if (!source.endsWith('.map')) return cpSync(source, target);
+  mkdirSync(dirname(target), { recursive: true });
+  writeFileSync(target, JSON.stringify(reduceToLines(JSON.parse(readFileSync(source, 'utf8')))));
+}
+
 export function stagePackage(root, directory) {
-  for (const { path } of npmPack(root, '--dry-run').files) cpSync(join(root, path), join(directory, path));
+  for (const { path } of npmPack(root, '--dry-run').files) copyShipped(join(root, path), join(directory, path));
   // The fields that are left out apply only to a checkout.
   const { scripts, devDependencies, overrides, ...manifest } = JSON.parse(
     readFileSync(join(root, 'package.json'), 'utf8'),

@@ -3,6 +3,7 @@
 import { parseArgs } from 'node:util';
 import { chooseParts, runScenario, type ScenarioContext } from '#test/support/scenario.ts';
 import { step } from '#test/support/step.ts';
+import { checkActorsPackage } from './actors-package.ts';
 import { checkArchive } from './archive.ts';
 import { checkBench } from './bench.ts';
 import { checkBrowserPages } from './browser-pages.ts';
@@ -27,6 +28,7 @@ const hasImages = values.images === true;
 
 const PROJECT_PARTS: Parts<Project> = {
   package: checkPackage,
+  actors: checkActorsPackage,
   client: checkClientPackage,
   launch: ({ shellEnv }, context) => checkLaunch(shellEnv, context),
 };

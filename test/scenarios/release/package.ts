@@ -6,9 +6,9 @@ import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { FileSet } from '#scripts/docs/testing/links.ts';
 import { outputOf } from '#test/support/command.ts';
 import { withExtraCertificates } from '#test/support/environment.ts';
-import { codeBlocks, readPage } from '#test/support/pages.ts';
 import { step } from '#test/support/step.ts';
-import { COMPILER_OPTIONS, type Project, TSC } from './project.ts';
+import { checkActorsGuide } from './actors-guide.ts';
+import type { Project } from './project.ts';
 
 /** Everything that may be in the package. */
 const PRODUCT = [
@@ -27,38 +27,10 @@ const PRODUCT = [
   /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards|rules)\/[\w-]+\.(yaml|tpl|txt|json))$/,
 ];
 /** A larger package contains something unintended. */
-const MAX_PACKED_BYTES = 15_500_000;
+const MAX_PACKED_BYTES = 12_500_000;
 
-/** The files of the actor library's manual, each named in its first line. */
-const ACTORS_MANUAL = [...readPage('docs/develop/actors.md').matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```$/gms)];
-const ACTORS_MISUSE = `
-import { type ActorContext, defineActor, type Peer } from 'potoroo/actors';
-import { counter } from './protocol.js';
-
-export const emitted = (result: ReturnType<ActorContext<typeof counter>['emit']>): [boolean, void] => [result, result];
-// @ts-expect-error the amount is a number
-export const add = (peer: Peer<typeof counter>) => peer.ask('add', { amount: '1' });
-// @ts-expect-error the request has no handler
-export default defineActor({ protocol: counter, start: () => ({ tell: { reset() {} } }) });
-`;
-const ACTORS_TEST = `
-import { supervise } from 'potoroo/actors';
-import { expect, test, vi } from 'vitest';
-import { counter } from './protocol.js';
-
-vi.useFakeTimers();
-${codeBlocks('docs/develop/actors.md', 'js').get('Testing on one thread')}
-test('the counter restarts', async () => {
-  const peer = system.peer(counter);
-  expect(await peer.ask('add', { amount: 2 })).toStrictEqual({ count: 12 });
-  await system.restartActor(counter);
-  const reply = peer.ask('add', { amount: 1 });
-  await system.stop();
-  expect(await reply).toStrictEqual({ count: 11 });
-}, 120_000);
-`;
-
-export async function checkPackage({ directory, packed, shellEnv, run, write }: Project): Promise<void> {
+export async function checkPackage(project: Project): Promise<void> {
+  const { directory, packed, shellEnv, run } = project;
   const { checkout, tarball, files } = packed;
   await step('the package contains the product and nothing else', async () => {
     const others = files.filter((path) => !PRODUCT.some((pattern) => pattern.test(path)));
@@ -88,24 +60,5 @@ export async function checkPackage({ directory, packed, shellEnv, run, write }: 
     assert.match(await outputOf([process.execPath, 'example.mjs'], { cwd }), /^restarts: 1$/m);
   });
 
-  await step("the actor library's manual compiles and runs", async () => {
-    for (const [, file, source] of ACTORS_MANUAL) write(`actors/${file}`, source!);
-    write('actors/misuse.ts', ACTORS_MISUSE);
-    // The manual's program needs these two globals. The library's declarations need none.
-    const globals =
-      'interface ImportMeta { resolve(path: string): string } const console: { log(value: unknown): void };';
-    write('actors/globals.d.ts', `declare global { ${globals} }\nexport {};`);
-    write('actors/tsconfig.json', JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
-    await run([process.execPath, TSC, '-p', 'actors']);
-    assert.equal(await run([process.execPath, 'actors/main.js']), '{ count: 12 }\n');
-  });
-
-  await step(
-    'its recipe for tests runs under Vitest, uncompiled, in a worker thread and with fake timers',
-    async () => {
-      for (const [, file, source] of ACTORS_MANUAL) write(`actors-test/${file}`, source!);
-      write('actors-test/counter.test.ts', ACTORS_TEST);
-      await run(['vitest', 'run', '--root', 'actors-test', '--pool', 'threads'], shellEnv);
-    },
-  );
+  await checkActorsGuide(project, 'potoroo/actors');
 }

@@ -1,4 +1,4 @@
-/** A user's project outside any checkout, which has installed both packages, Vite, Vitest and the newest Node.js. */
+/** A user's project outside any checkout, which has installed `potoroo`, the client, Vite, Vitest and the newest Node.js. */
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { outputOf } from '#test/support/command.ts';
@@ -18,6 +18,7 @@ export const COMPILER_OPTIONS = {
   types: [],
   skipLibCheck: false,
 };
+export const NODE_TYPES = { types: ['node'], typeRoots: [join(ROOT, 'node_modules/@types')] };
 
 /** What is large, or changed by other tests. Of the compiled sources, `dist/cli` stays to show that they are not packed. */
 const NOT_COPIED =
@@ -55,14 +56,20 @@ export interface Project {
   write(path: string, text: string): void;
 }
 
+export function workIn(directory: string): Pick<Project, 'directory' | 'run' | 'write'> {
+  return {
+    directory,
+    run: (command, env = process.env) => outputOf(command, { cwd: directory, env }),
+    write: (path, text) => writeWithParents(join(directory, path), text),
+  };
+}
+
 export async function installProject(scratch: string): Promise<Project> {
   const directory = join(scratch, "Zoë's node");
   const project: Project = {
-    directory,
+    ...workIn(directory),
     packed: await pack(join(scratch, 'checkout')),
     shellEnv: { ...process.env, PATH: `${join(directory, 'node_modules', '.bin')}:${process.env.PATH}` },
-    run: (command, env = process.env) => outputOf(command, { cwd: directory, env }),
-    write: (path, text) => writeWithParents(join(directory, path), text),
   };
   // The package `node` needs its install script. Potoroo must work with or without its own.
   project.write('package.json', JSON.stringify({ private: true, type: 'module', allowScripts: { node: true } }));

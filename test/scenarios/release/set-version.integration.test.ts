@@ -10,6 +10,7 @@ import { findProgram } from '#test/support/programs.ts';
 /** Each V is renamed, and each 7.8.9 stays. */
 const FILES = {
   'docs/start.md': 'potoroo-V.tgz, potoroo-client-V.tgz, potoroo-V-linux-x64. Absent before 7.8.9. potoroo-7.8.91',
+  'docs/develop/actors.md': 'potoroo-actors-V.tgz',
   'operator/manifests/operator.yaml': 'potoroo-operator:V, such as potoroo:V. other:7.8.9',
   'actors/pocket/rpc/io/openapi/recorded-examples.ts': '"V" "potoroo V" 17.8.9',
   'CHANGELOG.md': 'potoroo-7.8.9.tgz',

@@ -1,0 +1,68 @@
+/** The package `potoroo-actors`, in a project that has nothing else of Potoroo. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import * as library from '#runtime/index.ts';
+import { listDirectory } from '#runtime/util/list-directory.ts';
+import type { ScenarioContext } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
+import { checkActorsGuide } from './actors-guide.ts';
+import { ACTORS_TARBALL } from './build.ts';
+import { type Project, workIn } from './project.ts';
+
+const MAX_INSTALLED_BYTES = 2_000_000;
+
+/** It follows the README's program, changes the build of a thread's entry point, and then needs a new thread. */
+const UPGRADE = `
+if (isMainThread) {
+  const { readFileSync, writeFileSync } = await import('node:fs');
+  const system = await supervise([{ protocol: counter, module: import.meta.url }], { logLevel: 'silent' });
+  const entry = 'node_modules/potoroo-actors/threads/actors-worker.js';
+  writeFileSync(entry, readFileSync(entry, 'utf8').replace('/* build ', '/* build 0'));
+  system.failed.catch(({ code }) => console.log(code));
+  await system.restartActor(counter).catch(() => {});
+  await system.stop();
+}`;
+
+export async function checkActorsPackage(withNode: Project, context: ScenarioContext): Promise<void> {
+  const project = { ...withNode, ...workIn(join(context.directory, "Zoë's actors")) };
+  const { directory, shellEnv, run, write } = project;
+  const installed = join(directory, 'node_modules/potoroo-actors');
+  const read = (path: string): string => readFileSync(join(installed, path), 'utf8');
+
+  await step('the actor package installs alone and offline, is small, and has its licences', async () => {
+    write('package.json', JSON.stringify({ private: true, type: 'module' }));
+    await run(['npm', 'install', '--offline', '--no-audit', ACTORS_TARBALL]);
+    const keys = Object.keys(JSON.parse(read('package.json')));
+    assert.doesNotMatch(keys.join(), /dependencies|scripts|bin/i);
+    assert.deepEqual(readdirSync(installed).sort(), ['LICENSE', 'README.md', 'package.json', 'threads', 'types']);
+    assert.match(read('threads/LICENSES.txt'), /^msgpackr /m);
+    assert.doesNotMatch(read('threads/LICENSES.txt'), /^(libp2p|assemblyscript) /m);
+    const paths = listDirectory(installed, { recursive: true });
+    const bytes = paths.reduce((sum, path) => sum + statSync(join(installed, path)).size, 0);
+    console.log(`       ${bytes} bytes installed`);
+    assert.ok(bytes < MAX_INSTALLED_BYTES);
+  });
+
+  await step('it has the exports of the library, for import and for require', async () => {
+    for (const load of ["import('potoroo-actors')", "Promise.resolve(require('potoroo-actors'))"]) {
+      const names = await run([process.execPath, '-e', `${load}.then((all) => console.log(Object.keys(all).join()))`]);
+      assert.equal(names.trim(), Object.keys(library).join());
+    }
+  });
+
+  symlinkSync(join(withNode.directory, 'node_modules/vitest'), join(directory, 'node_modules/vitest'));
+  await checkActorsGuide(project, 'potoroo-actors');
+
+  const [, program, output] = /^```js\n(.*?)^```$.*?^```text\n(.*?)^```$/ms.exec(read('README.md'))!;
+  await step('the program of its README runs, also with source maps', async () => {
+    write('counter.mjs', program!);
+    assert.equal(await run([process.execPath, 'counter.mjs']), output);
+    assert.equal(await run(['node', '--enable-source-maps', 'counter.mjs'], shellEnv), output);
+  });
+
+  await step('a program notices that the package was replaced', async () => {
+    write('upgrade.mjs', program + UPGRADE);
+    assert.equal(await run([process.execPath, 'upgrade.mjs']), `${output}INSTALLATION_CHANGED\n`);
+  });
+}
