@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { COMPLETE } from '#actors/pocket/signer/core/guard.ts';
 import type { RecordContent, RecordOwner } from '#actors/pocket/signer/core/record.ts';
+import { UNSIGNED_STATE } from '#actors/pocket/signer/core/rules.ts';
 import { RecordFile } from '#actors/pocket/signer/io/record-file.ts';
 import { MESSAGE_VOTE, STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import { fromHex } from '#chain/encoding/hex.ts';
@@ -35,17 +36,23 @@ async function statusOf(home: HomeLayout, run = runCommand) {
 const recordIn = (home: HomeLayout): string => join(home.signer, 'record');
 
 /** A home of the same key, whose record has voted at a height. */
-function homeAt(name: string, height: bigint, change: Partial<RecordContent> = {}): HomeLayout {
+function homeAt(name: string, height: bigint, change: Partial<RecordContent> = {}, signedBy = owner): HomeLayout {
   const home = homeLayout(join(directory, name));
   cpSync(original.home, home.home, { recursive: true });
   if (height === 0n) return home;
   const vote = { type: MESSAGE_VOTE, step: STEP_PREPARE, digest: new Uint8Array(32), signature: new Uint8Array(64) };
   const state = { height, round: 0, step: STEP_PREPARE, prepareQc: null, lockedQc: null, signed: [vote] };
-  const { file } = RecordFile.open(recordIn(home), owner);
+  const { file } = RecordFile.open(recordIn(home), signedBy);
   file.write({ state, guard: COMPLETE, ...change });
   file.close();
   return home;
 }
+
+const otherKey: RecordOwner = { ...owner, address: new Uint8Array(20).fill(9) };
+
+/** A full node that has just been given the validator's key. Its record is still that of its own key. */
+const fullNode = (name: string, guard = COMPLETE): HomeLayout =>
+  homeAt(name, 1n, { state: UNSIGNED_STATE, guard }, otherKey);
 
 describe('potoroo signer', () => {
   it('shows what was signed, even while the safety record is in use', async () => {
@@ -94,6 +101,51 @@ describe('potoroo signer', () => {
     const ahead = homeAt('ahead', 30n);
     assert.equal((await signer('import', out, '--home', ahead.home, '--yes')).code, 0);
     assert.equal((await statusOf(ahead)).height, 30, 'nothing is lowered');
+  });
+
+  it("replaces a full node's unused record, and inherits neither its floor nor its hold", async () => {
+    const out = join(directory, 'takeover.json');
+    await signer('export', '--home', homeAt('taken-over', 20n).home, '--out', out);
+    const synced = fullNode('synced', { ...COMPLETE, floor: 99n, hold: { reason: 'unrecorded', sinceMs: 1n } });
+    const cloned = homeLayout(join(directory, 'cloned'));
+    cpSync(synced.home, cloned.home, { recursive: true });
+    for (const { home } of [synced, cloned]) {
+      const imported = await signer('import', out, '--home', home, '--yes', '--json');
+      const { verdict, height, floor } = JSON.parse(imported.stdout);
+      assert.deepEqual({ verdict, height, floor }, { verdict: 'ready', height: 20, floor: 0 });
+    }
+  });
+
+  it('lets a full node take over without an export only above the height of the network', async () => {
+    const home = fullNode('heir');
+    assert.match((await accept(home)).stderr, /error SIGNER_RISK.*--height/);
+    assert.match((await accept(home, '--unsigned-from', '5')).stderr, /error SIGNER_RISK.*--height/);
+    assert.equal((await statusOf(home)).verdict, 'foreign');
+    const { verdict, floor } = JSON.parse((await accept(home, '--height', '50', '--json')).stdout);
+    assert.deepEqual({ verdict, floor }, { verdict: 'ready', floor: 51 });
+  });
+
+  it('keeps the record of another key that has signed, or of another network, and names the way', async () => {
+    const out = join(directory, 'unwelcome.json');
+    await signer('export', '--home', homeAt('unwelcome', 20n).home, '--out', out);
+    const refusals = [
+      [homeAt('signed', 1n, {}, otherKey), /signer\.record_file/],
+      [fullNode('seen', { ...COMPLETE, stale: { height: 5n, round: 0 } }), /signer\.record_file/],
+      [homeAt('abroad', 1n, { state: UNSIGNED_STATE }, { ...otherKey, networkId: 'other' }), /genesis relaunch/],
+    ] as const;
+    for (const [home, way] of refusals) {
+      const before = readFileSync(recordIn(home));
+      for (const command of [
+        ['import', out, '--yes'],
+        ['import', out, '--yes', '--sole-signer'],
+        ['accept', '--sole-signer', '--height', '50'],
+      ]) {
+        const { stderr } = await signer(...command, '--home', home.home);
+        assert.match(stderr, /error SIGNER_RECORD_FOREIGN/);
+        assert.match(stderr, way);
+      }
+      assert.ok(readFileSync(recordIn(home)).equals(before));
+    }
   });
 
   it('stops the home of an exported record, until an import or an acceptance', async () => {

@@ -2,9 +2,9 @@ import { closeSync, existsSync, fsyncSync, openSync, writeFileSync } from 'node:
 import { acceptAtHeight, acceptUnsignedFrom, releaseOnImport } from '#actors/pocket/signer/core/guard.ts';
 import { type ExportedRecord, formatExport, parseExport } from '#actors/pocket/signer/core/interchange.ts';
 import { mergeRecords } from '#actors/pocket/signer/core/merge.ts';
-import type { RecordContent, RecordOwner } from '#actors/pocket/signer/core/record.ts';
-import { type FoundRecord, RecordFile } from '#actors/pocket/signer/io/record-file.ts';
-import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { isReplaceable, isSameOwner, type RecordContent, type RecordOwner } from '#actors/pocket/signer/core/record.ts';
+import { checkOwner, type FoundRecord, RecordFile } from '#actors/pocket/signer/io/record-file.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { readText } from '#runtime/io/files/file.ts';
 
@@ -43,18 +43,18 @@ export function exportRecord(path: string, owner: RecordOwner, out: string): Exp
 export function readExport(name: string, owner: RecordOwner): ExportedRecord {
   const text = readText({ name, code: 'SIGNER_EXPORT_INVALID', maxBytes: MAX_EXPORT_BYTES });
   const exported = parseExport(text, name);
+  if (isSameOwner(exported.owner, owner)) return exported;
   const { address, networkId } = exported.owner;
-  if (equalBytes(address, owner.address) && networkId === owner.networkId) return exported;
   throw new CodedError(
     'SIGNER_RECORD_FOREIGN',
-    `${name} belongs to validator ${toHex(address)} on network ${networkId}, but this home has ${toHex(owner.address)} on ${owner.networkId}. Import it into the home that has that key`,
+    `${name} belongs to validator ${toHex(address)} on network ${networkId}, but this home has ${toHex(owner.address)} on ${owner.networkId}. Import it into a home of that network, after you have put that key there: see "Moving a validator" in docs/operate/signer.md`,
     { file: name, address: toHex(address), networkId },
   );
 }
 
 /**
  * Merges an export into the safety record, or creates the record from it. The signed position never decreases. The
- * record is bound to this machine and file, and its hold ends.
+ * record is bound to this machine and file, and its hold ends. An unused record of another key is replaced.
  * @param soleSigner the operator confirms that there is no other signer, so a copied or stale record is accepted
  * @throws SIGNER_RISK, SIGNER_RECORD_*, SIGNER_RECORDS_CONTRADICT
  */
@@ -64,7 +64,7 @@ export function importRecord(
   exported: ExportedRecord,
   soleSigner: boolean,
 ): RecordContent {
-  if (!soleSigner) checkRiskless(path, exported);
+  if (!soleSigner) checkRiskless(path, owner, exported);
   return rewrite(path, owner, (content) => {
     const { state, guard } = mergeRecords(
       { ...content, guard: releaseOnImport(content.guard, exported.state) },
@@ -88,9 +88,9 @@ export interface AcceptOptions {
  */
 export function acceptRecord(path: string, owner: RecordOwner, options: AcceptOptions): RecordContent {
   const { reached, unsignedFrom } = options;
-  const found = RecordFile.inspect(path);
+  const found = findOwnRecord(path, owner);
   // A record that was lost is replaced by one that signs only above the network's height.
-  if (found === null && reached === undefined) throw missing(path);
+  if (found === null && reached === undefined) throw existsSync(path) ? heightNeeded(UNRECORDED, path) : missing(path);
   if (found !== null) checkHeights(found, options);
   if (unsignedFrom !== undefined) {
     return rewrite(path, owner, ({ state, guard }) => ({
@@ -100,7 +100,7 @@ export function acceptRecord(path: string, owner: RecordOwner, options: AcceptOp
   }
   if (reached === undefined && (found?.copied || found?.stored.guard.hold?.reason === 'unrecorded')) {
     const problem = found.copied ? 'the record is a copy, so it does not show how far the key has signed' : UNRECORDED;
-    throw risk(`${problem}. Pass --height with the current height of the network (\`potoroo query height\`)`, { path });
+    throw heightNeeded(problem, path);
   }
   return rewrite(path, owner, ({ state, guard }) => ({ state, guard: acceptAtHeight(guard, reached ?? 0n) }));
 }
@@ -131,6 +131,18 @@ function risk(message: string, data: Record<string, unknown>): CodedError {
   return new CodedError('SIGNER_RISK', message, data);
 }
 
+function heightNeeded(problem: string, path: string): CodedError {
+  return risk(`${problem}. Pass --height with the current height of the network (\`potoroo query height\`)`, { path });
+}
+
+/** Null if there is no record, or an unused one of another key. @throws SIGNER_RECORD_* */
+function findOwnRecord(path: string, owner: RecordOwner): FoundRecord | null {
+  const found = RecordFile.inspect(path);
+  if (found === null || isReplaceable(found.stored, owner)) return null;
+  checkOwner(path, found.stored, owner);
+  return found;
+}
+
 function rewrite(path: string, owner: RecordOwner, change: (content: RecordContent) => RecordContent): RecordContent {
   const { file } = RecordFile.open(path, owner, 'take');
   try {
@@ -142,8 +154,8 @@ function rewrite(path: string, owner: RecordOwner, change: (content: RecordConte
   }
 }
 
-function checkRiskless(path: string, exported: ExportedRecord): void {
-  const found = RecordFile.inspect(path);
+function checkRiskless(path: string, owner: RecordOwner, exported: ExportedRecord): void {
+  const found = findOwnRecord(path, owner);
   const stale = (found && releaseOnImport(found.stored.guard, exported.state).stale) ?? exported.guard.stale;
   const reason = found?.copied
     ? 'the local record is a copy'

@@ -5,11 +5,12 @@ import { retryUntil } from '#test/support/command.ts';
 import { STALL_MS } from '#test/support/networks/heights.ts';
 import type { LocalNetwork } from '#test/support/networks/local-network.ts';
 import { RunningCommand } from '#test/support/running-command.ts';
+import { moveValidator } from './move-validator.ts';
 import { Reader } from './reader.ts';
 
 const MINIMUM_PAUSE_BLOCKS = 4;
 
-/** A fifth validator joins, stakes, takes a profile, pauses, returns and leaves. */
+/** A fifth validator joins, stakes, takes a profile, pauses, returns, moves to another node and leaves. */
 export async function addValidator(network: LocalNetwork): Promise<void> {
   const variables = { HASH: hash('sha256', readFileSync(network.home(1).genesis)) };
   const reader = new Reader(network, 'operator', 'docs/operate/validator.md', variables);
@@ -29,7 +30,10 @@ potoroo account send alice acme 20001pokt --dir localnet --wait`);
     assert.match(await reader.paste('potoroo validator list'), /paused.* 10% +"Acme"$/m);
     await reaches((await ownHeight()) + MINIMUM_PAUSE_BLOCKS);
     await reader.follow('Return');
-    assert.match(await reader.follow('Leave'), /committed at height/);
+    await moveValidator(network, reader, node, async (home) => {
+      const moved = `cp "$POTOROO_HOME/keys/acme.json" "${home}/keys"; export POTOROO_HOME="${home}"`;
+      assert.match(await reader.paste(`${moved}\n${reader.code('Leave')}`), /committed at height/);
+    });
   } finally {
     await node.end();
   }

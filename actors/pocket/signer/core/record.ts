@@ -55,6 +55,19 @@ export interface StoredRecord extends RecordContent {
   readonly binding: Binding | null;
 }
 
+export function isSameOwner(a: RecordOwner, b: RecordOwner): boolean {
+  return equalBytes(a.address, b.address) && a.networkId === b.networkId;
+}
+
+/**
+ * True for a record of another key of this network that knows of no signature, such as a full node's. Replacing it
+ * loses nothing.
+ */
+export function isReplaceable({ owner, state, guard }: StoredRecord, by: RecordOwner): boolean {
+  const isOtherKey = owner.networkId === by.networkId && !equalBytes(owner.address, by.address);
+  return isOtherKey && state.height === 0n && guard.stale === null;
+}
+
 /** @throws CodedError SIGNER_RECORD_TOO_LARGE */
 export function encodeRecord(record: StoredRecord & { readonly binding: Binding }): Uint8Array {
   const { owner, state, binding, guard } = record;

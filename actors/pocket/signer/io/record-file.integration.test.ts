@@ -8,7 +8,7 @@ import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { RunningProcess } from '#test/support/running-command.ts';
 import { sha256 } from '#wasm/hash/hash.ts';
 import { detectCopy, machineDigest } from '../core/binding.ts';
-import { COMPLETE } from '../core/guard.ts';
+import { COMPLETE, FRESH } from '../core/guard.ts';
 import { SLOT_BYTES } from '../core/record.ts';
 import type { SafetyState } from '../core/rules.ts';
 import { RecordFile } from './record-file.ts';
@@ -139,6 +139,32 @@ test('the record of another key or network is refused', () => {
   assert.throws(() => RecordFile.open(path, { ...owner, networkId: 'other' }), { code: 'SIGNER_RECORD_FOREIGN' });
   const address = new Uint8Array(20);
   assert.throws(() => RecordFile.open(path, { ...owner, address }), { code: 'SIGNER_RECORD_FOREIGN' });
+});
+
+test("another key's unused record is refused until its replacement is written whole", () => {
+  const heir = { ...owner, address: new Uint8Array(20) };
+  for (const version of [1, 2]) {
+    const { path, file } = create(`unused-${version}`);
+    file.close();
+    if (version === 1) writeFileSync(path, unbound(path));
+    const isRefused = () => assert.throws(() => RecordFile.open(path, heir), { message: /signer import/ });
+    RecordFile.open(path, heir, 'take').file.close();
+    isRefused();
+
+    const { file: taken } = RecordFile.open(path, heir, 'take');
+    assert.deepEqual(taken.guard, FRESH);
+    taken.write({ state: state(9n) });
+    taken.close();
+    const whole = readFileSync(path);
+    writeFileSync(path, Buffer.from(whole).fill(0, SLOT_BYTES + 60));
+    isRefused();
+
+    writeFileSync(path, whole);
+    assert.throws(() => RecordFile.open(path, owner, 'take'), { message: /has signed, so do not delete/ });
+    const { file: again } = RecordFile.open(path, heir);
+    assert.deepEqual(again.state, state(9n));
+    again.close();
+  }
 });
 
 test('a write by another process stops this signer', () => {
