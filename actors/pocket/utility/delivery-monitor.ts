@@ -10,6 +10,8 @@ const CHECK_MS = 5_000;
 /** A transaction is overdue after a minute, or after ten block intervals if that is longer. */
 const MIN_OVERDUE_MS = 60_000;
 const OVERDUE_BLOCKS = 10;
+/** After this share of that time without a block, the last block no longer explains why they wait. */
+const STALL_SHARE = 1 / 6;
 /** Health reports dropped transactions until none was dropped for this long. */
 const DROPS_REPORTED_MS = 600_000;
 /** Hashes in one log line. */
@@ -98,7 +100,7 @@ export class DeliveryMonitor {
     if (transactions === 0) return null;
     const isWaitingForRoom = mempool.offers.isLastBlockFull || funded.every((entry) => mempool.offers.isQueued(entry));
     let cause: PendingCause = isWaitingForRoom ? 'blocks_full' : 'not_proposed';
-    if (this.#checksWithoutBlock >= this.#overdueChecks / 2) cause = 'no_blocks';
+    if (this.#checksWithoutBlock >= this.#overdueChecks * STALL_SHARE) cause = 'no_blocks';
     if (funded.length === 0) cause = 'unfunded';
     return { transactions, seconds: (this.#overdueChecks * CHECK_MS) / 1_000, cause };
   }
