@@ -1,5 +1,5 @@
 import { parseAnswer } from '#api/client/node-error.ts';
-import { type Block, getBlock } from '#api/routes/blocks.ts';
+import { getBlock } from '#api/routes/blocks.ts';
 import { getGovernance, getParam } from '#api/routes/governance/governance.ts';
 import { getHeight } from '#api/routes/height.ts';
 import { getAccount, getBalance, getSupply } from '#api/routes/holders/accounts.ts';
@@ -19,6 +19,7 @@ import { note, print, printJsonText } from '../../terminal/terminal.ts';
 import { explainParam, formatGovernance } from '../governance/state.ts';
 import { balanceChangesCommand } from './balance-changes-command.ts';
 import { balancesCommand } from './balances-command.ts';
+import { showBlock } from './block.ts';
 import { epochCommand } from './epoch-command.ts';
 import { historyCommands } from './history-commands.ts';
 import { innerPayments, messageAmount } from './message-amount.ts';
@@ -62,7 +63,7 @@ const queryCommands = (): Command[] => [
   }),
   commandOf({
     name: 'block',
-    description: 'Show a block (default: the latest)',
+    description: 'Show a block, its round and its signers (default: the latest)',
     argument: {
       name: 'height',
       description: 'height of the block',
@@ -199,23 +200,6 @@ function run<R extends Route>(query: Query<R>, argument: string, flags: QueryFla
     if (query.aside) note(`${''.padEnd(width)}  ${query.aside(rows[0]![1])}`);
   };
   return withQueryClient(flags, ask, !flags.json && !query.hasNoAmounts);
-}
-
-function showBlock({ block: { block_header: header, transactions } }: Block): Rows {
-  const names = [
-    'height',
-    'network_id',
-    'timestamp',
-    'block_hash',
-    'state_hash',
-    'parent_hash',
-    'proposer_addr',
-    'beacon',
-  ] as const;
-  return [
-    ...names.flatMap((name): Rows => (header[name] === undefined ? [] : [[name, String(header[name])]])),
-    ['transactions', String(transactions.length)],
-  ];
 }
 
 async function showTransaction(tx: CommittedTx, client: NodeClient): Promise<Rows> {

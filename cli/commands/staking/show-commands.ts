@@ -1,10 +1,15 @@
 import { readAllPages } from '#api/client/paging.ts';
 import { ACTOR_ROUTES, actorsOn, type StakedActor } from '#api/routes/actors.ts';
+import { listValidatorPerformance } from '#api/routes/holders/explorer.ts';
 import { formatTokens } from '#api/text/amounts.ts';
+import { formatDuration } from '#runtime/logging/duration.ts';
+import type { NodeClient } from '#sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import type { FormatHeight } from '../../client/text/dates.ts';
 import { type Display, displayOf, withBech32, withPokt } from '../../client/text/display.ts';
+import { unlessUnavailable } from '../../client/text/optional.ts';
+import { formatUptime } from '../../client/text/uptime.ts';
 import { Command } from '../../command.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -79,14 +84,29 @@ export function statusCommand({ name }: ActorType): Command {
     .action(async (given: string | undefined, flags: QueryFlags) => {
       const address =
         given === undefined ? (await readHomeValidatorKey(flags.home)).address : await resolveAddress(given, flags);
-      const one = await queryNode(flags, (client, height) => client.call(ACTOR_ROUTES[name].get, { address, height }));
-      const shown = actorJson(one);
-      if (flags.json) printJson(shown);
-      else print(statusLines(shown, await displayOf(flags)));
+      const [shown, uptime] = await queryNode(flags, async (client, height) => {
+        const one = await client.call(ACTOR_ROUTES[name].get, { address, height });
+        const hasUptime = name === VALIDATOR.name && height === 0;
+        return [actorJson(one), hasUptime ? await unlessUnavailable(readUptime(client, one.address)) : null] as const;
+      });
+      if (flags.json) printJson({ ...shown, ...uptime });
+      else print(statusLines(shown, uptime, await displayOf(flags)));
     });
 }
 
-function statusLines(actor: ReturnType<typeof actorJson>, display: Display): string[] {
+interface Uptime {
+  readonly uptime: number;
+  readonly uptime_period_ms: number;
+}
+
+/** The uptime that the explorer shows to delegators. */
+async function readUptime(client: NodeClient, address: string): Promise<Uptime | null> {
+  const { validators, duration_ms } = await client.call(listValidatorPerformance);
+  const uptime = validators.find((one) => one.address === address)?.uptime ?? null;
+  return uptime === null ? null : { uptime, uptime_period_ms: duration_ms };
+}
+
+function statusLines(actor: ReturnType<typeof actorJson>, uptime: Uptime | null, display: Display): string[] {
   const { leads_from, slashed_until, ...fields } = actor;
   const rows = Object.entries(fields).map(([label, value]): [string, string] => [
     label,
@@ -97,6 +117,8 @@ function statusLines(actor: ReturnType<typeof actorJson>, display: Display): str
     const none = 'no block, because it has no voting power';
     rows.push(['leads', leads_from === undefined ? none : `from height ${display.height(leads_from)}`]);
   }
+  if (uptime)
+    rows.push(['uptime', `${formatUptime(uptime.uptime)} in the last ${formatDuration(uptime.uptime_period_ms)}`]);
   if (slashed_until !== undefined)
     rows.push(['slashed', `its stake cannot be raised before height ${display.height(slashed_until + 1)}`]);
   const width = Math.max(...rows.map(([label]) => label.length));
