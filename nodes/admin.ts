@@ -93,8 +93,8 @@ export class AdminClient {
   }
 
   /** The actors in start order. */
-  status(): Promise<ActorStatus[]> {
-    return this.#query({ action: 'status' }, statusesSchema);
+  status(timeoutMs = ANSWER_TIMEOUT_MS): Promise<ActorStatus[]> {
+    return this.#query({ action: 'status' }, statusesSchema, timeoutMs);
   }
 
   peers(): Promise<PeerList> {
@@ -116,8 +116,8 @@ export class AdminClient {
     await this.#send({ action: 'restart', actor }, RESTART_TIMEOUT_MS);
   }
 
-  async #query<T>(request: AdminRequest, schema: z.ZodType<T>): Promise<T> {
-    const answer = schema.safeParse(await this.#send(request, ANSWER_TIMEOUT_MS));
+  async #query<T>(request: AdminRequest, schema: z.ZodType<T>, timeoutMs = ANSWER_TIMEOUT_MS): Promise<T> {
+    const answer = schema.safeParse(await this.#send(request, timeoutMs));
     if (answer.success) return answer.data;
     throw new CodedError(
       'NODE_ANSWER',

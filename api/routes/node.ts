@@ -24,6 +24,25 @@ const standbyStatus = z
   .meta({ title: 'StandbyStatus' });
 export type StandbyStatus = z.infer<typeof standbyStatus>;
 
+const validatorUptime = z
+  .object({
+    blocks: z.int().describe('Up to 1,000.'),
+    missed: z.int(),
+    causes: z
+      .array(
+        z.object({
+          cause: openEnum(['no_proposal', 'late_execution', 'signer', 'late_vote', 'down', 'standby']),
+          blocks: z.int(),
+        }),
+      )
+      .describe('Why it missed them, the most frequent cause first.'),
+  })
+  .describe(
+    "The latest blocks that this node's validator had to sign, among those that the node has committed since it started.",
+  )
+  .meta({ title: 'ValidatorUptime' });
+export type ValidatorUptime = z.infer<typeof validatorUptime>;
+
 const health = z
   .object({
     live: z.boolean().describe('Always true.'),
@@ -83,6 +102,7 @@ const health = z
       .optional()
       .describe('Present and false if `rpc.diagnostics` is off, or if a proxy has forwarded the request.'),
     standbys: z.array(standbyStatus).optional().describe('The hosts of database.read_url; absent if it is not set.'),
+    validator_uptime: validatorUptime.optional(),
   })
   .describe('Node health.')
   .meta({ title: 'Health' });

@@ -50,6 +50,17 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
       'cause',
     ),
     timeouts: counter('timeouts', 'Views that timed out because the leader was offline, slow or unreachable'),
+    lostRounds: counter(
+      'lost_rounds',
+      'Rounds that ended without a decision, by the address of their leader (other after the first 100)',
+      'leader',
+    ),
+    signedBlocks: counter('signed_blocks', "Blocks that the chain counts as signed by this node's validator"),
+    missedBlocks: counter(
+      'missed_blocks',
+      "Blocks that the chain counts as missed by this node's validator, by cause: no_proposal, late_execution, signer, late_vote, down or standby",
+      'cause',
+    ),
     phase_seconds: histogram(
       'phase_seconds',
       'Duration of each consensus step (newround includes the block interval), and of the sign, propose, execute, save and commit_db requests within them',

@@ -27,6 +27,18 @@ export interface ConsensusState {
   missingBlock: string;
   /** Why a stalled chain, or one with overdue transactions, decides no block. */
   halt: HealthCause | null;
+  /** Null until this node's validator has had a block to sign. */
+  uptime: Uptime | null;
+}
+
+/** The latest blocks that this node's validator had to sign, among those committed since this actor started. */
+export interface Uptime {
+  blocks: number;
+  missed: number;
+  /** The most that it missed in a row. */
+  longestOutage: number;
+  /** Why it missed them, the most frequent cause first. */
+  causes: { cause: string; blocks: number }[];
 }
 
 /** The progress of catching up with the network. */

@@ -40,6 +40,8 @@ export interface NodeProbe {
   readonly health: Health | null;
   /** Why the health request failed, as `CODE: message`. */
   readonly silence: string;
+  /** True if the supervisor accepted a request, and did not answer it in time. */
+  readonly isSupervisorSilent?: boolean;
   readonly sync: Sync | null;
   readonly retention: Pick<ResponseOf<typeof getRetention>, 'pruned' | 'from_snapshot' | 'blocks_from'> | null;
   readonly actors: readonly ActorSummary[];
@@ -65,7 +67,7 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
     request(node.rpc_url, (client) => client.call(getHealth)).catch(toErrorRecord),
     request(node.rpc_url, (client) => client.call(getConsensusState)).catch(() => null),
     request(node.rpc_url, (client) => client.call(getRetention)).catch(() => null),
-    new AdminClient(layout.home).status().catch((): ActorStatus[] => []),
+    new AdminClient(layout.home).status(POLL_OPTIONS.timeoutMs).catch(toErrorRecord),
     request(node.metrics_url, (client) => client.get('/metrics')).catch(() => ''),
     request(node.rpc_url, readTakeoverCost).catch(() => null),
   ]);
@@ -78,7 +80,8 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
     silence: 'code' in health ? `${health.code}: ${health.message}` : '',
     sync: sync?.sync ?? null,
     retention,
-    actors,
+    actors: 'code' in actors ? [] : actors,
+    isSupervisorSilent: 'code' in actors && actors.code === 'ORDER_TIMEOUT',
     takeover,
     rssBytes: sumMetric(metrics, 'process_resident_memory_bytes') || null,
   };

@@ -1,18 +1,21 @@
 import {
+  FROZEN,
   GENESIS_CHANGED,
   getAdvice,
   listProblems,
   NOT_RUNNING,
   type Problem,
 } from '#actors/pocket/rpc/core/health/advice.ts';
+import { listCauses } from '#actors/pocket/rpc/core/health/validator-status.ts';
 import { parseReason } from '#api/health-reason.ts';
 import type { StateSize } from '#api/routes/fields.ts';
-import type { StandbyStatus } from '#api/routes/node.ts';
+import type { StandbyStatus, ValidatorUptime } from '#api/routes/node.ts';
 import type { RelayStatus } from '#api/routes/relays/relay-status.ts';
 import { tokenName } from '#api/text/amounts.ts';
 import { known } from '#local-network/node-observer.ts';
 import { formatDuration } from '#runtime/logging/duration.ts';
 import { describeTakeover, type TakeoverCost } from '../../client/takeover.ts';
+import { formatUptime } from '../../client/text/uptime.ts';
 import { formatMegabytes } from '../actor/format-status.ts';
 import type { ActorSummary, NodeProbe } from './probe.ts';
 import { formatRelayRoles } from './relay-lines.ts';
@@ -35,7 +38,14 @@ type NodeState =
   | 'following';
 
 /** A node with a reason that has one of these codes, or one of these parts, commits no blocks. */
-const STALLED_CODES = ['NO_BLOCK_FOR', 'SYNC_BLOCKS_PRUNED', 'NO_PEERS_FOR', 'NO_QUORUM', 'TRANSACTIONS_WAITING'];
+const STALLED_CODES = [
+  'NO_BLOCK_FOR',
+  'SYNC_BLOCKS_PRUNED',
+  'NO_PEERS_FOR',
+  'NO_QUORUM',
+  'TRANSACTIONS_WAITING',
+  'VALIDATORS_SILENT',
+];
 const STALLED_PARTS = ['database', 'persistence'];
 
 /** The status of a home. `--json` prints it, so the field names are stable. */
@@ -54,6 +64,8 @@ export interface StatusReport extends RelayStatus {
   readonly sync_target: number | null;
   readonly sync_eta_s: number | null;
   readonly peers: number | null;
+  /** Absent until the node's validator has had a block to sign. */
+  readonly validator_uptime?: ValidatorUptime;
   /** Null before protocol version 4. */
   readonly state_size: StateSize | null;
   /** Absent before protocol version 5. */
@@ -101,6 +113,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     sync_target: state === 'syncing' ? (sync?.target ?? null) : null,
     sync_eta_s: state === 'syncing' ? (sync?.eta_s ?? null) : null,
     peers: known(health?.peers),
+    ...(health?.validator_uptime && { validator_uptime: health.validator_uptime }),
     state_size: health?.state_size ?? null,
     ...(view.takeover && { takeover: view.takeover }),
     standbys: health?.standbys ?? [],
@@ -136,9 +149,12 @@ function stateOf({ pid, startedMs, health }: NodeProbe): NodeState {
   return health.sync_state === 'synced' ? 'following' : 'voting';
 }
 
-function problemsOf({ health, silence, launchProblem }: NodeProbe, state: NodeState): Problem[] {
+function problemsOf({ health, silence, isSupervisorSilent, launchProblem }: NodeProbe, state: NodeState): Problem[] {
   if (launchProblem) return [{ reason: `it does not run: ${launchProblem}`, ...GENESIS_CHANGED }];
   if (state === 'stopped') return [{ reason: 'it does not run', ...NOT_RUNNING }];
+  // The supervisor has a thread of its own, so no busy actor keeps it from answering.
+  if (state === 'silent' && isSupervisorSilent)
+    return [{ reason: 'the process is frozen: neither its HTTP API nor its supervisor responds', ...FROZEN }];
   if (state === 'silent') return [{ reason: `rpc: ${silence}`, ...getAdvice(parseReason(`rpc: ${silence}`)) }];
   return listProblems(health?.reasons ?? []);
 }
@@ -173,6 +189,7 @@ export function formatStatusReport(report: StatusReport, isTerminal: boolean = p
   if (state !== 'stopped' && state !== 'no_node') {
     lines.push(`peers    ${report.peers ?? 'unknown'}`, `process  ${processText(report)}`);
   }
+  if (report.validator_uptime) lines.push(uptimeLine(report.validator_uptime));
   if (report.blocks_from) {
     const cause =
       report.pruned && !report.from_snapshot ? 'earlier ones are pruned' : 'the node started from a snapshot';
@@ -194,6 +211,13 @@ function stateText(report: StatusReport): string {
     return `waiting for the launch at ${launch.time.replace('.000', '')}, in ${formatDuration(launch.in_s * 1_000)}`;
   const at = height === null ? '' : ` at height ${height}${targetText(report)}`;
   return `${STATE_TEXTS[state]}${at}${agoText(report.block_age_s)}`;
+}
+
+function uptimeLine(uptime: ValidatorUptime): string {
+  const { blocks, missed } = uptime;
+  const period = blocks === 1 ? 'block' : `${blocks} blocks`;
+  const misses = missed === 0 ? '' : `; missed ${missed}: ${listCauses(uptime)}`;
+  return `uptime   ${formatUptime((blocks - missed) / blocks)} of the last ${period}${misses}`;
 }
 
 function stateSizeLine({ bytes, max_bytes, byte_price }: StateSize): string {

@@ -52,6 +52,29 @@ test('restarts are not shown if the supervisor did not answer', () => {
   assert.equal(lines({ actors: [] })[2], 'process  4711, up for 2.0 h, 302 MB');
 });
 
+test('a frozen process is not taken for a busy actor', () => {
+  const silent = { health: null, silence: 'NODE_TIMEOUT: late' };
+  assert.match(lines(silent).join(), /the actor is busy/);
+  const frozen = lines({ ...silent, actors: [], isSupervisorSilent: true }).join();
+  assert.match(frozen, /the process is frozen.*kill -CONT/);
+  assert.doesNotMatch(frozen, /busy/);
+});
+
+test('a validator shows its recent uptime, which is 100 % only if it has missed nothing', () => {
+  const line = (blocks: number, causes: { cause: string; blocks: number }[]) => {
+    const missed = causes.reduce((sum, one) => sum + one.blocks, 0);
+    return lines({ health: { ...HEALTH, validator_uptime: { blocks, missed, causes } } })[3];
+  };
+  assert.equal(line(1_000, []), 'uptime   100 % of the last 1000 blocks');
+  assert.equal(
+    line(100, [
+      { cause: 'down', blocks: 40 },
+      { cause: 'signer', blocks: 3 },
+    ]),
+    'uptime   57 % of the last 100 blocks; missed 43: 40 down, 3 signer',
+  );
+});
+
 test('before the genesis time, a node waits for the launch', () => {
   const health = { ...HEALTH, height: 0, block_time: '2026-12-18T03:00:38.000Z' };
   const waiting = 'state    waiting for the launch at 2026-12-18T03:00:38Z, in 28.0 s';

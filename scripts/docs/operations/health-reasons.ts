@@ -20,6 +20,8 @@ export const HEALTH_REASONS: Readonly<Record<string, Readonly<Record<string, str
     'signer: SIGN_BEHIND': 'The node has no block, but its key has signed later heights under this network ID',
     'validator: MISSED_BLOCKS':
       'Its signature is missing from 20 blocks in a row, or from half of the limit if that is fewer. The text gives the limit',
+    'validator: LOW_UPTIME':
+      'Apart from its longest outage, it has missed at least 10 and 2 % of the last 1,000 blocks. The text gives the causes',
     'validator: PAUSED': 'It does not vote. The text gives the height after which it is unstaked',
     'validator: UNSTAKING': 'The text gives the cause, and the height at which the stake is returned',
     'validator: FOREIGN_OUTPUT':

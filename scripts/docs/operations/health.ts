@@ -32,6 +32,7 @@ ${Object.entries(HEALTH_REASONS)
   timestamp of its last block, and a restart begins the minute again. \`NO_BLOCK_FOR\` is not reported with \`consensus.manual\`.
 - \`TRANSACTIONS_WAITING\` covers the time until then, and leaves the node ready. It needs a minute with transactions in the mempool, a quorum and no block,
   after \`block_interval_ms\`. It is not reported before the genesis time, after a halt height, during a sync or with \`consensus.manual\`.
+- \`VALIDATORS_SILENT\` appears on a validator once a round has waited 4 s for a quorum to enter it.
 - \`NO_PEERS_FOR\` appears after a minute, unless this node's validator has more than two thirds of the voting power.
 - \`NO_QUORUM\` gives a new validator 10 s, or three block intervals, to find the others.
 - \`clock\` needs a difference of more than \`consensus.max_clock_drift_ms\`, and of at least 2 s. A validator rejects a proposal that is further ahead than that

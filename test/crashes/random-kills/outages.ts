@@ -81,8 +81,9 @@ async function assertHalt(storm: StormNetwork): Promise<void> {
   const { network } = storm;
   const { height: last } = lastSigned(join(network.home(3).signer, 'record'))!;
   const [hash] = await storm.submit(1);
-  await eventually(network, 'the only problem is the missing quorum', async () => {
-    assert.deepEqual((await health(network, 1)).reasons, ['validators: NO_QUORUM']);
+  await eventually(network, 'the only problems are the missing quorum and those who are silent', async () => {
+    const { reasons } = await health(network, 1);
+    assert.match(reasons.join('\n'), /^validators: NO_QUORUM\nhalt: VALIDATORS_SILENT: .*$/);
   });
   for (const number of [1, 2]) {
     const url = `${network.node(number).metrics_url}/metrics`;

@@ -14,20 +14,22 @@ import { floodWithGossip } from '#test/support/faults/gossip-flood.ts';
 import { fetchText } from '#test/support/http.ts';
 import { WITH_OUTAGES } from '#test/support/networks/chain-driver.ts';
 import { TestNetwork } from '#test/support/networks/test-network.ts';
+import { FaultyValidator } from './missed-blocks.ts';
 
-/** Commands that affect a whole network of four validators. It must restart no actor and lose nothing. */
+/** Commands that affect a whole network of four validators and a full node. It must restart no actor and lose nothing. */
 
 const LIMIT_MS = 600_000;
 /** To each port of a flooded node. */
 const IDLE_CONNECTIONS = 200;
 
 let network: TestNetwork;
+let faulty: FaultyValidator | undefined;
 /** The addresses of two funded accounts. */
 let sender: string;
 let recipient: string;
 
 before(async () => {
-  network = await TestNetwork.start(temporaryDirectory(), { validators: 4, genesis: WITH_OUTAGES });
+  network = await TestNetwork.start(temporaryDirectory(), { validators: 4, fullNodes: 1, genesis: WITH_OUTAGES });
   [sender, recipient] = network.accounts as [string, string];
 });
 
@@ -39,6 +41,7 @@ after(async () => {
     assert.deepEqual(restarted, []);
   } finally {
     await network?.stop();
+    await faulty?.close();
   }
 });
 
@@ -124,5 +127,12 @@ describe('peers', { timeout: LIMIT_MS }, () => {
       }
     }
     await network.reaches(await network.advance(4, { via: 1 }));
+  });
+});
+
+describe('missed blocks', { timeout: LIMIT_MS }, () => {
+  it('a validator reports each with its cause', async (t) => {
+    faulty = await FaultyValidator.setUp(network);
+    await faulty.test(t);
   });
 });

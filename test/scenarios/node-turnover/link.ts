@@ -3,13 +3,18 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
 const HOST = '127.0.0.1';
 
-/** A TCP proxy to a port of this machine that delays both directions, and can be cut. */
+/** `up` is towards the target. */
+type Direction = 'up' | 'down';
+
+/** A TCP proxy to a port of this machine that delays both directions, and can be cut or held. */
 export class DelayedLink {
   readonly #server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
-  readonly #sockets = new Set<Socket>();
+  /** With the direction of the data that each receives. */
+  readonly #sockets = new Map<Socket, Direction>();
   readonly #target: number;
   readonly #delayMs: number;
   #isCut = false;
+  #held: Direction | null = null;
 
   private constructor(target: number, delayMs: number) {
     this.#target = target;
@@ -33,11 +38,19 @@ export class DelayedLink {
   /** Drops every connection with the data in flight, and each new one. */
   cut(): void {
     this.#isCut = true;
-    for (const socket of this.#sockets) socket.destroy();
+    for (const socket of this.#sockets.keys()) socket.destroy();
+  }
+
+  /** Keeps back the data of one direction, and loses none. */
+  hold(direction: Direction): void {
+    this.#held = direction;
+    for (const [socket, own] of this.#sockets) if (own === direction) socket.pause();
   }
 
   restore(): void {
     this.#isCut = false;
+    this.#held = null;
+    for (const socket of this.#sockets.keys()) socket.resume();
   }
 
   close(): void {
@@ -51,14 +64,15 @@ export class DelayedLink {
       return;
     }
     const far = connect({ host: HOST, port: this.#target, noDelay: true });
-    this.#forward(near, far);
-    this.#forward(far, near);
+    this.#forward(near, far, 'up');
+    this.#forward(far, near, 'down');
   }
 
   /** Timers of one duration fire in order. The stream windows of the two nodes limit what is in flight. */
-  #forward(from: Socket, to: Socket): void {
-    this.#sockets.add(from);
+  #forward(from: Socket, to: Socket, direction: Direction): void {
+    this.#sockets.set(from, direction);
     from.on('data', (chunk) => setTimeout(() => to.writable && to.write(chunk), this.#delayMs));
+    if (direction === this.#held) from.pause();
     from.on('error', () => undefined);
     from.once('close', () => {
       this.#sockets.delete(from);

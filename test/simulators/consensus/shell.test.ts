@@ -28,7 +28,8 @@ test('the actor runs a chain with the real signer, and continues when either of 
     assert.equal(validator.gapChecks, gapChecks + 1, 'a damaged change makes consensus look for the gap');
   }
 
-  const { height } = await validator.state();
+  const { height, uptime } = await validator.state();
+  assert.ok(uptime && uptime.blocks > 3 && uptime.missed === 0, 'it has signed every block');
   assert.equal(height, BigInt(committed()) + 1n);
   const refused = await validator.answer(validator.consensus.ask('trigger', {})).catch((error: unknown) => error);
   assert.ok(hasCode(refused, 'NOT_MANUAL'));
@@ -51,7 +52,7 @@ for (const early_blocks of [true, false]) {
   });
 }
 
-test('the actor reports a transaction that waits with a quorum, long before the chain counts as stalled', async () => {
+test('the actor reports silent validators, and a transaction that waits with a quorum, long before the chain counts as stalled', async () => {
   const { validators, seeds } = keysOf(4);
   const [seed] = seeds.values();
   const genesis = { empty_block_interval_ms: 600_000 };
@@ -63,9 +64,11 @@ test('the actor reports a transaction that waits with a quorum, long before the 
     return halt === null ? '' : `${halt.code} ${halt.detail}`;
   };
   await validator.reportMempool(1);
-  assert.equal(await haltAfter(65_000), '', 'without a quorum');
+  assert.equal(await haltAfter(3_000), '');
+  assert.match(await haltAfter(4_000), /^VALIDATORS_SILENT 75% .*: \w{40}, \w{40}, \w{40}$/);
+  assert.match(await haltAfter(58_000), /^VALIDATORS_SILENT /, 'without a quorum');
   await validator.reportPeers(validators.list.map(({ address }) => address));
-  assert.equal(await haltAfter(55_000), '');
+  assert.match(await haltAfter(55_000), /^VALIDATORS_SILENT /);
   assert.match(await haltAfter(10_000), /^TRANSACTIONS_WAITING for 65 s: VALIDATORS_SILENT: 75% /);
   await validator.reportMempool(0);
   assert.equal(await haltAfter(0), '');

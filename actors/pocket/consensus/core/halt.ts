@@ -1,13 +1,15 @@
 import type { HealthCause } from '#api/health-reason.ts';
 import { powerOf } from '#chain/consensus/validators.ts';
 import { toHex } from '#chain/encoding/hex.ts';
-import { isLeader, type State } from './state.ts';
+import { isLeader, isViewOpen, type State } from './state.ts';
 import { isDoubted } from './sync/peers.ts';
 import { roundTimeMs } from './voting/pacemaker.ts';
-import { isBeforeGenesis } from './voting/schedule.ts';
+import { isBeforeGenesis, latestProposalMs } from './voting/schedule.ts';
 
 /** The most validators that a cause names. */
 const MAX_NAMED = 5;
+/** A running validator announces its round within a second of an overdue block. */
+const SILENCE_MS = 4_000;
 
 /**
  * Why the current height is not decided. Call it only when the chain has stalled. Null if
@@ -48,6 +50,14 @@ export function describeHalt(s: State): HealthCause | null {
 export function describeWait(s: State, seconds: number): HealthCause | null {
   const cause = seconds > 0 ? describeHalt(s) : null;
   return cause && { code: 'TRANSACTIONS_WAITING', detail: `for ${seconds} s: ${cause.code}: ${cause.detail}` };
+}
+
+/** Names the validators that a round has waited for in vain, long before the chain counts as stalled. */
+export function describeSilence(s: State): HealthCause | null {
+  if (s.manual || !isViewOpen(s) || s.view.phase === 'timed' || s.lastRejection !== null) return null;
+  // Before the first block, the tip has the genesis time.
+  const dueMs = Math.max(latestProposalMs(s), s.view.enteredMs, Number(s.tip.timestamp_ms));
+  return s.nowMs - dueMs > Math.max(SILENCE_MS, 4 * s.settings.resendMs) ? describeSilent(s) : null;
 }
 
 function describeSilent({ validators, rounds, view }: State): HealthCause {

@@ -1,6 +1,6 @@
 import { isQuorumOf } from '#chain/consensus/validators.ts';
 import { toHex } from '#chain/encoding/hex.ts';
-import { describeHalt, describeWait } from '../core/halt.ts';
+import { describeHalt, describeSilence, describeWait } from '../core/halt.ts';
 import { isLeader, type State } from '../core/state.ts';
 import { findMissingBlock, type MissingBlock } from '../core/sync/pruned.ts';
 import { getSyncStatus, isSyncing } from '../core/sync/sync.ts';
@@ -10,6 +10,7 @@ import type { ConsensusContext } from './context.ts';
 import type { Reachability } from './reachability.ts';
 import type { Reporter } from './reporter.ts';
 import { TransactionWait } from './transaction-wait.ts';
+import { UptimeMonitor } from './uptime-monitor.ts';
 
 /** How often to check that blocks are being committed. */
 const STALL_CHECK_MS = 60_000;
@@ -24,6 +25,7 @@ function describeMissingBlock(missing: MissingBlock | null): string {
 
 /** Answers the `state` request, and logs a lost quorum or a stalled chain. */
 export class HealthMonitor {
+  readonly uptime: UptimeMonitor;
   readonly #context: ConsensusContext;
   readonly #reporter: Reporter;
   readonly #reachability: Reachability;
@@ -34,7 +36,9 @@ export class HealthMonitor {
     this.#context = context;
     this.#reporter = reporter;
     this.#reachability = reachability;
-    this.#wait = new TransactionWait(context.clock);
+    const { clock, log, config } = context;
+    this.#wait = new TransactionWait(clock);
+    this.uptime = new UptimeMonitor({ clock, log, metrics: reporter.metrics, resendMs: config.consensus.resend_ms });
   }
 
   /** Logs a warning once a minute while the chain is stalled. */
@@ -54,6 +58,7 @@ export class HealthMonitor {
   /** Call after each input of the core. */
   observe(state: State): void {
     this.#wait.observe(state);
+    this.uptime.afterInput(state);
     // A quorum can return through forwarded messages, without a change of the peers.
     if (state.mempool > 0 && !this.#wait.hasQuorum) this.#updateQuorum(state);
   }
@@ -92,7 +97,11 @@ export class HealthMonitor {
       aloneSeconds: isOwnQuorum ? 0 : this.#reporter.aloneSeconds,
       missingBlock: describeMissingBlock(findMissingBlock(state)),
       clockErrorMs: this.#reporter.clockMonitor.check(),
-      halt: stalledSeconds > 0 ? describeHalt(state) : describeWait(state, this.#wait.overdueSeconds),
+      halt:
+        stalledSeconds > 0
+          ? describeHalt(state)
+          : (describeWait(state, this.#wait.overdueSeconds) ?? describeSilence(state)),
+      uptime: this.uptime.uptime,
     };
   }
 

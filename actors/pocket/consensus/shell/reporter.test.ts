@@ -169,3 +169,16 @@ test('a key that is ahead of a chain without blocks is reported, but not one tha
   assert.deepEqual([refuse(1n, 1n), refuse(5n, 9n)], ['', '']);
   assert.match(refuse(1n, 9n), /^SIGN_BEHIND: .*height 9.*new chain_id/);
 });
+
+test('a lost round is counted and logged with its leader', async () => {
+  const { reporter, lines } = reporting();
+  reporter.report({ kind: 'view', height: 1n, round: 0, leader: 'aa', cause: 'height' });
+  reporter.report({ kind: 'timeout', height: 1n, round: 0, timeout_ms: 500 });
+  reporter.report({ kind: 'view', height: 1n, round: 1, leader: 'bb', cause: 'timeout' });
+  reporter.report({ kind: 'elected', height: 1n, round: 1, leader: 'cc' });
+  reporter.report({ kind: 'view', height: 1n, round: 2, leader: 'dd', cause: 'jump' });
+  reporter.report({ kind: 'view', height: 2n, round: 0, leader: 'aa', cause: 'height' });
+  const logged = lines.filter(({ level }) => level === pino.levels.values.info).map(({ leader }) => leader);
+  const counted = (await reporter.metrics.lostRounds.get()).values.map(({ labels }) => labels.leader);
+  assert.deepEqual({ logged, counted }, { logged: ['aa', 'cc'], counted: ['aa', 'cc'] });
+});

@@ -67,6 +67,8 @@ export class Reporter {
   readonly #reminders = new RateLimiter(REMINDERS, MAX_REMINDERS);
   readonly #countedPeers = new Set<string>();
   readonly #countedProposers = new Set<string>();
+  /** The view that the node is in, with the hex address of its leader. */
+  #current: { height: bigint; round: number; leader: string } | null = null;
   #phase: { step: number; sinceNs: bigint } | null = null;
   /** When the last block was committed, or when this actor started. */
   #blockNs: bigint;
@@ -179,6 +181,7 @@ export class Reporter {
       case 'view':
         return this.#view(event);
       case 'elected':
+        this.#current = event;
         return this.#log.debug(toLogFields(event), 'leader changed to a better candidate');
       case 'step':
         return this.#step(event.step);
@@ -194,7 +197,7 @@ export class Reporter {
         return metrics.dropped.inc({ reason: event.reason });
       case 'timeout':
         metrics.timeouts.inc();
-        return this.#log.info(toLogFields(event), 'view timed out');
+        return this.#log.info({ ...toLogFields(event), leader: this.#current?.leader }, 'view timed out');
       case 'behind':
         return this.#log.debug(toLogFields(event), 'node is missing decided blocks');
       case 'caughtUp':
@@ -252,12 +255,22 @@ export class Reporter {
   }
 
   #view(event: Extract<CoreEvent, { kind: 'view' }>) {
+    this.#countLostRound(event);
+    this.#current = event;
     this.metrics.height.set(Number(event.height));
     this.metrics.round.set(event.round);
     this.metrics.views.inc({ cause: event.cause });
     // The duration of a phase in a failed round would only measure the timeout.
     if (event.cause !== 'height') this.#phase = null;
     this.#log.debug(toLogFields(event), 'view entered');
+  }
+
+  #countLostRound({ cause }: Extract<CoreEvent, { kind: 'view' }>) {
+    if (this.#current === null || (cause !== 'timeout' && cause !== 'invalid' && cause !== 'jump')) return;
+    const { height, round, leader } = this.#current;
+    this.metrics.lostRounds.inc({ leader: toLabel(this.#countedProposers, leader) });
+    // The other two causes have their own lines.
+    if (cause === 'jump') this.#log.info({ height, round, leader }, 'other validators have left this round');
   }
 
   #step(step: number) {

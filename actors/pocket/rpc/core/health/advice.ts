@@ -22,10 +22,7 @@ const fix = (todo: string, section: string): Fix => ({ todo, section });
 const DISK_FULL = fix('free space on the database disk; the node resumes automatically', 'the-disk-is-full');
 const DATABASE_DOWN = fix('check that PostgreSQL is running and accepts writes', 'the-database-is-unavailable');
 const ACTOR_DOWN = fix('wait a few seconds, then run `potoroo actor report`', 'an-actor-keeps-restarting');
-const ACTOR_BUSY = fix(
-  'wait a few seconds; the actor is busy or restarting, or the process is suspended',
-  'an-actor-does-not-respond',
-);
+const ACTOR_BUSY = fix('wait a few seconds; the actor is busy or restarting', 'an-actor-does-not-respond');
 
 /** The fixes by `part: CODE`. A star stands for any part or code that has no row of its own. */
 export const ADVICE: Readonly<Record<string, Fix>> = {
@@ -64,6 +61,10 @@ export const ADVICE: Readonly<Record<string, Fix>> = {
   ),
   'validator: MISSED_BLOCKS': fix(
     'check the signer, peers, clock and CPU load; pause the validator for a long repair',
+    'the-validator-misses-blocks',
+  ),
+  'validator: LOW_UPTIME': fix(
+    'remove the most frequent cause; the problem clears as the validator signs new blocks',
     'the-validator-misses-blocks',
   ),
   'validator: UNSTAKING': fix(
@@ -127,6 +128,11 @@ function followsFrom({ part, code }: HealthReason, other: HealthReason): boolean
 export const GENESIS_CHANGED: Advice = {
   todo: 'run `potoroo genesis relaunch` with the genesis file that this home should have',
   page: `${PAGE}#the-genesis-file-has-changed`,
+};
+
+export const FROZEN: Advice = {
+  todo: 'resume the process if it is suspended (`kill -CONT`) or its container is paused; else check for swapping, and restart it',
+  page: `${PAGE}#the-process-is-frozen`,
 };
 
 export const NOT_RUNNING: Advice = {

@@ -93,6 +93,8 @@ test('transactions that are not committed degrade the node, which remains ready'
     'transactions: DROPPED 2 expired, 1 unpayable',
   ];
   assert.deepEqual(statusWith({ delivery }), { ready: true, degraded: true, reasons });
+  const stalled = statusWith({ delivery, database: { code: 'DATABASE_UNAVAILABLE' } });
+  assert.ok(stalled.reasons.includes('transactions: PENDING 90 for over 60 s: no blocks arrive'));
   const syncing = statusWith({ delivery, consensus: { code: 'ACTOR_RESTARTED' } });
   assert.ok(!syncing.reasons.includes(reasons[0]!), 'they may be in the blocks that it lacks');
 });
@@ -247,4 +249,16 @@ test('a validator that misses blocks, is paused or is unstaking degrades a node 
       'consensus: ACTOR_RESTARTED',
     ]);
   }
+});
+
+test('scattered missed blocks degrade a validator, but a single outage that has ended does not', () => {
+  const limits = { minimumStake: 100n, maxMissedBlocks: 500n, maxPauseBlocks: 50n, unstakingBlocks: 1_000n };
+  const validator = { stake: 120n, missedBlocks: 0n, pausedHeight: -1n, unstakingHeight: -1n, limits };
+  const reasons = (blocks: number, missed: number, longestOutage: number) => {
+    const uptime = { blocks, missed, longestOutage, causes: [{ cause: 'down', blocks: missed }] };
+    return statusWith({ validator, consensus: consensusWith({ uptime }) }).reasons;
+  };
+  assert.deepEqual(reasons(38, 21, 7), ['validator: LOW_UPTIME with 21 of the last 38 blocks missed: 21 down']);
+  assert.deepEqual([reasons(400, 399, 390), reasons(1_000, 20, 1)], [[], []]);
+  assert.equal(reasons(1_000, 21, 1).length, 1);
 });

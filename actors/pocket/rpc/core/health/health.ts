@@ -1,4 +1,4 @@
-import type { SyncStatus } from '#actors/pocket/consensus/protocol.ts';
+import type { SyncStatus, Uptime } from '#actors/pocket/consensus/protocol.ts';
 import type { DeliveryStatus, PendingCause } from '#actors/pocket/utility/protocol.ts';
 import type { HealthCause, HealthReason } from '#api/health-reason.ts';
 import type { Health, StandbyStatus } from '#api/routes/node.ts';
@@ -8,7 +8,7 @@ import { findUnsupported, type Params, protocolVersion } from '#chain/governance
 import type { ActorHealth } from '#runtime/supervision/main-protocol.ts';
 import type { Serializable } from '../json.ts';
 import { renderStateSize } from '../state-size.ts';
-import { type OwnValidator, validatorProblem } from './validator-status.ts';
+import { type OwnValidator, uptimeProblem, validatorProblem } from './validator-status.ts';
 
 /** Actors that the node needs to follow the chain and to serve queries. */
 const NEEDED: ReadonlySet<string> = new Set(['database', 'signer', 'persistence', 'p2p', 'utility', 'consensus']);
@@ -45,6 +45,7 @@ interface ConsensusReport {
   readonly clockErrorMs?: number;
   readonly missingBlock?: string;
   readonly halt?: HealthCause | null;
+  readonly uptime?: Uptime | null;
 }
 
 /** Each key is also the part of a reason. */
@@ -82,6 +83,7 @@ const SILENT = {
   clockErrorMs: 0,
   missingBlock: '',
   halt: null,
+  uptime: null,
 } as const;
 
 const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
@@ -95,10 +97,11 @@ const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
 export function computeHealth(results: ProbeResults): NodeHealth {
   const { validator, params, stateBytes, skipUpgrades, standbys, delivery, ...probes } = results;
   const consensus = answered(probes.consensus) ?? SILENT;
-  const { syncing } = consensus;
+  const { syncing, uptime } = consensus;
   const outages = [...findActorFaults(probes), ...findStalls(consensus)];
+  const hasStorage = !outages.some(({ part }) => part === 'database' || part === 'persistence');
   // Any client can cause these, so they never make the node unready.
-  const undelivered = delivery === null ? [] : describeDelivery(delivery, syncing);
+  const undelivered = delivery === null ? [] : describeDelivery(delivery, syncing, hasStorage);
   const reasons = [...keepFirstOfEachPart([...outages, ...findOtherProblems(results, consensus)]), ...undelivered];
   const works = !outages.some(({ part }) => NEEDED.has(part));
   const latest = answered(probes.database);
@@ -116,6 +119,7 @@ export function computeHealth(results: ProbeResults): NodeHealth {
     ...(params && { protocol_version: protocolVersion(params), params_hash: hashParams(params) }),
     ...renderStateSize(params, stateBytes),
     ...(standbys.length > 0 && { standbys: [...standbys] }),
+    ...(uptime && { validator_uptime: { blocks: uptime.blocks, missed: uptime.missed, causes: uptime.causes } }),
   };
 }
 
@@ -161,7 +165,7 @@ function findStalls({
 /** The problems with which a node stays ready. */
 function findOtherProblems(results: ProbeResults, consensus: ConsensusReport): HealthReason[] {
   const { validator, params, skipUpgrades, standbys, p2p } = results;
-  const { syncing, clockErrorMs = 0 } = consensus;
+  const { syncing, clockErrorMs = 0, uptime } = consensus;
   const unsupported = params && findUnsupported(params, skipUpgrades);
   const unusable = standbys.filter(({ state, lag_seconds }) => state === 'diverged' || lag_seconds >= STANDBY_GRACE_S);
   return [
@@ -174,6 +178,7 @@ function findOtherProblems(results: ProbeResults, consensus: ConsensusReport): H
     ...reasonOf('signer', consensus.signer),
     // While the node syncs, its state is history: a pause in it may have ended long ago.
     ...reasonOf('validator', validator !== null && !syncing && validatorProblem(validator)),
+    ...reasonOf('validator', validator !== null && !syncing && uptime && uptimeProblem(uptime)),
     ...reasonOf(
       'protocol',
       unsupported !== null && { code: 'UPGRADE_NEEDED', detail: describeUnsupported(unsupported) },
@@ -205,12 +210,13 @@ function describeClockError(errorMs: number): HealthCause {
   return { code: errorMs > 0 ? 'AHEAD_BY' : 'BEHIND_BY', detail: `${(Math.abs(errorMs) / 1_000).toFixed(1)} s` };
 }
 
-/** A node that is syncing cannot know whether its transactions are committed. */
-function describeDelivery({ overdue, dropped }: DeliveryStatus, syncing: boolean): HealthReason[] {
+/** A node that is syncing cannot know whether its transactions are committed. Without storage, it commits no block. */
+function describeDelivery({ overdue, dropped }: DeliveryStatus, syncing: boolean, hasStorage: boolean): HealthReason[] {
   const part = 'transactions';
   const reasons: HealthReason[] = [];
   if (overdue !== null && !syncing) {
-    const { transactions, seconds, cause } = overdue;
+    const { transactions, seconds } = overdue;
+    const cause = hasStorage ? overdue.cause : 'no_blocks';
     reasons.push({ part, code: 'PENDING', detail: `${transactions} for over ${seconds} s: ${PENDING_CAUSES[cause]}` });
   }
   if (dropped.length > 0)

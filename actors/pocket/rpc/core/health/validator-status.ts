@@ -1,4 +1,6 @@
+import type { Uptime } from '#actors/pocket/consensus/protocol.ts';
 import type { HealthCause } from '#api/health-reason.ts';
+import type { ValidatorUptime } from '#api/routes/node.ts';
 
 /** The node's own validator in the latest committed state. Heights are -1 where they do not apply. */
 export interface OwnValidator {
@@ -26,6 +28,8 @@ export const VALIDATOR_STATUSES = ['not_staked', 'active', 'paused', 'unstaking'
 
 /** A commit needs only two thirds of the votes, so even a healthy validator can miss a few blocks in a row. */
 const TOLERATED_MISSED_BLOCKS = 20n;
+/** Scattered missed blocks are a problem from this number and this share of the recent blocks on. */
+const SCATTERED_MISSES = { blocks: 10, share: 0.02 };
 
 /** @param validator null if the node's key is not staked */
 export function validatorStatus(validator: OwnValidator | null): (typeof VALIDATOR_STATUSES)[number] {
@@ -48,6 +52,17 @@ export function validatorProblem(validator: OwnValidator): HealthCause | null {
   const isMissing = missedBlocks >= TOLERATED_MISSED_BLOCKS || 2n * missedBlocks >= limits.maxMissedBlocks;
   if (!isMissing) return null;
   return { code: 'MISSED_BLOCKS', detail: `${missedBlocks} in a row: slashed and paused at ${limits.maxMissedBlocks}` };
+}
+
+/** The longest outage is left out: one that has ended, such as a restart, needs no action. */
+export function uptimeProblem(uptime: Uptime): HealthCause | null {
+  const { blocks, missed, longestOutage } = uptime;
+  if (missed - longestOutage < Math.max(SCATTERED_MISSES.blocks, SCATTERED_MISSES.share * blocks)) return null;
+  return { code: 'LOW_UPTIME', detail: `with ${missed} of the last ${blocks} blocks missed: ${listCauses(uptime)}` };
+}
+
+export function listCauses({ causes }: ValidatorUptime): string {
+  return causes.map(({ cause, blocks }) => `${blocks} ${cause}`).join(', ');
 }
 
 /** The chain does not record the cause, but the two forced ones can be told from the state. */
