@@ -39,7 +39,7 @@ function asText(memo: string): string {
  * An apostrophe keeps a spreadsheet from running text as a formula. Some locales split at semicolons and ignore the
  * quotes, so a formula can also begin after one. A negative integer stays a number.
  */
-function toCell(text: string): string {
+export function toCell(text: string): string {
   if (/^-\d+$/.test(text)) return text;
   const inert = text.replace(/(^|[;\t\r\n])(?=[\s"]*[=+\-@＝＋－＠])/g, "$1'");
   return /[",;\s]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;

@@ -10,6 +10,9 @@ const PROPOSER_SHARE = 1_400n;
 const OWNER_SHARE = 250n;
 const WHOLE = 10_000n;
 
+/** Claims and fines can take a stake below the minimum. The actor is unstaked below the minimum divided by this. */
+export const UNSTAKE_DIVISOR = 10n;
+
 /** The split of a paid claim. The shares add up to its amount. */
 export interface Shares {
   readonly dao: bigint;

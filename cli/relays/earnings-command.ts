@@ -1,44 +1,56 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Earning, type Earnings, earningsSchema, NO_EARNINGS } from '#actors/pocket/miner/core/earnings.ts';
-import { tokenName, withTokenName } from '#api/text/amounts.ts';
+import { Option } from 'commander';
+import {
+  type Earnings,
+  earningsSchema,
+  MAX_DAILY_SUMS,
+  MAX_SETTLED,
+  NO_EARNINGS,
+  withNet,
+} from '#actors/pocket/relay/earnings/earnings.ts';
 import { hasCode } from '#runtime/errors.ts';
 import { learnTokenOfHome } from '../client/network/token.ts';
 import { type CommonFlags, resolveHome, withNode } from '../client/resolve-node.ts';
 import { Command } from '../command.ts';
-import { formatColumns } from '../terminal/columns.ts';
-import { print, printJson } from '../terminal/terminal.ts';
+import { note, print, printJson } from '../terminal/terminal.ts';
+import { describeRange, formatCsv, formatEarnings, GROUPINGS, type Grouping } from './earnings-tables.ts';
 
-const HEADINGS = ['session', 'service', 'application', 'servicer', 'relays', 'counting', 'state', 'uPOKT', 'why'];
+interface Flags extends CommonFlags {
+  by?: Grouping;
+  csv?: boolean;
+}
 
 export function earningsCommand(): Command {
   return withNode(new Command('earnings'))
-    .description('Show servicer earnings by session, and the reason for any loss')
+    .description("Show a servicer's pay, fees, fines and net result, and the reason for any loss")
+    .addOption(
+      new Option('--by <rows>', 'print one table (default: sessions and services, or days with --csv)')
+        .choices(GROUPINGS)
+        .conflicts(['json', 'field']),
+    )
+    .addOption(new Option('--csv', 'print CSV for a spreadsheet').conflicts(['json', 'field']))
     .jsonOption('print one line of JSON')
     .notes(`
 A session is served, claimed, proved if required, and then paid or lost. The servicer does not have to be running.
 On a busy service only some relays count. "relays" are those, and "counting" is their expected share of all served relays.
+Amounts are in uPOKT, and days in UTC. The servicer keeps ${MAX_SETTLED} settled sessions, and ${MAX_DAILY_SUMS} sums of one day and service.
 `)
-    .examples('potoroo servicer earnings', 'potoroo servicer earnings --node 1')
-    .action(async (flags: CommonFlags) => {
+    .examples(
+      'potoroo servicer earnings',
+      'potoroo servicer earnings --by day --node 1',
+      'potoroo servicer earnings --csv > earnings.csv',
+    )
+    .action(async (flags: Flags) => {
       const layout = resolveHome(flags);
       const earnings = readEarnings(layout.relays);
-      if (flags.json) return printJson(earnings);
+      if (flags.json) return printJson({ ...earnings, days: earnings.days.map(withNet) });
       await learnTokenOfHome(layout);
-      const { sessions, settled } = earnings;
-      print(formatColumns([HEADINGS.map(withTokenName), ...sessions.map(rowOf)], [1, 2, 3, 6, 8]));
-      const { relays, claimed, paid, lost } = settled;
-      print(
-        `settled: ${relays} relays, ${claimed} u${tokenName()} claimed, ${paid} u${tokenName()} paid to the servicers, ${lost} relays lost`,
-      );
+      if (!flags.csv) return print(formatEarnings(earnings, flags.by));
+      const grouping = flags.by ?? 'day';
+      print(formatCsv(earnings, grouping));
+      note(describeRange(earnings, grouping));
     });
-}
-
-function rowOf(one: Earning) {
-  const { session_height, service, application, servicer, relays, probability = 1, state, upokt, reason } = one;
-  const counting = `${Number((100 * probability).toPrecision(3))}%`;
-  const parties = [application.slice(0, 8), servicer.slice(0, 8)];
-  return [session_height, service, ...parties, relays, counting, state, upokt, reason];
 }
 
 /** Returns no entries if no relay was ever served. */

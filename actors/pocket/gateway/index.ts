@@ -29,6 +29,7 @@ import { OwnUrls } from './own-urls/own-urls.ts';
 import { type GatewayProtocol, gatewayProtocol } from './protocol.ts';
 import { Readiness } from './readiness.ts';
 import { RequestHandler } from './request-handler.ts';
+import { StakeForecast } from './stake-forecast.ts';
 import { ClientSocketServer } from './subscriptions/socket-server.ts';
 
 const RUN_ID_BYTES = 8;
@@ -77,7 +78,9 @@ async function open(context: Context<GatewayProtocol, GatewayStart>) {
   };
   restrictServicers(config);
   const gateways = keys.map(({ address }) => address);
-  const monitor = new StakeMonitor({ role: 'application', api, gateways, clock, log });
+  const forecast: StakeForecast = new StakeForecast({ chain, statuses: () => monitor.statuses, clock, log });
+  const onStake = (address: string, stake: bigint): void => forecast.observe(address, stake);
+  const monitor = new StakeMonitor({ role: 'application', api, gateways, onStake, clock, log });
   const watchApplications = (): void => {
     const { applications } = settings.config;
     if (applications.length === 0) log.warn('gateway.applications is empty, so every request is rejected');
@@ -86,6 +89,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>) {
   const readiness = new Readiness({ ...common, chain, monitor, picker });
   metrics.watchAccounts(() => accounts.all);
   metrics.watchTransport(sender);
+  metrics.watchStakes(forecast);
   metrics.watchReadiness(() => readiness.report());
   const requests = new RequestHandler({ ...common, accounts, admission, handler, readiness, picker: layers.picker });
   const server = createRelayServer(gateway, requests, log);

@@ -4,9 +4,10 @@ import { accountMetrics } from './accounts/metrics.ts';
 import type { ReadinessReport } from './core/readiness-report.ts';
 import { STATES } from './core/reputation.ts';
 import { urlMetrics } from './own-urls/metrics.ts';
+import type { StakeForecast } from './stake-forecast.ts';
 
 export function gatewayMetrics(registry: Registry) {
-  const { counter, gauge, histogram, observed } = plainMetricFactory(registry, 'potoroo_gateway');
+  const { collected, counter, gauge, histogram, observed } = plainMetricFactory(registry, 'potoroo_gateway');
   let countFilters = (): number => 0;
   let transport = { bufferedBytes: 0 };
   observed(
@@ -15,7 +16,29 @@ export function gatewayMetrics(registry: Registry) {
     () => transport.bufferedBytes,
   );
   observed('filters', 'Ethereum filters that clients have installed.', () => countFilters());
+  let stakes: Pick<StakeForecast, 'outlooks'> = { outlooks: [] };
+  collected(
+    'application_spendable_upokt',
+    'uPOKT that each application can spend before it begins to unstake.',
+    ['application'],
+    (gauge) => {
+      gauge.reset();
+      for (const { application, spendable } of stakes.outlooks) gauge.set({ application }, Number(spendable));
+    },
+  );
+  collected(
+    'application_low_stake',
+    '1 for each application whose stake lasts less than 7 days, or is below a fifth of the minimum.',
+    ['application'],
+    (gauge) => {
+      gauge.reset();
+      for (const { application, isLow } of stakes.outlooks) if (isLow) gauge.set({ application }, 1);
+    },
+  );
   return {
+    watchStakes(forecast: StakeForecast): void {
+      stakes = forecast;
+    },
     watchFilters(count: () => number): void {
       countFilters = count;
     },

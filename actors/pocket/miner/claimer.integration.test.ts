@@ -5,6 +5,7 @@ import { Registry } from 'prom-client';
 import type { SessionRequest } from '#actors/pocket/persistence/protocol.ts';
 import { silent, testServer } from '#actors/pocket/persistence/testing/harness.ts';
 import { NodeApi } from '#actors/pocket/relay/chain/node-api.ts';
+import type { Earning } from '#actors/pocket/relay/earnings/earnings.ts';
 import { healthyPeers, startNode } from '#actors/pocket/rpc/testing/node.ts';
 import {
   genesisText,
@@ -21,7 +22,6 @@ import { LedgerNode } from '#test/support/ledger-node.ts';
 import { LaggingBalancer } from '#test/support/relays/lagging-balancer.ts';
 import { recordsOf } from '#test/support/relays/relay-records.ts';
 import { Claimer } from './claimer.ts';
-import type { Earning } from './core/earnings.ts';
 import { ChainApi } from './io/chain-api.ts';
 import { minerMetrics } from './metrics.ts';
 import { RelayLogStore } from './relay-log-store.ts';
@@ -109,6 +109,8 @@ test('the earnings agree with what the chain paid, also if a node is behind, and
     await startMiner('balanced-away', id, balancer.url),
     await startMiner('with-headers', id, balancer.url),
   ];
+  const sessionLog = { servicer: staked.address, application: app.address, service: '0001', sessionHeight: 0n };
+  assert.equal(await new ChainApi(current.api).cap(sessionLog), 200n);
   for (let height = 1n; height <= 22n; height++) {
     await ledger.decide();
     if (height <= 10n) await lagging.ledger.decide();
@@ -137,5 +139,6 @@ test('the earnings agree with what the chain paid, also if a node is behind, and
     const [paid, returned] = servicers.map(({ hex }) => settled.get(hex));
     assert.deepEqual([paid?.state, paid?.upokt, returned?.state], ['paid', '158', 'lost']);
     assert.match(returned!.reason, /returned the amount to the application/);
+    assert.ok(Date.parse(paid!.time!) > 0);
   }
 });

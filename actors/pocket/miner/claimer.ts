@@ -2,19 +2,21 @@ import type { Logger } from 'pino';
 import { FeeBudget } from '#actors/pocket/relay/chain/fee-budget.ts';
 import { type ChainTip, type SessionTerms, termsFinder } from '#actors/pocket/relay/chain/session-terms.ts';
 import type { Submission } from '#actors/pocket/relay/chain/submitter.ts';
+import { asCommitted, type Earning } from '#actors/pocket/relay/earnings/earnings.ts';
 import { tokenName } from '#api/text/amounts.ts';
+import { min } from '#chain/encoding/bigint.ts';
 import { compareBytes, fromHex } from '#chain/encoding/hex.ts';
 import { hasRule } from '#chain/governance/versions.ts';
 import { computeDraw, drawnPosition, needsProof } from '#chain/relays/claim-draw.ts';
-import { missingProofFine, priceOfUnits, splitPayment } from '#chain/relays/payment.ts';
+import { missingProofFine, priceOfUnits } from '#chain/relays/payment.ts';
 import { proveRelaySecret } from '#chain/relays/relay-secret.ts';
 import { canDelayClaim, type SessionWindows, settlementHeight } from '#chain/relays/windows.ts';
 import { claimKey } from '#chain/state/relays/claim.ts';
 import { FULL_SCORE } from '#chain/state/relays/report-cards.ts';
-import { submissionFees } from '#chain/transactions/fees.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import { toErrorRecord } from '#runtime/errors.ts';
-import type { Earning } from './core/earnings.ts';
+import type { CardMonitor } from './card-monitor.ts';
+import { describePayFactor, findLoss, findShortfall, servicerPay } from './core/profit.ts';
 import type { ChainApi, OpenClaim } from './io/chain-api.ts';
 import { ClaimTrie } from './io/claim-trie.ts';
 import type { MinerMetrics } from './metrics.ts';
@@ -29,13 +31,17 @@ export interface ClaimerOptions {
   readonly keys: ReadonlyMap<string, Uint8Array>;
   readonly metrics: MinerMetrics;
   readonly log: Logger;
-  /** Also claim sessions that are worth no more than the fee. */
+  /** Also claim sessions whose pay does not exceed their fees. */
   readonly belowFee: boolean;
+  /** Without it, a report card is always believed. */
+  readonly cards?: Pick<CardMonitor, 'mayHaveExpired' | 'markTested'>;
   /** True while the servicer is still processing relays of a session. */
   readonly isServing: (id: RelayLogId) => Promise<boolean>;
   /** Called when a session is paid or lost. Resolves once that is saved. @param claimed uPOKT */
   readonly settled: (earning: Earning, claimed: bigint, id: RelayLogId) => Promise<void>;
 }
+
+const NOT_WORTH_CLAIMING = 'not claimed, to avoid a loss';
 
 /** It derives only from the log, so it is the same after a restart. */
 interface Sent extends Submission {
@@ -55,6 +61,8 @@ interface Step extends SessionTerms {
   readonly fines: Fines;
   readonly budget: FeeBudget;
   readonly claim: OpenClaim | undefined;
+  /** Makes a request only once at this height, for all claims that need it. */
+  readonly once: <T>(key: string, request: () => Promise<T>) => Promise<T>;
 }
 
 /**
@@ -88,6 +96,11 @@ export class Claimer {
     const open = await this.#options.api.claims([...new Set(due.map(({ work }) => work.earning.servicer))], tip.height);
     const claims = new Map(open.map((claim) => [keyOf(claim), claim]));
     const fines: Fines = new Map();
+    const requests = new Map<string, Promise<unknown>>();
+    const once = <T>(key: string, request: () => Promise<T>): Promise<T> => {
+      if (!requests.has(key)) requests.set(key, request());
+      return requests.get(key) as Promise<T>;
+    };
     const budget = new FeeBudget('claim', tip.params, (address) => this.#options.api.balance(address, tip.height));
     for (const { work, windows } of due) {
       const claim = claims.get(keyOf(work.earning));
@@ -97,7 +110,7 @@ export class Claimer {
     }
     for (const { work, rules, windows } of due.sort((a, b) => compareBytes(a.key, b.key))) {
       const claim = claims.get(keyOf(work.earning));
-      await this.#attempt(work, () => this.#advance(work, { windows, rules, tip, fines, budget, claim }));
+      await this.#attempt(work, () => this.#advance(work, { windows, rules, tip, fines, budget, claim, once }));
     }
   }
 
@@ -113,37 +126,42 @@ export class Claimer {
   }
 
   async #advance(work: PendingClaim, step: Step): Promise<void> {
-    const { tip, rules, windows, budget, claim } = step;
+    const { tip, rules, windows, claim } = step;
     if (claim !== undefined) return this.#claimed(work, claim, step);
     if (work.claimed > 0n) {
       if (tip.height >= BigInt(work.earning.settle_height ?? 0)) await this.#settle(work, step);
       return;
     }
+    const isOpen = tip.height < windows.claimClose;
+    if (isOpen && !work.isClosed && canDelayClaim(tip.height, windows) && (await this.#options.isServing(work.id)))
+      return;
     const worth = priceOfUnits(work.log.units, rules, targetOf(work.earning));
-    const fee = submissionFees('claim', tip.params).submission;
-    if (worth <= fee && !this.#options.belowFee) {
-      return this.#lose(
-        work,
-        `worth ${worth} u${tokenName()}, which does not exceed the claim fee of ${fee} (see servicer.claim_below_fee)`,
-      );
+    // A claim that was sent may still be committed, and would be fined without its log.
+    const isNew = !this.#sent.has(work);
+    const shortfall = isNew && !this.#options.belowFee ? findShortfall(worth, FULL_SCORE, tip.params) : null;
+    if (shortfall !== null) {
+      work.earning = { ...work.earning, reason: shortfall };
+      return this.#lose(work, NOT_WORTH_CLAIMING, step);
     }
-    if (tip.height < windows.claimClose) {
-      if (!work.isClosed && canDelayClaim(tip.height, windows) && (await this.#options.isServing(work.id))) return;
-      if (!this.#sent.has(work) && !(await this.#canProve(work, budget))) return;
+    if (isOpen) {
+      if (isNew && !(await this.#admit(work, worth, step))) return;
       return this.#send(await this.#claimOf(work, windows), work, tip);
     }
     // The claim may have been committed and settled while this process was down.
     const claimedAt = await this.#options.api.heightInWindow(await this.#claimOf(work, windows));
     const past = await this.#claimAt(work, windows.claimClose);
     const settleHeight = claimedAt === null ? past?.settle_height : settlementHeight(claimedAt, windows);
-    if (settleHeight === undefined) return this.#lose(work, 'the claim was not committed before its window closed');
+    if (settleHeight === undefined) {
+      const why = work.earning.withheld ? NOT_WORTH_CLAIMING : 'the claim was not committed before its window closed';
+      return this.#lose(work, why, step);
+    }
     // Still open, although the node did not list it.
     if (tip.height < settleHeight) return;
     // The chain may have capped the amount.
     work.claimed = past?.amount ?? worth;
     work.earning = {
-      ...work.earning,
-      state: 'claimed',
+      ...asCommitted(work.earning, false, tip.params),
+      reason: work.earning.withheld ? '' : work.earning.reason,
       upokt: String(work.claimed),
       settle_height: String(settleHeight),
     };
@@ -157,17 +175,48 @@ export class Claimer {
     return past.find((one) => keyOf(one) === keyOf(earning));
   }
 
-  /** False if the claim would be fined for lack of a proof. One that only lacks the fees is retried next block. */
-  async #canProve(work: PendingClaim, budget: FeeBudget): Promise<boolean> {
+  /**
+   * False if the claim would lose funds. A card, a stake and a balance can recover, so a claim that they hold up is
+   * checked again at each height of its window.
+   */
+  async #admit(work: PendingClaim, worth: bigint, step: Step): Promise<boolean> {
+    const { api, belowFee, cards } = this.#options;
     const { servicer, application, service } = work.earning;
-    const sessionId = await work.log.readSessionId();
-    if (sessionId && (await this.#options.api.isForeign(sessionId, application, service, work.id.sessionHeight))) {
-      await this.#lose(work, 'the relays were served on another network, or on blocks that were rolled back');
+    const { loss, testsCard } = belowFee ? { loss: null, testsCard: false } : await this.#assess(work, worth, step);
+    if (loss !== null) {
+      work.earning = { ...work.earning, reason: loss, withheld: true };
       return false;
     }
-    const reason = await budget.admit(servicer);
-    if (reason !== null) work.earning = { ...work.earning, reason };
+    const sessionId = await work.log.readSessionId();
+    if (sessionId && (await api.isForeign(sessionId, application, service, work.id.sessionHeight))) {
+      await this.#lose(work, 'the relays were served on another network, or on blocks that were rolled back', step);
+      return false;
+    }
+    const reason = await step.budget.admit(servicer);
+    work.earning = { ...work.earning, reason: reason ?? '', withheld: undefined };
+    if (reason === null && testsCard) cards?.markTested(work.earning, step.tip.height);
     return reason === null;
+  }
+
+  /** Why a claim would lose funds. `testsCard` is true if it pays only if its report card has expired. */
+  async #assess(
+    work: PendingClaim,
+    worth: bigint,
+    { tip, rules, once }: Step,
+  ): Promise<{ loss: string | null; testsCard: boolean }> {
+    const { api, cards } = this.#options;
+    const { servicer, service } = work.earning;
+    work.cap ??= await api.cap(work.id);
+    const prospect = {
+      amount: min(worth, work.cap ?? worth),
+      stake: (await once(`stake ${servicer}`, () => api.stakeAt(servicer, tip.height))) ?? 0n,
+      payFactor: hasRule(rules.version, 'reports')
+        ? await once(`card ${servicer} ${service}`, () => api.payFactor(work.earning, tip.height))
+        : FULL_SCORE,
+    };
+    const loss = findLoss(prospect, rules, tip.params);
+    if (loss === null || !cards?.mayHaveExpired(work.earning, tip)) return { loss, testsCard: false };
+    return { loss: findLoss({ ...prospect, payFactor: FULL_SCORE }, rules, tip.params), testsCard: true };
   }
 
   async #claimed(work: PendingClaim, claim: OpenClaim, { tip, rules, windows }: Step): Promise<void> {
@@ -178,7 +227,7 @@ export class Claimer {
     work.root = fromHex(root);
     const late = work.late > 0 ? `${work.late} relays were served after the claim was submitted` : '';
     const known = { upokt: String(amount), settle_height: String(settle_height), reason: late };
-    work.earning = { ...work.earning, ...known, state: proved ? 'proved' : 'claimed' };
+    work.earning = { ...asCommitted(work.earning, proved, tip.params), ...known };
     // The beacon of the block before the proof window decides the draw.
     if (proved || tip.height < windows.proofOpen - 1n || tip.height >= windows.proofClose) return;
     const draw = await this.#drawOf(work, windows);
@@ -270,20 +319,21 @@ export class Claimer {
 
   /** The claim has left the state. Works out whether the chain paid it or returned the amount to the application. */
   async #settle(work: PendingClaim, step: Step): Promise<void> {
-    const returned = work.earning.state === 'proved' ? null : await this.#findReturnReason(work, step);
-    if (returned !== null) return this.#lose(work, returned);
+    const isProved = work.earning.state === 'proved';
+    work.earning = asCommitted(work.earning, isProved, step.tip.params);
+    const returned = isProved ? null : await this.#findReturnReason(work, step);
+    if (returned !== null) return this.#lose(work, returned, step);
     const factor = hasRule(step.rules.version, 'reports')
       ? await this.#options.api.payFactor(work.earning, BigInt(work.earning.settle_height ?? 0))
       : FULL_SCORE;
-    const paid = (splitPayment(work.claimed).servicer * factor) / FULL_SCORE;
-    const reason =
-      factor < FULL_SCORE ? `the report card reduced the pay to ${Number(factor) / 1e4} %` : work.earning.reason;
-    await this.#end(work, { ...work.earning, state: 'paid', upokt: String(paid), reason });
+    const paid = servicerPay(work.claimed, factor);
+    const reason = factor < FULL_SCORE ? describePayFactor(factor) : work.earning.reason;
+    await this.#end(work, { ...work.earning, state: 'paid', upokt: String(paid), reason }, step);
     this.#options.metrics.settled.inc({ state: 'paid' }, Number(paid));
   }
 
   /** Why the chain returned the amount of a claim that was not seen as proved; null if the chain paid it. */
-  async #findReturnReason(work: PendingClaim, { windows, rules, fines }: Step): Promise<string | null> {
+  async #findReturnReason(work: PendingClaim, { tip, windows, rules, fines }: Step): Promise<string | null> {
     const { api } = this.#options;
     const { servicer } = work.earning;
     const height = BigInt(work.earning.settle_height ?? 0);
@@ -294,9 +344,18 @@ export class Claimer {
     if (draw !== null && needsProof(work.claimed, draw, rules)) {
       work.earning = { ...work.earning, proof_needed: true };
       // The proof may have been committed while this process was down.
-      if ((await api.heightInWindow(await this.#proofOf(work, windows, draw))) !== null) return null;
-      if ((await this.#claimAt(work, windows.proofClose - 1n))?.proved) return null;
-      fines.set(block, fined + fine);
+      if (
+        (await api.heightInWindow(await this.#proofOf(work, windows, draw))) !== null ||
+        (await this.#claimAt(work, windows.proofClose - 1n))?.proved
+      ) {
+        work.earning = asCommitted(work.earning, true, tip.params);
+        return null;
+      }
+      // The chain burns at most the stake that is left.
+      const stake = await api.stakeAt(servicer, height - 1n);
+      const burned = stake === null ? fine : min(fine, stake - fined);
+      fines.set(block, fined + burned);
+      if (burned > 0n) work.earning = { ...work.earning, fine: String(burned) };
       return 'the proof was not committed before its window closed';
     }
     const after = draw === null ? null : await api.stakeAt(servicer, height);
@@ -313,20 +372,27 @@ export class Claimer {
     return `the chain returned the amount to the application: the stake was below the possible fine of ${fine} u${tokenName()}. Raise the stake`;
   }
 
-  async #lose(work: PendingClaim, why: string): Promise<void> {
+  async #lose(work: PendingClaim, why: string, step: Step): Promise<void> {
     const before = work.earning.reason === '' ? '' : ` (${work.earning.reason})`;
-    await this.#end(work, { ...work.earning, state: 'lost', reason: `${why}${before}` });
+    await this.#end(work, { ...work.earning, state: 'lost', reason: `${why}${before}` }, step);
     this.#options.metrics.settled.inc({ state: 'lost' }, Number(work.claimed));
   }
 
-  async #end(work: PendingClaim, earning: Earning): Promise<void> {
+  async #end(work: PendingClaim, outcome: Earning, { windows, once }: Step): Promise<void> {
+    const { api, metrics, log } = this.#options;
+    const height = BigInt(outcome.settle_height ?? windows.claimOpen);
+    const time = await once(`time ${height}`, () => api.blockTime(height));
+    const earning = { ...outcome, fees: outcome.fees ?? '0', withheld: undefined, time };
     this.#sent.delete(work);
     work.earning = earning;
     await this.#options.settled(earning, work.claimed, work.id);
     await this.#options.logs.remove(work);
-    const { state, session_height, relays, upokt, reason } = earning;
-    this.#options.metrics.relays.inc({ state }, relays);
-    this.#options.log.info({ state, session_height, relays, upokt, reason }, 'session settled');
+    const { servicer, state, session_height, relays, upokt, fees, fine, reason } = earning;
+    metrics.relays.inc({ state }, relays);
+    metrics.fees.inc(Number(fees));
+    metrics.fines.inc(Number(fine ?? 0));
+    log.info({ state, session_height, relays, upokt, fees, reason }, 'session settled');
+    if (fine !== undefined) log.warn({ servicer, session_height, fine }, 'the servicer was fined for a missing proof');
   }
 }
 

@@ -4,6 +4,7 @@ import { ChainView } from '#actors/pocket/relay/chain/chain-view.ts';
 import { NetworkDirectory } from '#actors/pocket/relay/chain/network-directory.ts';
 import { NodeApi } from '#actors/pocket/relay/chain/node-api.ts';
 import { termsFinder } from '#actors/pocket/relay/chain/session-terms.ts';
+import { isSettled, withSettled } from '#actors/pocket/relay/earnings/earnings.ts';
 import { SharedLogs } from '#actors/pocket/relay/shared-log/shared-logs.ts';
 import { servicerProtocol } from '#actors/pocket/servicer/protocol.ts';
 import { loadKeys } from '#keys/keystore.ts';
@@ -11,9 +12,9 @@ import { type Behaviour, type Context, defineActor } from '#runtime/actor/actor.
 import { openResources } from '#runtime/actor/resources.ts';
 import { hasCode, toErrorRecord } from '#runtime/errors.ts';
 import { Valkey } from '#runtime/io/valkey/valkey.ts';
+import { CardMonitor } from './card-monitor.ts';
 import { Claimer } from './claimer.ts';
 import type { MinerStart } from './config.ts';
-import { isSettled, withSettled } from './core/earnings.ts';
 import { ChainApi } from './io/chain-api.ts';
 import { EarningsFile } from './io/earnings-file.ts';
 import { minerMetrics } from './metrics.ts';
@@ -37,25 +38,29 @@ async function open(context: Context<MinerProtocol, MinerStart>) {
   const keys = await loadKeys(config.keys, config.password_file);
   const api = new NodeApi({ url: config.node_url, address_file: config.nodeAddressFile });
   const servicer = context.peer(servicerProtocol);
+  const servicers = keys.map(({ address }) => address);
   const valkey = config.valkey_url ? await Valkey.open(config.valkey_url, log) : undefined;
   const collector =
     valkey &&
     new SharedLogCollector({
       shared: new SharedLogs(valkey),
       miner: `${hostname()}:${config.logs}`,
-      servicers: keys.map(({ address }) => address),
+      servicers,
       sessions: () => earnings.sessions,
       logs,
       log,
     });
   const chainApi = new ChainApi(api);
+  const cards = new CardMonitor({ api: chainApi, servicers, saved: earnings.cards, clock, log });
+  metrics.watchEarnings(() => earnings);
   const claimer = new Claimer({
     api: chainApi,
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
     belowFee: config.claim_below_fee,
+    cards,
     settled: async (one, claimed, id) => {
       if (collector !== undefined && !(await collector.settle(id))) return;
-      earnings = withSettled({ ...earnings, sessions: [...earnings.sessions.filter(isSettled), one] }, one, claimed);
+      earnings = withSettled(earnings, one, claimed, clock.now());
       await write();
     },
     // A servicer that does not reply may be busy with relays.
@@ -73,7 +78,7 @@ async function open(context: Context<MinerProtocol, MinerStart>) {
     const open = [...logs.works.map(({ earning }) => earning), ...(collector?.earnings ?? [])].filter(
       (one) => !isSettled(one),
     );
-    earnings = { ...earnings, sessions: [...earnings.sessions.filter(isSettled), ...open] };
+    earnings = { ...earnings, sessions: [...earnings.sessions.filter(isSettled), ...open], cards: [...cards.cards] };
     metrics.open.set(open.length);
     metrics.leases.set(collector?.leases ?? 0);
     await file.write(earnings);
@@ -86,6 +91,7 @@ async function open(context: Context<MinerProtocol, MinerStart>) {
     isBusy = true;
     try {
       directory.require(await chainApi.networkId());
+      void cards.follow(height);
       const tip = { height, params: chain.params, sessionRules: (start: bigint) => chain.sessionRules(start) };
       await collector?.follow(height, termsFinder(tip));
       await claimer.follow(tip);

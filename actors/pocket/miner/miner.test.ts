@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { isSettled } from '#actors/pocket/relay/earnings/earnings.ts';
 import { addressOf } from '#chain/encoding/address.ts';
 import { readEarnings } from '#cli/relays/earnings-command.ts';
 import { createKey } from '#keys/keystore.ts';
@@ -13,7 +14,6 @@ import { recordsOf, SERVICER } from '#test/support/relays/relay-records.ts';
 import { startActor } from '#test/support/start-actor.ts';
 import { publicKeyOf } from '#wasm/ed25519/ed25519.ts';
 import type { MinerStart } from './config.ts';
-import { isSettled } from './core/earnings.ts';
 import miner from './index.ts';
 import type { ServedRelays } from './protocol.ts';
 

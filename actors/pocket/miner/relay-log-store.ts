@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Earning, isSameSession, isSettled, newEarning } from '#actors/pocket/relay/earnings/earnings.ts';
 import { logName, parseLogName } from '#actors/pocket/relay/wire/log-name.ts';
-import { type Earning, isSameSession, isSettled, newEarning } from './core/earnings.ts';
 import { RelayLog } from './io/relay-log.ts';
 import type { RelayLogId, ServedRelays } from './protocol.ts';
 
@@ -16,6 +16,8 @@ export interface PendingClaim {
   earning: Earning;
   /** The claimed uPOKT, once the claim is in the state. */
   claimed: bigint;
+  /** The session's cap on a claim in uPOKT, once it is looked up. */
+  cap?: bigint | null;
   /** The claim's root, once it is built or seen on the chain. */
   root?: Uint8Array;
 }

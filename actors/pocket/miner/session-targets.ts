@@ -1,11 +1,11 @@
 import { OPEN_SESSION } from '#actors/pocket/relay/chain/session-api.ts';
+import type { Earning } from '#actors/pocket/relay/earnings/earnings.ts';
 import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import { hasRule } from '#chain/governance/versions.ts';
 import { BASE_TARGET, decodeTarget, relayProbability } from '#chain/pricing/relay-mining.ts';
 import type { RelayRules } from '#chain/relays/relay-rules.ts';
 import type { SessionWindows } from '#chain/relays/windows.ts';
 import { orNull } from '#runtime/errors.ts';
-import type { Earning } from './core/earnings.ts';
 import type { ChainApi } from './io/chain-api.ts';
 import type { PendingClaim } from './relay-log-store.ts';
 

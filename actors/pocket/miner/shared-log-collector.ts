@@ -1,11 +1,11 @@
 import type { Logger } from 'pino';
+import { type Earning, isSameSession, isSettled, newEarning } from '#actors/pocket/relay/earnings/earnings.ts';
 import type { SharedLogs } from '#actors/pocket/relay/shared-log/shared-logs.ts';
 import { logName, type RelayLogId } from '#actors/pocket/relay/wire/log-name.ts';
 import { max } from '#chain/encoding/bigint.ts';
 import { fromHex } from '#chain/encoding/hex.ts';
 import { canDelayClaim, type SessionWindows } from '#chain/relays/windows.ts';
 import { hasCode, toErrorRecord } from '#runtime/errors.ts';
-import { type Earning, isSameSession, isSettled, newEarning } from './core/earnings.ts';
 import type { RelayLogStore } from './relay-log-store.ts';
 
 /** Miners see a block at slightly different times, so a shorter lease would keep changing hands. */

@@ -75,7 +75,7 @@ export const servicerConfigSchema = z.strictObject({
   claim_below_fee: z
     .boolean()
     .default(false)
-    .describe('If true, claims are submitted even if they are worth less than their fee.'),
+    .describe('If true, claims are submitted even if their pay does not exceed their fees.'),
 });
 type ServicerConfig = z.infer<typeof servicerConfigSchema>;
 

@@ -66,6 +66,17 @@ export const earningsSummarySchema = z
         }),
       )
       .describe('The latest sessions, oldest first.'),
+    result: z
+      .object({
+        from_day: z.string().describe('The first day that it covers, in UTC.'),
+        paid: amount,
+        fees: amount,
+        fines: amount,
+        net: z.string().describe('uPOKT. Negative for a loss.'),
+      })
+      .meta({ title: 'EarningsResult' })
+      .optional()
+      .describe('The sum of the days that the servicer has recorded. Absent before the first.'),
   })
   .meta({ title: 'Earnings' });
 

@@ -17,7 +17,18 @@ import { checkTime, type PeriodFlags, resolvePeriod } from './period.ts';
 
 const DEFAULT_LIMIT = 30;
 /** Widths are fixed, because pages are printed as they arrive. */
-const COLUMNS = { time: 24, height: 9, address: 40, amount: 17, reason: 16, counterparty: 40, hash: 64, memo: 0 };
+const COLUMNS = {
+  time: 24,
+  height: 9,
+  address: 40,
+  amount: 17,
+  reason: 16,
+  counterparty: 40,
+  hash: 64,
+  burned: 17,
+  detail: 16,
+  memo: 0,
+};
 const NARROW_WIDTHS = [19, -8, -20, 16];
 
 interface Layout {
@@ -118,11 +129,12 @@ async function chooseLayout(client: NodeClient, address: string | undefined, fla
   return {
     title: formatFixedRow(['time (UTC)', 'height', 'amount', 'reason', party], NARROW_WIDTHS),
     format(change) {
-      const { timestamp_ms, height, amount, reason, foreign_address, memo } = change;
+      const { timestamp_ms, height, amount, reason, foreign_address, memo, burned, detail } = change;
       const time = new Date(timestamp_ms).toISOString().slice(0, 19).replace('T', ' ');
       const who = address && foreign_address ? quoted(foreign_address) : formatAddress(change[party] || '-');
       const row = formatFixedRow([time, height, formatTokens(amount), reason, who], NARROW_WIDTHS);
-      return memo ? [row, `  memo ${quoted(memo)}`] : row;
+      const loss = `  burned ${formatTokens(burned)}${detail && ` for ${detail}`}`;
+      return [row, ...(burned === '0' ? [] : [loss]), ...(memo ? [`  memo ${quoted(memo)}`] : [])];
     },
   };
 }
@@ -131,7 +143,8 @@ function formatChange(change: BalanceEntry): string {
   const { timestamp_ms, height, address, amount, reason, counterparty, foreign_address, hash, memo } = change;
   const other = foreign_address === undefined ? counterparty || '-' : quoted(foreign_address);
   const time = new Date(timestamp_ms).toISOString();
-  return formatRow([time, String(height), address, amount, reason, other, hash ?? '-', memo ? quoted(memo) : '-']);
+  const notes = [change.burned, change.detail || '-', memo ? quoted(memo) : '-'];
+  return formatRow([time, String(height), address, amount, reason, other, hash ?? '-', ...notes]);
 }
 
 function formatRow(cells: readonly string[]): string {

@@ -41,6 +41,10 @@ function servicerLines(servicer: ServicerStatus, hasUrls: boolean): string[] {
     const { paid, relays, lost } = earnings.settled;
     lines.push(`  earned ${paid} u${tokenName()}; relays settled: ${relays}, lost: ${lost}`);
   }
+  if (earnings?.result) {
+    const { net, from_day, fees, fines } = earnings.result;
+    lines.push(`  net    ${net} u${tokenName()} since ${from_day}; fees: ${fees}, fines: ${fines}`);
+  }
   return lines;
 }
 

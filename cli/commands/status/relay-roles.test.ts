@@ -80,6 +80,35 @@ test("status follows a servicer's home from stopped to ready and back", async (c
   assert.deepEqual(await home.reasons(), ['servicer: NOT_RUNNING']);
 });
 
+test('a card that reduces the pay is a problem, and so is a fine for a day', async (context) => {
+  const home = createHome(context, 'servicer');
+  home.lock();
+  await home.serve(() => SERVICER);
+  mkdirSync(home.layout.relays);
+  const card = { servicer: 'ab', samples: 100, since_height: '1' };
+  const save = (noticed_ms: number): void => {
+    const earnings = {
+      settled: { relays: 2, claimed: '9000', paid: '3000', lost: 1 },
+      sessions: [],
+      days: [{ day: '2027-01-01', service: '0021', relays: 2, lost: 1, paid: '3000', fees: '4000', fines: '500' }],
+      cards: [
+        { ...card, service: '0001', correct: 95, score_ppm: 950_000, pay_ppm: 1_000_000 },
+        { ...card, service: '0021', correct: 10, score_ppm: 100_000, pay_ppm: 0 },
+      ],
+      last_fine: { servicer: 'ab', session_height: '20', noticed_ms },
+    };
+    writeFileSync(join(home.layout.relays, 'earnings.json'), JSON.stringify(earnings));
+  };
+  const lowScore = 'servicer: LOW_SCORE: ab, service 0021, a score of 10 % leaves 0 % of the pay';
+  save(Date.now());
+  assert.deepEqual(await home.reasons(), ['servicer: FINED: ab, no proof for the session at height 20', lowScore]);
+  assert.ok(
+    formatStatusReport(await home.status()).includes('  net    -1500 uPOKT since 2027-01-01; fees: 4000, fines: 500'),
+  );
+  save(Date.now() - 86_400_000);
+  assert.deepEqual(await home.reasons(), [lowScore]);
+});
+
 test('each fault of a servicer is a problem, and an unexpected response is one too', async (context) => {
   const home = createHome(context, 'servicer');
   let readiness: unknown = {

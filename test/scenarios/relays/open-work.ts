@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseLogName } from '#actors/pocket/relay/wire/log-name.ts';
 import { toHex } from '#chain/encoding/hex.ts';
+import { readEarnings } from '#cli/relays/earnings-command.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { hasCode } from '#runtime/errors.ts';
 
@@ -33,6 +34,13 @@ export function listOpenWork(home: string): Work[] {
     }));
   const samples = listFiles(reports).filter((name) => name.endsWith('.samples.json'));
   return [...claims, ...samples.flatMap((name) => listReports(join(reports, name)))];
+}
+
+/** The claims that a miner does not submit because they would lose funds, as `describeWork` names them. */
+export function listWithheldClaims(home: string): string[] {
+  return readEarnings(homeLayout(home).relays)
+    .sessions.filter(({ withheld }) => withheld)
+    .map((one) => describeWork({ ...one, session_height: Number(one.session_height) }));
 }
 
 function listReports(file: string): Work[] {

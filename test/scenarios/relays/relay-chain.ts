@@ -7,7 +7,7 @@ import { eventually } from '#test/support/eventually.ts';
 import { fetchJson } from '#test/support/http.ts';
 import { TestNetwork, type TestNetworkOptions } from '#test/support/networks/test-network.ts';
 import type { Fixture } from '#test/support/relays/fixture.ts';
-import { describeWork, listOpenWork, type Work } from './open-work.ts';
+import { describeWork, listOpenWork, listWithheldClaims, type Work } from './open-work.ts';
 import { Submissions } from './submissions.ts';
 
 /** The length of a session in blocks. */
@@ -175,7 +175,8 @@ export class RelayChain {
 
   async #waitForSubmissions(isEager: boolean): Promise<void> {
     await eventually(this.network, 'the claims, reports and proofs that are due', async () => {
-      const works = [...this.expected, ...this.#openWork];
+      const withheld = new Set(this.#running.flatMap(({ home }) => listWithheldClaims(home)));
+      const works = [...this.expected, ...this.#openWork].filter((work) => !withheld.has(describeWork(work)));
       if (works.length > 0) assert.deepEqual(await this.submissions.findMissing(works, isEager), []);
     });
   }

@@ -1,15 +1,17 @@
+import * as z from 'zod';
 import { convertAnswer, PINNED } from '#actors/pocket/relay/chain/node-api.ts';
-import { fetchSession } from '#actors/pocket/relay/chain/session-api.ts';
+import { fetchSession, NO_SESSION, OPEN_SESSION } from '#actors/pocket/relay/chain/session-api.ts';
 import { Submitter } from '#actors/pocket/relay/chain/submitter.ts';
 import type { RelayLogId } from '#actors/pocket/relay/wire/log-name.ts';
 import type { CallOptions, Connection } from '#api/client/connection.ts';
 import { readAllPages } from '#api/client/paging.ts';
 import { getServicer } from '#api/routes/actors.ts';
 import { type Claim, listClaims, MAX_SERVICERS } from '#api/routes/relays/relays.ts';
-import { listReportCards } from '#api/routes/relays/services.ts';
+import { listReportCards, type ReportCard } from '#api/routes/relays/services.ts';
 import type { RequestOf } from '#api/routes/route.ts';
 import { parseAmount } from '#chain/encoding/amounts.ts';
 import { toHex } from '#chain/encoding/hex.ts';
+import { claimCap } from '#chain/relays/payment.ts';
 import { FULL_SCORE } from '#chain/state/relays/report-cards.ts';
 import { orNull } from '#runtime/errors.ts';
 
@@ -52,9 +54,35 @@ export class ChainApi extends Submitter {
 
   /** The part of its pay that a servicer's report card left it in a block, in ppm. Full if the node cannot tell. */
   async payFactor({ servicer, service }: { servicer: string; service: string }, height: bigint): Promise<bigint> {
-    const cards = readAllPages(this.#api, listReportCards, { servicer, height }, (page) => page.report_cards, PINNED);
-    const card = (await orNull(cards, 'HEIGHT_PRUNED'))?.find((one) => one.service === service);
+    const card = (await orNull(this.#cards(servicer, height), 'HEIGHT_PRUNED'))?.find((one) => one.service === service);
     return BigInt(card?.pay_ppm ?? FULL_SCORE);
+  }
+
+  /** A servicer's report cards for the services that it is staked for. */
+  async stakedCards(address: string, height: bigint): Promise<ReportCard[]> {
+    const cards = await this.#cards(address, height);
+    if (cards.length === 0) return [];
+    const { chains } = await this.#api.call(getServicer, { address, height }, PINNED);
+    return cards.filter(({ service }) => chains.includes(service));
+  }
+
+  #cards(servicer: string, height: bigint): Promise<ReportCard[]> {
+    return readAllPages(this.#api, listReportCards, { servicer, height }, (page) => page.report_cards, PINNED);
+  }
+
+  /** The most uPOKT that a servicer can claim for an open session. Null if the chain has no such session. */
+  async cap({ application, service, sessionHeight }: RelayLogId): Promise<bigint | null> {
+    const lookup = fetchSession(this.#api, toHex(application), service, sessionHeight || 1n, OPEN_SESSION);
+    const session = await orNull(lookup, ...NO_SESSION);
+    if (session === null || session.servicers.length === 0) return null;
+    const { staked_amount, chains } = session.application;
+    return convertAnswer('session', () => claimCap(staked_amount, chains.length, session.servicers.length));
+  }
+
+  /** The time of a committed block in ISO 8601. Undefined if the node has pruned the block. */
+  async blockTime(height: bigint): Promise<string | undefined> {
+    const block = await this.block(height);
+    return block && convertAnswer('block', () => z.iso.datetime().parse(new Date(block.timestamp_ms).toISOString()));
   }
 
   /** The difficulty target of a session, or null if every relay counts. @throws SESSION_UNKNOWN */

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import type { Logger } from 'pino';
+import { type Earnings, earningsSchema, NO_EARNINGS } from '#actors/pocket/relay/earnings/earnings.ts';
 import { hasCode, toErrorRecord } from '#runtime/errors.ts';
 import { SerialQueue } from '#runtime/util/serial-queue.ts';
-import { type Earnings, earningsSchema, NO_EARNINGS } from '../core/earnings.ts';
 
 /**
  * The earnings on disk, for operators and for the next start. Writes are asynchronous, so relays never wait for them.

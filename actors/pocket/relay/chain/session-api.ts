@@ -16,6 +16,9 @@ import { type Caller, convertAnswer, PINNED } from './node-api.ts';
 export type Session = ReturnType<typeof toSession>;
 export type SessionServicer = Session['servicers'][number];
 
+/** The codes for a session that does not exist. The chain refuses a claim or report for it anyway. */
+export const NO_SESSION = ['SESSION_APPLICATION_UNKNOWN', 'SESSION_EMPTY'];
+
 /** For a session that has begun and is not settled. A node that does not know it is behind. */
 export const OPEN_SESSION = { ...PINNED, isBehind: (result: unknown) => hasCode(result, 'SESSION_UNKNOWN') };
 

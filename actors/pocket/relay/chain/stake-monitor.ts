@@ -43,6 +43,8 @@ export interface StakeMonitorOptions {
   readonly backends?: ReadonlyMap<string, unknown>;
   /** Checks and logs where a servicer's pay goes. */
   readonly outputs?: OutputMonitor;
+  /** Receives the stake in uPOKT of each actor that is not unstaking, at each check. */
+  readonly onStake?: (address: string, stake: bigint) => void;
   readonly api: Caller;
   readonly clock: Clock;
   readonly log: Logger;
@@ -107,12 +109,13 @@ export class StakeMonitor {
   }
 
   async #fetch(address: string): Promise<StakeStatus> {
-    const { role, gateways, outputs, api } = this.#options;
+    const { role, gateways, outputs, onStake, api } = this.#options;
     const actor = await orNull(api.call(ACTOR_ROUTES[role].get, { address }), 'ACTOR_NOT_FOUND');
     if (actor === null) return { state: 'unstaked', services: [] };
     const services = actor.chains;
     // An unstaking servicer needs no backend any more.
     if (actor.unstaking_height >= 0) return { state: 'unstaking', services: role === 'servicer' ? [] : services };
+    onStake?.(address, BigInt(actor.staked_amount));
     if (outputs?.check(address, actor.output_addr)) return { state: 'foreign_output', services };
     if (actor.paused_height >= 0) return { state: 'paused', services };
     const canSign = gateways?.some((gateway) => gateway === address || actor.gateways?.includes(gateway)) ?? true;

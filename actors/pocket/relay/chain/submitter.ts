@@ -2,6 +2,7 @@ import { printable } from '#api/client/node-error.ts';
 import { searchedIn } from '#api/client/transaction-search.ts';
 import { listTxHashes } from '#api/routes/blocks.ts';
 import { getHealth } from '#api/routes/node.ts';
+import type { ResponseOf } from '#api/routes/route.ts';
 import { broadcastTxSync } from '#api/routes/transactions/broadcast.ts';
 import { getTx } from '#api/routes/transactions/transactions.ts';
 import { equalBytes, fromHex, toHex } from '#chain/encoding/hex.ts';
@@ -11,10 +12,8 @@ import { signTransaction } from '#chain/transactions/transaction.ts';
 import { orNull } from '#runtime/errors.ts';
 import { fetchBalance } from './fee-budget.ts';
 import { type Caller, convertAnswer } from './node-api.ts';
-import { fetchSession, OPEN_SESSION } from './session-api.ts';
+import { fetchSession, NO_SESSION, OPEN_SESSION } from './session-api.ts';
 
-/** The chain refuses a claim or report for such a session anyway. */
-const NO_SESSION = ['SESSION_APPLICATION_UNKNOWN', 'SESSION_EMPTY'];
 /** For a list of hashes from a committed height on. A node that lists no block is behind. */
 const COMMITTED_RANGE = { isBehind: (result: unknown) => Array.isArray(result) && result.length === 0 };
 
@@ -73,9 +72,14 @@ export class Submitter {
 
   /** A committed block's beacon, which is its hash in protocol version 1. Null if the node has pruned the block. */
   async beacon(height: bigint): Promise<Uint8Array | null> {
-    const lookup = this.#api.call(listTxHashes, { from: height, to: height }, COMMITTED_RANGE);
-    const [block] = (await orNull(lookup, 'HEIGHT_PRUNED')) ?? [];
+    const block = await this.block(height);
     return block === undefined ? null : convertAnswer('beacon', () => fromHex(block.beacon ?? block.block_hash));
+  }
+
+  /** A committed block's hashes and time. Undefined if the node has pruned it. */
+  protected async block(height: bigint): Promise<ResponseOf<typeof listTxHashes>[number] | undefined> {
+    const lookup = this.#api.call(listTxHashes, { from: height, to: height }, COMMITTED_RANGE);
+    return (await orNull(lookup, 'HEIGHT_PRUNED'))?.[0];
   }
 
   /**

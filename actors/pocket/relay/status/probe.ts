@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { RelayStatus, Role } from '#api/routes/relays/relay-status.ts';
 import type { HomeLayout } from '#config/home-layout.ts';
+import { systemClock } from '#runtime/clock.ts';
 import { lockHolder } from '#runtime/io/files/file-lock.ts';
 import { buildFishermanStatus, buildGatewayStatus, buildServicerStatus, type RoleProbe } from './core/report.ts';
 
@@ -26,8 +27,9 @@ export async function probeRelayRoles(layout: HomeLayout, node: HomeNode): Promi
     probeRole('gateway', layout.gatewayAddress, layout, node),
     probeRole('fisherman', null, layout, node),
   ]);
+  const earnings = servicer && (await readText(join(layout.relays, 'earnings.json')));
   return {
-    servicer: servicer && buildServicerStatus(servicer, await readText(join(layout.relays, 'earnings.json'))),
+    servicer: servicer && buildServicerStatus(servicer, earnings, systemClock.now()),
     gateway: gateway && buildGatewayStatus(gateway),
     fisherman: fisherman && buildFishermanStatus(fisherman),
   };

@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import type { Earning } from '#actors/pocket/miner/core/earnings.ts';
+import type { Earning } from '#actors/pocket/relay/earnings/earnings.ts';
 import { splitPayment } from '#chain/relays/payment.ts';
 import { readEarnings } from '#cli/relays/earnings-command.ts';
 import { HttpClient } from '#runtime/io/http/client.ts';

@@ -4,7 +4,7 @@ import { cpSync, readFileSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isSettled } from '#actors/pocket/miner/core/earnings.ts';
+import { isSettled } from '#actors/pocket/relay/earnings/earnings.ts';
 import { readEarnings } from '#cli/relays/earnings-command.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { createKey } from '#keys/keystore.ts';

@@ -1,8 +1,8 @@
 import { existsSync, linkSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Earnings, earningsSchema } from '#actors/pocket/miner/core/earnings.ts';
 import { ClaimTrie } from '#actors/pocket/miner/io/claim-trie.ts';
 import { RelayLog } from '#actors/pocket/miner/io/relay-log.ts';
+import { type Earnings, earningsSchema } from '#actors/pocket/relay/earnings/earnings.ts';
 import { parseLogName } from '#actors/pocket/relay/wire/log-name.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { decodeCountedRelay } from '#chain/relays/counted-relay.ts';

@@ -7,7 +7,12 @@ import type {
   ServicerReadiness,
   UrlStatus,
 } from '#api/routes/relays/relay-status.ts';
+import { FULL_SCORE } from '#chain/state/relays/report-cards.ts';
+import type { Earnings } from '../../earnings/earnings.ts';
 import { getBackendAdvice } from './backend-advice.ts';
+
+/** A fine is a problem for this long after the servicer has learned of it. */
+const FINE_SHOWN_MS = 86_400_000;
 
 /** The sections of the troubleshooting page. */
 const SECTIONS = {
@@ -18,6 +23,9 @@ const SECTIONS = {
   key: 'a-servicer-gets-no-relays',
   output: 'someone-else-has-staked-your-key',
   balance: 'a-key-has-a-low-balance',
+  fine: 'a-servicer-is-fined',
+  card: 'a-report-card-reduces-the-pay',
+  stake: 'an-application-is-running-out-of-stake',
   store: 'valkey-is-unavailable',
   service: 'a-gateway-cannot-serve-a-service',
 } as const;
@@ -62,6 +70,9 @@ type Fix = readonly [todo: string, section: keyof typeof SECTIONS];
 const FIXES = {
   silent: ['read its log; it is restarting, overloaded or cannot start', 'process'],
   balance: ['send funds to this key, which pays the fees but does not receive the pay', 'balance'],
+  fine: ['see `potoroo servicer earnings`, and keep the servicer running until its claims are proved', 'fine'],
+  card: ['check that the backend is in sync and on the right chain; see `potoroo servicer report-cards`', 'card'],
+  lowStake: ['raise its stake with `potoroo application edit`, or it will begin to unstake', 'stake'],
   servicerNode: ['check servicer.node_url, and that the node is running and in sync', 'node'],
   store: ['check that Valkey is running and has free memory', 'store'],
   noServices: ['add a backend to servicer.services', 'backend'],
@@ -118,6 +129,9 @@ export function listRelayProblems(): RelayProblem[] {
     problem(reasonOf('servicer', 'NODE_…'), FIXES.servicerNode),
     problem(reasonOf('servicer', 'RELAY_STORE_…'), FIXES.store),
     problem(reasonOf('servicer', 'BACKEND_MISSING'), FIXES.noBackend),
+    problem(reasonOf('servicer', 'FINED', 'ADDRESS'), FIXES.fine),
+    problem(reasonOf('servicer', 'LOW_SCORE', 'ADDRESS'), FIXES.card),
+    ...findLowStakeProblems(['ADDRESS']),
     NO_SERVICES,
     NO_NODE,
     NO_APPLICATION,
@@ -159,6 +173,23 @@ export function findServicerProblems({
     if (todo !== undefined) problems.push(keyProblem(state, todo, address));
   }
   return [...problems, ...findBalanceProblems('servicer', low_balance)];
+}
+
+/** A recent fine, and each report card that reduces the pay. */
+export function findPayProblems({ last_fine: fine, cards }: Earnings, nowMs: number): RelayProblem[] {
+  const problems = cards
+    .filter(({ pay_ppm }) => pay_ppm < FULL_SCORE)
+    .map(({ servicer, service, score_ppm, pay_ppm }) => {
+      const detail = `${servicer}, service ${service}, a score of ${score_ppm / 1e4} % leaves ${pay_ppm / 1e4} % of the pay`;
+      return problem(reasonOf('servicer', 'LOW_SCORE', detail), FIXES.card);
+    });
+  if (fine === undefined || nowMs - fine.noticed_ms >= FINE_SHOWN_MS) return problems;
+  const detail = `${fine.servicer}, no proof for the session at height ${fine.session_height}`;
+  return [problem(reasonOf('servicer', 'FINED', detail), FIXES.fine), ...problems];
+}
+
+export function findLowStakeProblems(applications: readonly string[]): RelayProblem[] {
+  return applications.map((address) => problem(reasonOf('gateway', 'APPLICATION_LOW_STAKE', address), FIXES.lowStake));
 }
 
 export function findBackendProblems(name: string, { state, cause }: { state: string; cause: string }): RelayProblem[] {

@@ -10,12 +10,15 @@ import {
   type Traffic,
 } from '#api/routes/relays/relay-status.ts';
 import { ANSWER } from '#chain/relays/relay.ts';
+import { addSums, type Earnings, earningsSchema, withNet } from '../../earnings/earnings.ts';
 import { parseJson } from '../../wire/json-text.ts';
 import { readSeries, type Series, sumBy } from './counters.ts';
 import { readOwnUrls } from './own-urls.ts';
 import {
   findBalanceProblems,
   findGatewayProblems,
+  findLowStakeProblems,
+  findPayProblems,
   findProcessProblems,
   findServicerProblems,
   findUrlProblems,
@@ -36,24 +39,33 @@ export interface RoleProbe {
 }
 
 /** @param earningsJson the content of earnings.json */
-export function buildServicerStatus(probe: RoleProbe, earningsJson: string | null): ServicerStatus {
+export function buildServicerStatus(probe: RoleProbe, earningsJson: string | null, nowMs: number): ServicerStatus {
   const readiness = parse(servicerReadinessSchema, probe.readiness);
-  const earnings = parse(earningsSummarySchema, earningsJson);
+  const earnings = parse(earningsSchema, earningsJson);
   const state = stateOf(probe.process, readiness);
   return {
     state,
     pid: probe.pid,
     readiness,
     traffic: probe.metrics === null ? null : servicerTraffic(probe.metrics),
-    earnings: earnings && { ...earnings, sessions: earnings.sessions.slice(-MAX_SESSIONS) },
-    problems: readiness === null ? findProcessProblems('servicer', state) : findServicerProblems(readiness),
+    earnings: earnings && summarize(earnings),
+    problems: [
+      ...(readiness === null ? findProcessProblems('servicer', state) : findServicerProblems(readiness)),
+      ...(earnings === null ? [] : findPayProblems(earnings, nowMs)),
+    ],
   };
+}
+
+function summarize({ settled, sessions, days }: Earnings): ServicerStatus['earnings'] {
+  const result = days[0] && { result: { from_day: days[0].day, ...withNet(addSums(days)) } };
+  return earningsSummarySchema.parse({ settled, sessions: sessions.slice(-MAX_SESSIONS), ...result });
 }
 
 export function buildGatewayStatus(probe: RoleProbe): GatewayStatus {
   const readiness = parse(gatewayReadinessSchema, probe.readiness);
   const state = stateOf(probe.process, readiness);
   const urls = readOwnUrls(probe.metrics ?? '');
+  const lowStakes = sumBy(readSeries(probe.metrics ?? '', 'potoroo_gateway_application_low_stake'), 'application');
   return {
     state,
     pid: probe.pid,
@@ -63,7 +75,7 @@ export function buildGatewayStatus(probe: RoleProbe): GatewayStatus {
     problems:
       readiness === null
         ? findProcessProblems('gateway', state)
-        : [...findUrlProblems(urls), ...findGatewayProblems(readiness)],
+        : [...findUrlProblems(urls), ...findGatewayProblems(readiness), ...findLowStakeProblems([...lowStakes.keys()])],
   };
 }
 

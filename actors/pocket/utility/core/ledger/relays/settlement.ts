@@ -4,7 +4,7 @@ import { toHex } from '#chain/encoding/hex.ts';
 import { hasRule } from '#chain/governance/versions.ts';
 import { computeDraw, needsProof } from '#chain/relays/claim-draw.ts';
 import { reprice } from '#chain/relays/difficulty.ts';
-import { missingProofFine, splitEarnings, splitPayment } from '#chain/relays/payment.ts';
+import { missingProofFine, splitEarnings, splitPayment, UNSTAKE_DIVISOR } from '#chain/relays/payment.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, type Actor, NO_HEIGHT, termAt } from '#chain/state/actor.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD } from '#chain/state/pools.ts';
 import type { Claim } from '#chain/state/relays/claim.ts';
@@ -19,9 +19,6 @@ import { addReport, currentCards } from './cards.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 
 const [APP_STAKES, DAO, REWARDS] = [toHex(POOL_APP_STAKE), toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];
-
-/** Claims and fines can take a stake below the minimum. The actor is unstaked below the minimum divided by this. */
-const UNSTAKE_DIVISOR = 10n;
 
 /** Deducts a claim's amount from the application's stake. It stays in the stake pool until the claim is settled. */
 export function reserve(state: BlockState, { application, amount }: Claim): void {
