@@ -32,7 +32,7 @@ export const CLI_ERRORS = {
   ACTOR_NOT_RECOVERED: 'The actor did not recover in time. The message shows its state.',
   SQL_QUERY_FAILED: 'The statement of `db query` is not one valid SELECT, took too long, or returned too many rows.',
   TRACE_MISSING:
-    'The node has no trace of this transaction. It is too old, was sent to another node, or was not sampled.',
+    'The node has no trace of this transaction or height. It is too old, was sent to another node, or was not sampled.',
   BROADCAST_UNKNOWN: 'No node lists such a tree broadcast. It is too old, or the messages are sent directly.',
   REPORT_MISSING: 'The home contains no such crash report or dead letter.',
   REPORT_UNREADABLE: 'The file is damaged, or is not a crash report or dead letter of this version.',

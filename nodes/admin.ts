@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { gunzipSync, gzip } from 'node:zlib';
 import * as z from 'zod';
 import {
   type PeerChange,
@@ -13,17 +15,25 @@ import { CodedError } from '#runtime/errors.ts';
 import { shellWord } from '#runtime/formats/shell.ts';
 import { type ControlServer, sendControlRequest, serveControlSocket } from '#runtime/io/control-socket.ts';
 import { type ActorStatus, FAULTS, type Fault } from '#runtime/supervision/child-spec.ts';
+import { type CpuProfile, MAX_PROFILE_MS } from '#runtime/supervision/threads/cpu-profile.ts';
+import { PROFILER_TIMEOUT_MS } from '#runtime/supervision/threads/profiler.ts';
+import type { TraceSampling } from './tracing.ts';
 
 /** Status and fault commands return immediately, unless the main thread is very busy. */
 const ANSWER_TIMEOUT_MS = 15_000;
 /** The timeout of a graceful restart. The slowest case is persistence waiting for a database that is starting. */
 const RESTART_TIMEOUT_MS = 180_000;
 
+/** The actor that holds the validator key. It is never profiled. */
+export const SIGNER = 'signer';
+
 const actor = z.string().min(1).max(64);
 const requestSchema = z.discriminatedUnion('action', [
   z.strictObject({ action: z.literal('status') }),
   z.strictObject({ action: z.literal('kill'), actor, by: z.enum(FAULTS) }),
   z.strictObject({ action: z.literal('restart'), actor }),
+  z.strictObject({ action: z.literal('profile'), actor, duration_ms: z.int().min(1).max(MAX_PROFILE_MS) }),
+  z.strictObject({ action: z.literal('tracing'), sample: z.number().min(0).max(1).optional() }),
   z.strictObject({ action: z.literal('peers'), change: peerChangeSchema.optional() }),
 ]);
 type AdminRequest = z.infer<typeof requestSchema>;
@@ -67,21 +77,40 @@ export interface AdminTarget {
   kill(actor: string, by?: Fault): Promise<void>;
   /** Resolves when the actor is running again. @throws ACTOR_UNKNOWN */
   restart(actor: string): Promise<void>;
-  /** Only a Pocket node has this. */
+  /** @throws ACTOR_UNKNOWN, ACTOR_DOWN, PROFILE_FAILED */
+  profile(actor: string, durationMs: number): Promise<CpuProfile>;
+  /** Only a Pocket node has this, and `peers`. */
+  readonly tracing?: TraceSampling;
   readonly peers?: { list(): Promise<PeerList>; change(change: PeerChange): Promise<PeerChangeResult> };
 }
 
-/** Lets `potoroo actor` inspect, kill and restart the actors of a running node, and `potoroo peer` manage its peers. */
+/** Serves `potoroo actor`, `potoroo peer` and `potoroo debug` for a running node. */
 export function serveAdmin(wanted: string, node: AdminTarget): Promise<ControlServer> {
   const handle = async (request: AdminRequest): Promise<unknown> => {
     if (request.action === 'status') return node.status();
     if (request.action === 'kill') return node.kill(request.actor, request.by);
     if (request.action === 'restart') return node.restart(request.actor);
+    if (request.action === 'profile') return recordProfile(node, request.actor, request.duration_ms);
+    if (request.action === 'tracing') return switchTracing(node, request.sample);
     if (node.peers === undefined)
       throw new CodedError('ACTOR_UNKNOWN', 'this process has no p2p actor. Select a Pocket node');
     return request.change === undefined ? node.peers.list() : node.peers.change(request.change);
   };
   return serveControlSocket({ wanted, schema: requestSchema, handle });
+}
+
+/** The profile is compressed, because a long one would exceed the limit of a response. */
+async function recordProfile(node: AdminTarget, actor: string, durationMs: number): Promise<string> {
+  if (actor === SIGNER)
+    throw new CodedError('PROFILE_FAILED', `${actor} holds a key, and is never profiled. Select another actor`);
+  const json = JSON.stringify(await node.profile(actor, durationMs));
+  return (await promisify(gzip)(json)).toString('base64');
+}
+
+function switchTracing({ tracing }: AdminTarget, sample: number | undefined): number {
+  if (tracing === undefined) throw new CodedError('TRACES_OFF', 'this process records no traces. Select a Pocket node');
+  if (sample !== undefined) tracing.set(sample);
+  return tracing.sample;
 }
 
 /** A client for the admin socket of the node in a home. Every call @throws NODE_NOT_RUNNING, ORDER_TIMEOUT */
@@ -104,6 +133,18 @@ export class AdminClient {
   /** @throws PEER_INVALID, PEER_UNKNOWN, PEER_BANNED, PEER_RULES_* */
   changePeers(change: PeerChange): Promise<PeerChangeResult> {
     return this.#query({ action: 'peers', change }, peerChangeResultSchema);
+  }
+
+  /** @throws ACTOR_UNKNOWN, ACTOR_DOWN, PROFILE_FAILED */
+  async profile(actor: string, durationMs: number): Promise<CpuProfile> {
+    const timeoutMs = durationMs + 2 * PROFILER_TIMEOUT_MS + ANSWER_TIMEOUT_MS;
+    const packed = await this.#send({ action: 'profile', actor, duration_ms: durationMs }, timeoutMs);
+    return JSON.parse(gunzipSync(Buffer.from(String(packed), 'base64')).toString());
+  }
+
+  /** Returns the fraction of traces that are recorded. @param sample the new fraction @throws TRACES_OFF */
+  tracing(sample?: number): Promise<number> {
+    return this.#query({ action: 'tracing', sample }, z.number());
   }
 
   /** Kills an actor, which is then restarted. @throws ACTOR_UNKNOWN, ACTOR_DOWN */

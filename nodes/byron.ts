@@ -48,6 +48,7 @@ export async function startByronNode(options: ByronNodeOptions): Promise<ByronNo
     status: () => supervisor.status(),
     kill: (actor, by) => supervisor.kill(actor, by),
     restart: (actor) => supervisor.restart(actor),
+    profile: (actor, durationMs) => supervisor.profile(actor, durationMs),
     async reload({ log }) {
       await supervisor.renewLog(log.level);
       // An invalid file would keep the network actor from starting again.

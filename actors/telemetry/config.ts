@@ -40,7 +40,7 @@ export const telemetryConfigSchema = z.strictObject({
     .max(1)
     .default(0)
     .describe(
-      'Fraction of blocks and transactions to trace. 0 disables tracing. Nodes with the same value sample the same ones. A node keeps the latest 50,000 spans.',
+      'Fraction of blocks and transactions to trace. 0 disables tracing. Nodes with the same value sample the same ones. A node keeps the latest 50,000 spans. SIGHUP reloads it, and `potoroo debug tracing` overrides it.',
     ),
   otlp_url: z
     .union([z.literal(''), z.url({ protocol: /^https?$/ })])

@@ -41,7 +41,7 @@ function start(context: Context<TelemetryProtocol, TelemetryStart>): Behaviour<T
   };
 }
 
-/** Loads the tracing code only if tracing is enabled. */
+/** Loads the tracing code only in a process that can trace. */
 async function openTraces({
   clock,
   config,

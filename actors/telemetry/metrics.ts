@@ -67,11 +67,11 @@ function openDescriptors(): number {
   return attempt(() => readdirSync('/proc/self/fd').length) ?? 0;
 }
 
-/** Tracing metrics, registered only if tracing is enabled. */
+/** Tracing metrics, registered only in a Pocket node. */
 export function traceMetrics(registry: Registry) {
   const { counter } = metricFactory(registry, 'potoroo_telemetry');
   return {
-    spans: counter('spans', 'Trace spans recorded. Present only if telemetry.trace_sample is above 0.'),
+    spans: counter('spans', 'Trace spans recorded. It grows only while tracing is on.'),
     lost: counter(
       'spans_lost',
       'Trace spans dropped, by reason: thread_full (the buffer of a thread overflowed) or collector (the export failed).',

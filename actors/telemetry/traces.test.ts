@@ -45,7 +45,7 @@ test('spans are exported in OpenTelemetry format, and a failing collector loses 
     clock: systemClock,
     log: pino({ level: 'silent' }),
     metrics,
-    tracer: { note: () => undefined, collect: async () => recorded },
+    tracer: { isOn: () => true, note: () => undefined, collect: async () => recorded },
     exporter: createOtlpExporter(`http://127.0.0.1:${port}/`, 'me'),
   });
   t.after(() => {
@@ -83,7 +83,7 @@ test('the actor sends its spans to the collector at otlp_url', async (t) => {
   const actor = await telemetry.start({
     ...testContext('telemetry', telemetryConfigSchema.parse({ port: 0, otlp_url })),
     peer: () => ({ ask: async () => ({ note: null }) }) as unknown as Peer<never>,
-    tracer: { note: () => undefined, collect: async () => ({ spans: spans.splice(0), dropped: 0 }) },
+    tracer: { isOn: () => true, note: () => undefined, collect: async () => ({ spans: spans.splice(0), dropped: 0 }) },
   });
   t.after(() => actor.stop());
   await actor.ready?.();

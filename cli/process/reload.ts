@@ -20,7 +20,7 @@ export function createReloader<Config extends Pick<NodeConfig, 'log'>>(
       log.error({ error: toErrorRecord(error) }, 'could not reload config.json; keeping the previous configuration');
     }
     renew(current.log.level);
-    log.info({ level: current.log.level }, 'reopened the log and reloaded the configuration');
+    log.info({ log_level: current.log.level }, 'reopened the log and reloaded the configuration');
     await (await running)?.reload(current);
   };
   return () => {

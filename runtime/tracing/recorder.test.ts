@@ -4,7 +4,7 @@ import { VirtualClock } from '../testing/virtual-clock.ts';
 import { SpanRecorder } from './recorder.ts';
 
 const TRACE = '7fffffff00000000000000001234abcd';
-const OPTIONS = { sample: 1, process: 'cafecafe', epochUs: 1_000_000 };
+const OPTIONS = { sample: Float64Array.of(1), process: 'cafecafe', epochUs: 1_000_000 };
 const ROOT = 'cafecafe1234abcd';
 
 function recorder(options = OPTIONS, prefix = '11111111') {
@@ -33,8 +33,20 @@ test('spans caused by messages are linked, whichever thread handles them', () =>
   assert.deepEqual(spans.take(), { spans: [], dropped: 0 });
 });
 
+test('a change of the sample applies to the next span', () => {
+  const sample = Float64Array.of(0);
+  const { spans } = recorder({ ...OPTIONS, sample });
+  const counts = [0, 1, 0].map((fraction) => {
+    sample[0] = fraction;
+    spans.begin(TRACE, 'view', 0)?.end('');
+    spans.note({ trace: TRACE, name: 'height', sinceNs: 0n });
+    return spans.take().spans.length;
+  });
+  assert.deepEqual(counts, [0, 2, 0]);
+});
+
 test('traces are sampled identically everywhere, and never exceed the capacity', () => {
-  const { spans } = recorder({ ...OPTIONS, sample: 0.5 });
+  const { spans } = recorder({ ...OPTIONS, sample: Float64Array.of(0.5) });
   assert.equal(spans.begin('', 'view', 0), undefined);
   assert.equal(spans.begin(`80000001${TRACE.slice(8)}`, 'view', 0), undefined);
   for (let times = 0; times < 10_000; times++) spans.begin(TRACE, 'view', 0)!.end('');

@@ -13,13 +13,11 @@ export interface OpenSpan {
   end(error: string): void;
 }
 
-/** Records the spans of one thread. This module is loaded only if tracing is enabled. */
+/** Records the spans of one thread. */
 export class SpanRecorder {
   readonly #actor: string;
   readonly #clock: Clock;
   readonly #options: TracingOptions;
-  /** Traces below this threshold are sampled. */
-  readonly #limit: number;
   /** The prefix of the span ids of this incarnation. */
   readonly #prefix: string;
   #count = 0;
@@ -32,11 +30,15 @@ export class SpanRecorder {
     this.#clock = clock;
     this.#prefix = prefix;
     this.#options = options;
-    this.#limit = options.sample * 16 ** DECIDING_DIGITS;
+  }
+
+  isOn(): boolean {
+    return this.#options.sample[0]! > 0;
   }
 
   /** Call before a message's handler runs. @param sentUs when the message was sent, on the monotonic clock */
   begin(context: string, name: string, sentUs: number): OpenSpan | undefined {
+    if (!this.isOn()) return undefined;
     const trace = traceOf(context);
     if (!this.#isRecorded(trace)) return undefined;
     const id = this.#nextId();
@@ -64,7 +66,8 @@ export class SpanRecorder {
   }
 
   #isRecorded(trace: string): boolean {
-    return trace !== '' && Number.parseInt(trace.slice(0, DECIDING_DIGITS), 16) < this.#limit;
+    const limit = this.#options.sample[0]! * 16 ** DECIDING_DIGITS;
+    return trace !== '' && Number.parseInt(trace.slice(0, DECIDING_DIGITS), 16) < limit;
   }
 
   /** All spans of a trace in this process share one root span, whose id every thread can compute. */

@@ -1,7 +1,7 @@
 /** The tracing settings that all threads of a process share. */
 export interface TracingOptions {
-  /** The fraction of traces that are sampled, in (0, 1]. */
-  readonly sample: number;
+  /** One number in shared memory, which may change at any time: the fraction of traces that are sampled. */
+  readonly sample: Float64Array;
   /** Eight hex digits that identify this process. */
   readonly process: string;
   /**
@@ -37,8 +37,10 @@ export interface Recorded {
 
 export type SpanAttributes = Readonly<Record<string, string | number>>;
 
-/** Lets an actor record spans in addition to those of its messages, if tracing is enabled. */
+/** Lets an actor record spans in addition to those of its messages. */
 export interface Tracer {
+  /** False while no trace is sampled. Check it before you compute trace ids. */
+  isOn(): boolean;
   /**
    * Records work that has just ended.
    * @param trace 32 hex digits. A trace that is not sampled costs only one comparison.

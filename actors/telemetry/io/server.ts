@@ -27,7 +27,7 @@ interface MetricsServerOptions {
    * Whether the process can serve one relay service, or all its clients if `service` is empty. A rejection means no.
    */
   isReady(service: string): Promise<boolean>;
-  /** Undefined if tracing is off. */
+  /** Undefined in a process that never traces. */
   readonly traces: Traces | undefined;
   readonly log: Logger;
 }
@@ -104,8 +104,9 @@ async function answer(
   if (path === '/metrics') return send(response, 200, EXPOSITION_TYPE, await collect());
   if (path === '/health') return answerProbe(response, query.get('ready'), options);
   if (path.startsWith(TRACES)) {
-    if (traces === undefined) return sendError(response, 404, 'TRACES_OFF');
-    return send(response, 200, JSON_TYPE, JSON.stringify(traces.spansOf(path.slice(TRACES.length))));
+    const spans = traces?.spansOf(path.slice(TRACES.length)) ?? [];
+    if (spans.length === 0 && !traces?.isOn) return sendError(response, 404, 'TRACES_OFF');
+    return send(response, 200, JSON_TYPE, JSON.stringify(spans));
   }
   return sendError(response, 404, 'ROUTE_NOT_FOUND');
 }

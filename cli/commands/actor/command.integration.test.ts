@@ -65,6 +65,10 @@ class StandIn implements AdminTarget {
     if (by !== 'exit') setTimeout(() => this.#replace(name), 300);
   }
 
+  async profile(): Promise<never> {
+    throw new Error('A stand-in has no thread.');
+  }
+
   async restart(name: string): Promise<void> {
     this.requests.push(`restart ${name}`);
     if (name === 'nobody') throw new CodedError('ACTOR_UNKNOWN', 'there is no actor nobody');

@@ -9,8 +9,11 @@ import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { explainNone, fetchBroadcasts, formatBroadcasts } from './broadcasts.ts';
+import { dumpCommand } from './dump/command.ts';
 import { chooseMessage, formatJoined, joinBroadcast, listMessages } from './join.ts';
 import { formatPlan, planExample } from './plan.ts';
+import { profileCommand } from './profile/command.ts';
+import { tracingCommand } from './tracing-command.ts';
 
 const DEFAULT_ID = '0'.repeat(64);
 
@@ -23,8 +26,11 @@ interface BroadcastFlags {
 
 export function debugCommand(): Command {
   return new Command('debug')
-    .description('Inspect how large consensus messages travel down the broadcast tree')
-    .examples('potoroo debug tree --validators 27')
+    .description('Look inside a running node: profiles, traces, broadcasts, and an archive for a bug report')
+    .examples('potoroo debug profile utility', 'potoroo debug dump', 'potoroo debug tree --validators 27')
+    .addCommand(profileCommand())
+    .addCommand(tracingCommand())
+    .addCommand(dumpCommand())
     .addCommand(treeCommand())
     .addCommand(broadcastsCommand())
     .addCommand(broadcastCommand());

@@ -12,6 +12,7 @@ import { ROOT } from '#test/support/pages.ts';
 import { chooseParts, runScenario } from '#test/support/scenario.ts';
 import { step } from '#test/support/step.ts';
 import { loadRunning, Payer } from '../bench/running-network.ts';
+import { lookInside } from './debug.ts';
 import { followReadme, followStart } from './first-steps.ts';
 import { halveNetwork } from './halve-network.ts';
 import { delegate, govern, holdReferendum, pay } from './holders.ts';
@@ -30,6 +31,7 @@ const SHORT_WAITS = {
 const PARTS = {
   readme: followReadme,
   bench: async (network: LocalNetwork) => loadRunning(await Payer.of(network)),
+  debug: lookInside,
   keys: recoverKey,
   offline: signOffline,
   delegate,
@@ -52,6 +54,7 @@ await runScenario('manual', async ({ directory, defer }) => {
 
   await run('readme');
   await run('bench');
+  await run('debug');
   await Promise.all([run('validator'), run('keys'), run('offline')]);
   await step('pause two validators', () => halveNetwork(network));
   // Governance raises the fee of a transfer, which would stop a list of payments.

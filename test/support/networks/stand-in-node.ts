@@ -108,6 +108,7 @@ async function administer(): Promise<void> {
     status: () => actors.map(({ status }) => status),
     kill,
     restart: kill,
+    profile: () => Promise.reject(new Error('A stand-in has no thread.')),
   });
   writeFileSync(layout.nodeFile, JSON.stringify({ admin_socket: path }));
 }

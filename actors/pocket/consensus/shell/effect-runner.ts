@@ -1,4 +1,5 @@
 import type { NextLeader } from '#actors/pocket/utility/protocol.ts';
+import { heightTraceId } from '#chain/blocks/trace.ts';
 import { encodeConsensusMessage } from '#chain/consensus/consensus.ts';
 import { equalBytes } from '#chain/encoding/hex.ts';
 import { CodedError } from '#runtime/errors.ts';
@@ -14,7 +15,7 @@ import type { Driver } from './driver.ts';
 import type { EventPublisher } from './events.ts';
 import type { Outbox } from './outbox.ts';
 import type { Reporter } from './reporter.ts';
-import { heightTraceId, type Peers, retryWhileWanted, sendRequest, toFailureInput } from './requests.ts';
+import { type Peers, retryWhileWanted, sendRequest, toFailureInput } from './requests.ts';
 import type { SignerUpdates } from './signer-updates.ts';
 import { submitEvidence } from './submit-evidence.ts';
 

@@ -1,8 +1,8 @@
+import { heightTraceId } from '#chain/blocks/trace.ts';
 import type { Clock } from '#runtime/clock.ts';
 import type { Tracer } from '#runtime/tracing/span.ts';
 import type { CoreEvent } from '../core/effect.ts';
 import { PHASES } from './reporter.ts';
-import { heightTraceId } from './requests.ts';
 
 /** Records a span for each height and each of its steps, from the first view to the commit. */
 export class HeightSpans {
@@ -33,17 +33,17 @@ export class HeightSpans {
     if (event.kind === 'committed' && event.height === this.#height) {
       this.#noteStep();
       const about = { height: Number(event.height), round: event.round, block: event.blockHash };
-      this.#tracer.note({ trace: this.#trace, name: 'height', sinceNs: this.#sinceNs, isRoot: true, about });
+      this.#note({ name: 'height', sinceNs: this.#sinceNs, isRoot: true, about });
       this.#step = { name: '', sinceNs: nowNs };
     }
   }
 
-  get #trace(): string {
-    return heightTraceId(this.#networkId, this.#height);
+  #note(work: Omit<Parameters<Tracer['note']>[0], 'trace'>): void {
+    if (this.#tracer.isOn()) this.#tracer.note({ ...work, trace: heightTraceId(this.#networkId, this.#height) });
   }
 
   #noteStep(): void {
     const { name, sinceNs } = this.#step;
-    if (name !== '') this.#tracer.note({ trace: this.#trace, name, sinceNs });
+    if (name !== '') this.#note({ name, sinceNs });
   }
 }

@@ -3,13 +3,11 @@ import type { NextHeight, PersistenceProtocol } from '#actors/pocket/persistence
 import type { SignerProtocol } from '#actors/pocket/signer/protocol.ts';
 import type { NextLeader, UtilityProtocol } from '#actors/pocket/utility/protocol.ts';
 import { CHANGES_OFFSET } from '#chain/blocks/validator-changes.ts';
-import { toHex } from '#chain/encoding/hex.ts';
 import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '#chain/sync/sync.ts';
 import type { Peer } from '#runtime/actor/actor.ts';
 import type { Clock } from '#runtime/clock.ts';
 import { toErrorRecord } from '#runtime/errors.ts';
 import { exponentialDelayMs } from '#runtime/util/backoff.ts';
-import { sha256 } from '#wasm/hash/hash.ts';
 import type { CoreRequest, PeerRequest, RestoreRequest } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import type { BeaconProver } from './beacon-prover.ts';
@@ -66,14 +64,6 @@ export async function retryWhileWanted<T>(
     await new Promise<void>((resolve) => clock.after(delayMs, resolve));
   }
   return null;
-}
-
-/**
- * The trace id of one height. It is the same on every node, so their logs and spans can be correlated.
- * @returns a W3C trace id, 32 hex digits
- */
-export function heightTraceId(networkId: string, height: bigint): string {
-  return toHex(sha256(new TextEncoder().encode(`${networkId}/${height}`))).slice(0, 32);
 }
 
 /**

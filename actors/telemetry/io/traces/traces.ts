@@ -20,17 +20,22 @@ interface TracesOptions {
   readonly exporter: Exporter | null;
 }
 
-/** Collects the spans of all threads once a second, keeps the latest, and exports them. */
+/** Collects the spans of all threads once a second while tracing is on, keeps the latest, and exports them. */
 export class Traces {
   readonly #options: TracesOptions;
   readonly #kept = new Map<string, Span[]>();
   #count = 0;
   #isFailing = false;
+  #wasOn = false;
   #cancel = (): void => undefined;
 
   constructor(options: TracesOptions) {
     this.#options = options;
     this.#collectSoon();
+  }
+
+  get isOn(): boolean {
+    return this.#options.tracer.isOn();
   }
 
   /** The known spans of a trace, ordered by start time. */
@@ -45,7 +50,9 @@ export class Traces {
   #collectSoon(): void {
     this.#cancel = this.#options.clock.after(COLLECT_MS, () => {
       this.#collectSoon();
-      void this.#collect();
+      // The threads still hold the spans of the last second in which tracing was on.
+      if (this.isOn || this.#wasOn) void this.#collect();
+      this.#wasOn = this.isOn;
     });
   }
 
