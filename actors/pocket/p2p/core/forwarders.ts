@@ -4,6 +4,10 @@ export interface Forwarder {
   readonly wants: ReadonlySet<string>;
 }
 
+interface Subscriber extends Forwarder {
+  readonly address: string | undefined;
+}
+
 /** Number of peers asked to forward a large message. */
 const MAX_FORWARDERS = 3;
 
@@ -24,24 +28,21 @@ export function selectForwarders<W extends Forwarder>(
 export function findMissedValidators(
   current: readonly string[],
   own: readonly string[],
-  peers: readonly { readonly validators: readonly string[] }[],
+  reachable: readonly string[],
 ): string[] {
   // Only validators and their sentries receive consensus messages.
   if (!own.some((address) => current.includes(address))) return [];
-  const reached = new Set([...own, ...peers.flatMap(({ validators }) => validators)]);
+  const reached = new Set([...own, ...reachable]);
   return current.filter((address) => !reached.has(address));
 }
 
-/** The authors whose messages a node forwards. Requested addresses that are not validators are ignored. */
-export function findWantedAuthors(current: readonly string[], self: string, peers: readonly Forwarder[]): string[] {
-  return current.filter((address) => address !== self && peers.some(({ wants }) => wants.has(address)));
+/** The authors whose messages a node forwards. Addresses that are not validators, or the peer's own, are ignored. */
+export function findWantedAuthors(current: readonly string[], self: string, peers: readonly Subscriber[]): string[] {
+  const isWanted = (author: string) => peers.some(({ address, wants }) => wants.has(author) && author !== address);
+  return current.filter((author) => author !== self && isWanted(author));
 }
 
 /** The peers that want this author's messages, except the one that delivered the message. */
-export function selectSubscribers<W extends Forwarder & { readonly address: string | undefined }>(
-  peers: readonly W[],
-  author: string,
-  deliverer: string,
-): W[] {
+export function selectSubscribers<W extends Subscriber>(peers: readonly W[], author: string, deliverer: string): W[] {
   return peers.filter(({ address, wants }) => wants.has(author) && address !== deliverer);
 }

@@ -173,6 +173,7 @@ export class Network {
   /** Subscribes to the announcements of all peers and to the blocks of `source`, or unsubscribes. */
   followBlocks(isOn: boolean, source: Uint8Array | null): void {
     this.#sync.subscriptions.follow(isOn, source);
+    this.#router.streams.setFollowing(isOn);
   }
 
   seekPeers(): void {

@@ -57,7 +57,7 @@ export class Host {
       }
     }
     this.members = [...new Set([...this.routes.values()].flat())];
-    this.wants = new Set(findMissedValidators(current, this.validators, this.members));
+    this.wants = new Set(findMissedValidators(current, this.validators, [...this.routes.keys()]));
   }
 
   updateConsensus(current: readonly string[], areDistant: (one: SimulatedNode, other: SimulatedNode) => boolean) {

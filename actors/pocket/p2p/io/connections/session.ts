@@ -58,6 +58,16 @@ export class Session {
     return this.isValidator && this.validators.length > 0 && this.link?.accepted === true;
   }
 
+  /** A standby asks for the messages of its own key, which it does not sign. */
+  get isStandby(): boolean {
+    return this.wants.has(this.address ?? '');
+  }
+
+  /** The validators whose messages this peer sends. A link to a standby does not replace one to the active node. */
+  get voters(): readonly string[] {
+    return this.isStandby ? [] : this.validators;
+  }
+
   /** True for any authenticated peer with consensus streams in both directions. */
   get isKnown(): boolean {
     return this.address !== undefined && this.address !== '' && this.link?.accepted === true;

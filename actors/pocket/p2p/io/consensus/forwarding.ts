@@ -21,12 +21,14 @@ export interface ForwardingOptions {
 
 /**
  * Forwarding between validators that are not connected. Each node sends its peers the list of validators it has no
- * connection to, and they forward those validators' messages. In a full mesh all lists are empty.
+ * connection to, and they forward those validators' messages. In a full mesh all lists are empty. A standby also lists
+ * its own key, so that its peers keep looking for the active node.
  */
 export class Forwarding {
   readonly #options: ForwardingOptions;
   /** Validators that this node is not connected with, by address. */
   #missed: readonly string[] = [];
+  #isFollowing = false;
   #lastWanted = '';
   #cancel: (() => void) | undefined;
 
@@ -50,6 +52,12 @@ export class Forwarding {
       this.#tellPeers();
       this.emitWanted();
     });
+  }
+
+  /** A node that follows blocks although its key is a validator's is a standby. */
+  setFollowing(isFollowing: boolean): void {
+    if (isFollowing !== this.#isFollowing) this.changed();
+    this.#isFollowing = isFollowing;
   }
 
   /** The peer accepted this node: sends it the list of validators to forward. */
@@ -96,7 +104,9 @@ export class Forwarding {
   #tellPeers(): void {
     const { sessions, validators, certificates } = this.#options;
     const own = [certificates.address, ...sessions.carriedHere];
-    const missed = findMissedValidators(validators.current, own, this.#peers());
+    const reachable = this.#peers().flatMap(({ voters }) => voters);
+    const missed = findMissedValidators(validators.current, own, reachable);
+    if (this.#isFollowing && validators.isCurrent(certificates.address)) missed.push(certificates.address);
     if (missed.join() === this.#missed.join()) return;
     this.#missed = missed;
     const list = missed.map(fromHex);

@@ -127,7 +127,9 @@ export class MeshSender implements ConsensusSender {
     if (remote.length === 0) return null;
     const routes = remote.flatMap((address) => {
       const near = sessions.leadingTo(address).filter(({ proven }) => proven);
-      return near.length > 0 ? near : forwarding.findForwarders(address, message);
+      return near.some(({ isStandby }) => !isStandby)
+        ? near
+        : [...near, ...forwarding.findForwarders(address, message)];
     });
     return [...new Set(routes)];
   }

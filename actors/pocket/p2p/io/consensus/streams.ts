@@ -110,7 +110,7 @@ export class ConsensusStreams {
   /** Hex addresses of the other current validators that this node reaches without forwarding, sentries included. */
   get reachable(): string[] {
     const { sessions, validators, reachedBySentries } = this.#options;
-    const connected = sessions.all.flatMap((session) => (session.isKnown ? session.validators : []));
+    const connected = sessions.all.flatMap((session) => (session.isKnown ? session.voters : []));
     const all = new Set([...connected, ...sessions.carriedHere, ...reachedBySentries()]);
     return [...all].filter((address) => validators.isCurrent(address));
   }
@@ -142,6 +142,10 @@ export class ConsensusStreams {
     this.emitConnected();
   }
 
+  setFollowing(isFollowing: boolean): void {
+    this.#forwarding.setFollowing(isFollowing);
+  }
+
   /** Handles an inbound stream. */
   accept(stream: Stream, connection: Connection): void {
     const peerId = connection.remotePeer.toString();
@@ -158,7 +162,11 @@ export class ConsensusStreams {
       messages: (messages, bytes) => this.#onMessages(session, messages, bytes),
       treeFrame: (frame, bytes) => this.#onTreeFrame(session, frame, bytes),
       offer: (kind, offer, bytes) => this.#onOffer(session, kind, offer, bytes),
-      wants: (addresses) => this.#forwarding.onForwardRequest(session, addresses),
+      wants: (addresses) => {
+        const { isStandby } = session;
+        this.#forwarding.onForwardRequest(session, addresses);
+        if (session.isStandby !== isStandby) this.emitConnected();
+      },
       offence: (offence, error) => offences.count(peerId, offence, error),
       closed: () => {
         this.sender.compact.proposals.receiver.onInterrupted(peerId);
@@ -358,9 +366,14 @@ export class ConsensusStreams {
     return this.#forwarding.areConnected(peerId, other);
   }
 
-  /** Distinct addresses of the peers with streams in both directions. */
+  /**
+   * Distinct addresses of the peers with streams in both directions. A validator takes an address for a direct link to
+   * that voter, so it is not told of standbys.
+   */
   #provenAddresses(): string[] {
-    const proven = this.#options.sessions.all.flatMap(({ isKnown, address }) => (isKnown && address ? [address] : []));
-    return [...new Set(proven)];
+    const { sessions, validators, certificates } = this.#options;
+    const isValidator = validators.isCurrent(certificates.address);
+    const proven = sessions.all.filter(({ isKnown, isStandby }) => isKnown && !(isStandby && isValidator));
+    return [...new Set(proven.flatMap(({ address }) => address ?? []))];
   }
 }

@@ -20,8 +20,11 @@ export interface Sync {
 /** Builds the components that request, serve and announce blocks. */
 export function buildSync(base: Base, events: NetworkEvents): Sync {
   const { persistence, checkpointer, genesis, clock, random, log, metrics, sessions, offences } = base;
-  const connectionOf = (address: Uint8Array): Connection | undefined =>
-    sessions.ofAddress(address).find(({ accepted }) => accepted !== undefined)?.accepted;
+  const connectionOf = (address: Uint8Array): Connection | undefined => {
+    const open = sessions.ofAddress(address).filter(({ accepted }) => accepted !== undefined);
+    // A standby lacks undecided blocks, and may be far behind.
+    return (open.find(({ isStandby }) => !isStandby) ?? open[0])?.accepted;
+  };
   const offence = (peerId: string, what: Violation, error?: unknown): void => offences.count(peerId, what, error);
   const client = new SyncClient({
     clock,
