@@ -17,6 +17,7 @@ import { type ControlServer, sendControlRequest, serveControlSocket } from '#run
 import { type ActorStatus, FAULTS, type Fault } from '#runtime/supervision/child-spec.ts';
 import { type CpuProfile, MAX_PROFILE_MS } from '#runtime/supervision/threads/cpu-profile.ts';
 import { PROFILER_TIMEOUT_MS } from '#runtime/supervision/threads/profiler.ts';
+import type { OperatorRequests } from './operator-requests.ts';
 import type { TraceSampling } from './tracing.ts';
 
 /** Status and fault commands return immediately, unless the main thread is very busy. */
@@ -35,6 +36,7 @@ const requestSchema = z.discriminatedUnion('action', [
   z.strictObject({ action: z.literal('profile'), actor, duration_ms: z.int().min(1).max(MAX_PROFILE_MS) }),
   z.strictObject({ action: z.literal('tracing'), sample: z.number().min(0).max(1).optional() }),
   z.strictObject({ action: z.literal('peers'), change: peerChangeSchema.optional() }),
+  z.strictObject({ action: z.literal('handover') }),
 ]);
 type AdminRequest = z.infer<typeof requestSchema>;
 
@@ -79,12 +81,12 @@ export interface AdminTarget {
   restart(actor: string): Promise<void>;
   /** @throws ACTOR_UNKNOWN, ACTOR_DOWN, PROFILE_FAILED */
   profile(actor: string, durationMs: number): Promise<CpuProfile>;
-  /** Only a Pocket node has this, and `peers`. */
+  /** Only a Pocket node has this, and `operator`. */
   readonly tracing?: TraceSampling;
-  readonly peers?: { list(): Promise<PeerList>; change(change: PeerChange): Promise<PeerChangeResult> };
+  readonly operator?: Pick<OperatorRequests, 'listPeers' | 'changePeers' | 'handOver'>;
 }
 
-/** Serves `potoroo actor`, `potoroo peer` and `potoroo debug` for a running node. */
+/** Serves `potoroo actor`, `peer`, `debug` and `signer handover` for a running node. */
 export function serveAdmin(wanted: string, node: AdminTarget): Promise<ControlServer> {
   const handle = async (request: AdminRequest): Promise<unknown> => {
     if (request.action === 'status') return node.status();
@@ -92,9 +94,11 @@ export function serveAdmin(wanted: string, node: AdminTarget): Promise<ControlSe
     if (request.action === 'restart') return node.restart(request.actor);
     if (request.action === 'profile') return recordProfile(node, request.actor, request.duration_ms);
     if (request.action === 'tracing') return switchTracing(node, request.sample);
-    if (node.peers === undefined)
+    const { operator } = node;
+    if (operator === undefined)
       throw new CodedError('ACTOR_UNKNOWN', 'this process has no p2p actor. Select a Pocket node');
-    return request.change === undefined ? node.peers.list() : node.peers.change(request.change);
+    if (request.action === 'handover') return operator.handOver();
+    return request.change === undefined ? operator.listPeers() : operator.changePeers(request.change);
   };
   return serveControlSocket({ wanted, schema: requestSchema, handle });
 }
@@ -145,6 +149,11 @@ export class AdminClient {
   /** Returns the fraction of traces that are recorded. @param sample the new fraction @throws TRACES_OFF */
   tracing(sample?: number): Promise<number> {
     return this.#query({ action: 'tracing', sample }, z.number());
+  }
+
+  /** Makes the node a standby. @returns the height of the handover, or null if it already was one @throws SIGNER_* */
+  async handOver(): Promise<bigint | null> {
+    return (await this.#query({ action: 'handover' }, z.object({ height: z.coerce.bigint().nullable() }))).height;
   }
 
   /** Kills an actor, which is then restarted. @throws ACTOR_UNKNOWN, ACTOR_DOWN */

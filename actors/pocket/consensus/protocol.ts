@@ -1,3 +1,4 @@
+import type { Role } from '#actors/pocket/signer/protocol.ts';
 import type { HealthCause } from '#api/health-reason.ts';
 import { defineProtocol, message, request } from '#runtime/messaging/protocol.ts';
 
@@ -17,6 +18,8 @@ export interface ConsensusState {
   sync: SyncStatus;
   /** The error of a signer that is unreachable or refuses all requests. */
   signer: HealthCause | null;
+  /** Null unless a remote signer allows several nodes. */
+  role: Role | null;
   /** Seconds since the last commit if the chain is stalled, otherwise 0. */
   stalledSeconds: number;
   /** Seconds without an authenticated peer, if that has lasted too long and this node needs peers. Otherwise 0. */
@@ -74,6 +77,11 @@ export const consensusProtocol = defineProtocol('consensus', {
     state: request<object, ConsensusState>('control', 5_000),
     /** Starts the next view in manual mode. Fails with NOT_MANUAL in automatic mode. */
     trigger: request<object, { height: bigint; round: number }>('control', 5_000),
+    /**
+     * Makes this node a standby. The height is that at which another node took over, or null if one already had.
+     * @throws SIGNER_NO_STANDBY, SIGNER_STANDBY_NOT_READY, SIGNER_NO_ACTIVE_NODE, SIGNER_UNREACHABLE
+     */
+    handOver: request<object, { height: bigint | null }>('control', 12_000),
     setManual: request<{ manual: boolean }, { manual: boolean }>('control', 5_000),
   },
   emit: {

@@ -40,6 +40,14 @@ export const SIGNER_ERRORS = {
     'The remote signer runs release 0.8.0 or earlier, or signer.remote is not the address of a signer. Upgrade Potoroo on its machine and restart `potoroo signer serve`.',
   SIGNER_LINK_MALFORMED: 'The node and the remote signer run incompatible versions.',
   SIGNER_LINK_NETWORK: 'The node and the remote signer belong to different networks.',
-  SIGNER_LINK_REPLACED: 'Another allowed node took over the remote signer.',
+  SIGNER_LINK_REPLACED:
+    'Another node took over the connection to the remote signer. Give each node its own signer.remote_key_file. A signer of release 1.0.0 keeps only one connection, so upgrade it before you add a standby.',
+  SIGNER_STANDBY: 'The remote signer serves another node of this validator. This node follows the chain as a standby.',
+  SIGNER_NO_STANDBY:
+    'A handover needs a remote signer of release 2.0.0 or later that lists at least two nodes in --allow.',
+  SIGNER_STANDBY_NOT_READY:
+    'No standby is in sync and connected to a quorum of the validators, so the node stays active. Run `potoroo status` on the standby.',
+  SIGNER_NO_ACTIVE_NODE:
+    'The remote signer serves no node: the active one is gone, and no standby has reached the last signed height. Start the active node, or let a standby sync.',
   CERTIFICATE_INVALID: 'The request for a stream certificate has a malformed peer id or an expiry out of range.',
 } as const;

@@ -27,6 +27,20 @@ export function signerMetrics(registry: Registry) {
   };
 }
 
+/** The metrics that `potoroo signer serve` has in addition. */
+export type ServerMetrics = ReturnType<typeof signerServerMetrics>;
+
+export function signerServerMetrics(registry: Registry) {
+  const { counter } = plainMetricFactory(registry, 'potoroo_signer');
+  return {
+    takeovers: counter(
+      'takeovers',
+      'Times that a remote signer began to serve another node, by cause (vacant, disconnected, silent, behind, stalled, handover)',
+      'cause',
+    ),
+  };
+}
+
 /** The metrics of a node with a remote signer. */
 export type RemoteMetrics = ReturnType<typeof remoteSignerMetrics>;
 
@@ -34,6 +48,12 @@ export function remoteSignerMetrics(registry: Registry) {
   const { counter, gauge, histogram } = plainMetricFactory(registry, 'potoroo_signer_remote');
   return {
     connected: gauge('connected', '1 while the remote signer is connected. While it is 0, this validator cannot sign'),
+    active: gauge('active', '1 while the remote signer serves this node, and 0 on a standby'),
+    nodes: gauge(
+      'nodes',
+      'The nodes that the remote signer allows, by state (active, ready, behind, no_quorum, absent). A ready one can take over',
+      'state',
+    ),
     connects: counter('connects', 'Attempts to reach the remote signer, by outcome (connected, failed)', 'outcome'),
     seconds: histogram(
       'seconds',

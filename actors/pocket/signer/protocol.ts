@@ -45,6 +45,55 @@ export interface ShownHeader {
   validators: Voter[];
 }
 
+/** What a node tells its remote signer, which uses it only to choose the node that it serves. */
+export interface NodeReport {
+  /** The height being decided: the last committed height + 1. */
+  height: bigint;
+  /** True if the node knows that it lacks more than a few blocks. */
+  isSyncing: boolean;
+  /** True if it reaches a quorum of the validators. */
+  hasQuorum: boolean;
+  /** True if a block has been due for longer than a round takes. */
+  isStalled: boolean;
+  /** True if the key leads the node's current round. */
+  isLeader: boolean;
+  /** True if the node believes that it is the active one. */
+  wasActive: boolean;
+  wantsHandover: boolean;
+}
+
+/** How often a node reports if the signer allows several. It also reports each new height. */
+export const REPORT_MS = 250;
+
+/**
+ * - `active`: the signer serves it.
+ * - `ready`, `behind`, `no_quorum`: a standby that can take over, lacks blocks, or reaches too few validators.
+ * - `absent`: it is not connected, or has stopped reporting.
+ */
+export const NODE_STATES = ['active', 'ready', 'behind', 'no_quorum', 'absent'] as const;
+export type NodeState = (typeof NODE_STATES)[number];
+
+/** A node's place among those that its remote signer allows. */
+export interface Role {
+  /** 0 on a standby. On the active node, it changes if another node may have signed in the meantime. */
+  term: number;
+  state: NodeState;
+  /** The number of nodes in each state, including this one. */
+  nodes: Record<NodeState, number>;
+}
+
+/** The number of nodes that the signer allows. */
+export function countNodes({ nodes }: Pick<Role, 'nodes'>): number {
+  return NODE_STATES.reduce((sum, state) => sum + nodes[state], 0);
+}
+
+/** The nodes other than the active one, such as `1 behind, 1 absent`. */
+export function describeStandbys({ nodes }: Pick<Role, 'nodes'>): string {
+  return NODE_STATES.filter((state) => state !== 'active' && nodes[state] > 0)
+    .map((state) => `${nodes[state]} ${state === 'no_quorum' ? 'without a quorum' : state}`)
+    .join(', ');
+}
+
 /**
  * The messages of the signer. A repeated request returns the same signature, so a caller retries if a response is lost.
  * With a remote signer, any request can fail with the transient error SIGNER_UNREACHABLE.
@@ -57,6 +106,7 @@ export const signerProtocol = defineProtocol('signer', {
      * Signs a consensus message. If this throws, nothing was signed.
      * @throws SIGN_CONFLICT, SIGN_BEHIND, SIGN_LOCKED, SIGN_BELOW_FLOOR if the request breaks a safety rule
      * @throws SIGNER_RECORD_STALE, SIGNER_RECORD_EXPORTED, SIGNER_RECORD_INCOMPLETE until an operator steps in
+     * @throws SIGNER_STANDBY if a remote signer serves another node
      */
     sign: request<SignRequest, { signature: Uint8Array }>('high', 5_000),
     /**
@@ -71,6 +121,8 @@ export const signerProtocol = defineProtocol('signer', {
      * @throws HEADER_MALFORMED
      */
     beacon: request<{ height: bigint; previous: Uint8Array }, { proof: Uint8Array }>('high', 5_000),
+    /** Tells a remote signer how far this node is, and returns the node's role. The role is null for a local key. */
+    report: request<NodeReport, { role: Role | null }>('control', 5_000),
     /** Returns the safety record, from which consensus restores its lock. */
     record: request<object, SafetyRecord>('control', 5_000),
     /**

@@ -27,6 +27,7 @@ export async function startRemote(context: Context<SignerProtocol, SignerStart>)
       sign: (request) => client.ask('sign', request),
       prove: (draw) => client.ask('prove', draw),
       beacon: (draw) => client.ask('beacon', draw),
+      report: (report) => client.report(report),
       record: () => client.ask('record', {}),
       witness: (body) => client.ask('witness', body),
       recognize: (body) => client.ask('recognize', body),

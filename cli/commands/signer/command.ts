@@ -6,6 +6,7 @@ import { type CommonFlags, type TargetFlags, withNode } from '../../client/resol
 import { Command } from '../../command.ts';
 import { findRecordHolder, lockHome } from '../../process/lock.ts';
 import { confirm, note, print, printJson, usageError } from '../../terminal/terminal.ts';
+import { handoverCommand } from './handover.ts';
 import { recordOwner, type SignerHome, signerHome } from './home.ts';
 import { formatRecordStatus, type RecordStatus, recordStatus } from './status.ts';
 import { acceptRecord, exportRecord, importRecord, readExport } from './transfer.ts';
@@ -40,7 +41,7 @@ const SOLE_SIGNER = 'confirm that no other process signs with this key (two sign
 
 export function signerCommand(): Command {
   return new Command('signer')
-    .description("Inspect or move a validator's safety record, or run a remote signer")
+    .description("Inspect or move a validator's safety record, run a remote signer, or hand over to a standby")
     .examples(
       'potoroo signer status --home ./node',
       'potoroo signer export --home ./node --out ./record.json    on the old machine, after stopping the node',
@@ -50,7 +51,8 @@ export function signerCommand(): Command {
     .addCommand(exportCommand())
     .addCommand(importCommand())
     .addCommand(acceptCommand())
-    .addCommand(serveCommand());
+    .addCommand(serveCommand())
+    .addCommand(handoverCommand());
 }
 
 function statusCommand(): Command {
@@ -149,7 +151,7 @@ function serveCommand(): Command {
     .option('--listen <host:port>', 'address to listen on', listenAddress, '/ip4/127.0.0.1/tcp/26659')
     .requiredOption(
       '--allow <peer id>',
-      'peer id of a node that may connect (repeatable; one node is served at a time)',
+      'peer id of a node that may connect (repeatable; one node is active, and the others are standbys)',
       allowed,
     )
     .option('--password-file <file>', 'file whose first line is the password of the key (default: prompt)')

@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
 import { RemoteServer } from '#actors/pocket/signer/io/remote-server.ts';
-import { signerMetrics } from '#actors/pocket/signer/metrics.ts';
+import { signerMetrics, signerServerMetrics } from '#actors/pocket/signer/metrics.ts';
 import { Signer } from '#actors/pocket/signer/signer.ts';
 import { createMetricsServer } from '#actors/telemetry/io/server.ts';
 import { toHex } from '#chain/encoding/hex.ts';
@@ -77,6 +77,7 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
       answers: signer.answers(fail),
       clock: systemClock,
       log,
+      metrics: signerServerMetrics(registry),
     });
     isListening = true;
     handOverHomes();

@@ -13,6 +13,7 @@ type DerivedField =
   | 'voters'
   | 'validators'
   | 'leaders'
+  | 'isStandby'
   | 'isValidator'
   | 'tip'
   | 'verified'
@@ -41,7 +42,7 @@ export interface SavedState extends Omit<State, DerivedField | 'forwarding' | 'b
 
 /** The result shares objects with the state, so encode it before the next input. */
 export function saveState(s: State): SavedState {
-  const { settings, rules, selfHex, voters, validators, leaders, isValidator, tip, ...changing } = s;
+  const { settings, rules, selfHex, voters, validators, leaders, isStandby, isValidator, tip, ...changing } = s;
   const { verified, verifiedVotes, due, out, ...journaled } = changing;
   return {
     ...journaled,

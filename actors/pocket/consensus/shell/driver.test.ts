@@ -31,8 +31,12 @@ function start(t: TestContext, section: z.input<typeof consensusConfigSchema>, p
   const validators = set.list.map((one) => (one.address === replica ? { ...one, power } : one));
   const parent = { height: 0n, blockHash: GENESIS, stateHash: GENESIS, timestamp_ms: 0n, commitQc: null };
   const tip = { ...parent, hasIbc: false, voters: validators, validators };
-  driver.start({ self: replica!, tip, history: TEST_SETTINGS.history, record: null, mempool: 0 });
-  return { driver, clock, health: new HealthMonitor(context, reporter, new Reachability(clock, 0)) };
+  driver.start({ self: replica!, tip, history: TEST_SETTINGS.history, record: null, mempool: 0, isStandby: false });
+  return {
+    driver,
+    clock,
+    health: new HealthMonitor(context, reporter, new Reachability(clock, 0), { role: null, fault: null }),
+  };
 }
 
 test('a proposal is rejected if it is more than max_clock_drift_ms ahead', (t) => {

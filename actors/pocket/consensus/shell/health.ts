@@ -9,11 +9,14 @@ import type { ConsensusState } from '../protocol.ts';
 import type { ConsensusContext } from './context.ts';
 import type { Reachability } from './reachability.ts';
 import type { Reporter } from './reporter.ts';
+import type { RoleKeeper } from './role-keeper.ts';
 import { TransactionWait } from './transaction-wait.ts';
 import { UptimeMonitor } from './uptime-monitor.ts';
 
 /** How often to check that blocks are being committed. */
 const STALL_CHECK_MS = 60_000;
+
+type Roles = Pick<RoleKeeper, 'role' | 'fault'>;
 
 function describeMissingBlock(missing: MissingBlock | null): string {
   if (missing === null) return '';
@@ -29,16 +32,18 @@ export class HealthMonitor {
   readonly #context: ConsensusContext;
   readonly #reporter: Reporter;
   readonly #reachability: Reachability;
+  readonly #roles: Roles;
   readonly #wait: TransactionWait;
   #cancelStallCheck = (): void => undefined;
 
-  constructor(context: ConsensusContext, reporter: Reporter, reachability: Reachability) {
+  constructor(context: ConsensusContext, reporter: Reporter, reachability: Reachability, roles: Roles) {
     this.#context = context;
     this.#reporter = reporter;
     this.#reachability = reachability;
     const { clock, log, config } = context;
     this.#wait = new TransactionWait(clock);
     this.uptime = new UptimeMonitor({ clock, log, metrics: reporter.metrics, resendMs: config.consensus.resend_ms });
+    this.#roles = roles;
   }
 
   /** Logs a warning once a minute while the chain is stalled. */
@@ -92,7 +97,8 @@ export class HealthMonitor {
       quorum,
       sync: getSyncStatus(state),
       // A full node never requests a signature, so it would not notice that the signer has recovered.
-      signer: isValidator ? this.#reporter.signerFault : null,
+      signer: (isValidator ? this.#reporter.signerFault : null) ?? this.#roles.fault,
+      role: this.#roles.role,
       stalledSeconds,
       aloneSeconds: isOwnQuorum ? 0 : this.#reporter.aloneSeconds,
       missingBlock: describeMissingBlock(findMissingBlock(state)),

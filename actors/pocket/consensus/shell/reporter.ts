@@ -157,7 +157,8 @@ export class Reporter {
   /** Records a failed signer request, if later requests will fail in the same way. */
   recordSignerError(error: ErrorRecord) {
     const failure = isPersistent(error.code) ? error : explainEarlierChain(error);
-    if (failure === null) return;
+    // A node learns with its next report that it has become a standby.
+    if (failure === null || failure.code === 'SIGNER_STANDBY') return;
     const { code, message } = failure;
     const isReminder = this.#refusal?.code === code;
     this.#refusal = failure;

@@ -4,14 +4,16 @@ import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
 import { MAX_QC_BYTES } from '#chain/encoding/sizes.ts';
 import { CodedError, type ErrorRecord } from '#runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '#runtime/messaging/protocol.ts';
-import type { SignerProtocol } from '../protocol.ts';
+import { NODE_STATES, type SignerProtocol } from '../protocol.ts';
 
 /**
  * The wire protocol between a node and its remote signer. Requests and responses are frames on one long-lived stream,
  * matched by ID. Payloads are msgpack maps. Both ends validate them against the schemas below, so a misbehaving peer
  * can only lose its connection.
  */
-export const REMOTE_PROTOCOL = '/potoroo/signer/4';
+export const REMOTE_PROTOCOL = '/potoroo/signer/5';
+/** In order of preference. Release 1.0.0 speaks version 4, which lacks `report`. */
+export const REMOTE_PROTOCOLS = [REMOTE_PROTOCOL, '/potoroo/signer/4'];
 export const FRAME_REQUEST = 1;
 export const FRAME_ANSWER = 2;
 /** The largest request holds a header (which contains a QC), the header's commit QC, and a full validator set. */
@@ -63,6 +65,15 @@ const BODIES: { [K in RemoteMethod]: z.ZodType<RemoteMethods[K]['body']> } = {
   sign: z.strictObject(message),
   prove: z.strictObject({ height, round, parentHash: bytes(32, 32) }),
   beacon: z.strictObject({ height, previous: bytes(32, 32) }),
+  report: z.strictObject({
+    height,
+    isSyncing: z.boolean(),
+    hasQuorum: z.boolean(),
+    isStalled: z.boolean(),
+    isLeader: z.boolean(),
+    wasActive: z.boolean(),
+    wantsHandover: z.boolean(),
+  }),
   record: nothing,
   witness: z.strictObject({ qc }),
   recognize: z.strictObject({ ...message, signature }),
@@ -78,6 +89,13 @@ const REPLIES: { [K in RemoteMethod]: z.ZodType<RemoteMethods[K]['reply']> } = {
   sign: z.strictObject({ signature }),
   prove: z.strictObject({ proof: bytes(80, 80) }),
   beacon: z.strictObject({ proof: bytes(80, 80) }),
+  report: z.strictObject({
+    role: z.strictObject({
+      term: z.int().min(0),
+      state: z.enum(NODE_STATES),
+      nodes: z.record(z.enum(NODE_STATES), z.int().min(0)),
+    }),
+  }),
   record: z.strictObject({
     height,
     round,

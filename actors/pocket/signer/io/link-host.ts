@@ -7,7 +7,7 @@ import { createMuxer } from '#runtime/io/libp2p/muxer.ts';
 
 /** The timeout for dialing, the Noise handshake and stream negotiation. It far exceeds a slow round trip. */
 export const LINK_TIMEOUT_MS = 5_000;
-/** One node is served at a time. The other slots are for reconnecting and rejected peers. */
+/** Peers accept four nodes of a validator. The other slots are for reconnecting and rejected peers. */
 const MAX_CONNECTIONS = 8;
 /** One stream carries everything, but a second may open before the first is noticed to have closed. */
 export const MAX_STREAMS = 2;

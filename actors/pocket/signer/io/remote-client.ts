@@ -16,12 +16,14 @@ import {
   type Identity,
   parseReply,
   REMOTE_PROTOCOL,
+  REMOTE_PROTOCOLS,
   type RemoteMethod,
   type RemoteMethods,
   type RemoteRequest,
 } from '../core/remote-wire.ts';
 import { SIGNER_ERRORS } from '../errors.ts';
 import type { RemoteMetrics } from '../metrics.ts';
+import { NODE_STATES, type NodeReport, type Role } from '../protocol.ts';
 import { createLinkHost, LINK_TIMEOUT_MS } from './link-host.ts';
 import { LinkStream } from './link-stream.ts';
 import type { SignerIdentityCache } from './signer-identity-cache.ts';
@@ -30,12 +32,18 @@ import type { SignerIdentityCache } from './signer-identity-cache.ts';
 const ANSWER_TIMEOUT_MS = 4_000;
 /** A validator cannot vote without its signer, so it reconnects more often than to a peer. */
 const LONGEST_WAIT_MS = 3_000;
-/** The delay after another node took over the signer. Without it, the two would displace each other constantly. */
+/** The delay after another node took over the connection. Without it, the two would displace each other constantly. */
 const REPLACED_WAIT_MS = 15_000;
 /** The code for every connection failure that has no signer error code of its own. */
 const UNREACHED = 'SIGNER_UNREACHABLE';
 /** The most pending requests. Signing, witnessing, certifying and checkpoints each send one at a time. */
 const MAX_OPEN = 64;
+/** The role of every node whose signer takes no reports. */
+const SOLE_NODE: Role = {
+  term: 1,
+  state: 'active',
+  nodes: { active: 1, ready: 0, behind: 0, no_quorum: 0, absent: 0 },
+};
 
 export interface RemoteClientOptions {
   /** Multiaddr that ends with the signer's peer id. */
@@ -73,6 +81,7 @@ export class RemoteClient {
   /** The cause of the current outage, if known. */
   #cause: string | undefined;
   #replaced = false;
+  #takesReports = true;
   #stopped = false;
   #cancelRetry: () => void = () => undefined;
 
@@ -112,6 +121,15 @@ export class RemoteClient {
     }
   }
 
+  /** @throws as `ask` */
+  async report(report: NodeReport): Promise<{ role: Role }> {
+    const { metrics } = this.#options;
+    const role = ((this.#takesReports || !this.#stream) && (await this.ask('report', report)).role) || SOLE_NODE;
+    metrics.active.set(Number(role.term > 0));
+    for (const state of NODE_STATES) metrics.nodes.set({ state }, role.nodes[state]);
+    return { role };
+  }
+
   /** @throws SIGNER_UNREACHABLE, MAILBOX_FULL, or the signer's own error */
   async ask<K extends RemoteMethod>(ask: K, body: RemoteMethods[K]['body']): Promise<RemoteMethods[K]['reply']> {
     const stream = this.#stream;
@@ -119,7 +137,8 @@ export class RemoteClient {
     const { clock, metrics } = this.#options;
     const sinceNs = clock.monotonicNs();
     const reply = await this.#exchange(stream, ask, body);
-    metrics.seconds.observe(Number(clock.monotonicNs() - sinceNs) / 1e9);
+    // Reports are frequent and write nothing, so they would hide a slow disk.
+    if (ask !== 'report') metrics.seconds.observe(Number(clock.monotonicNs() - sinceNs) / 1e9);
     return reply;
   }
 
@@ -192,7 +211,8 @@ export class RemoteClient {
     const signal = AbortSignal.timeout(LINK_TIMEOUT_MS);
     const connection = await this.#host.dial(multiaddr(this.#options.address), { signal, force: true });
     try {
-      const stream = await connection.newStream(REMOTE_PROTOCOL, { signal });
+      const stream = await connection.newStream(REMOTE_PROTOCOLS, { signal });
+      this.#takesReports = stream.protocol === REMOTE_PROTOCOL;
       const link: LinkStream = new LinkStream(stream, this.#options.clock, {
         frame: (frame) => this.#onFrame(frame),
         closed: (reason) => {
@@ -242,8 +262,10 @@ export class RemoteClient {
     if (this.#stream !== stream) return;
     this.#stream = undefined;
     metrics.connected.set(0);
+    metrics.active.set(0);
+    metrics.nodes.reset();
     if (this.#stopped) return;
-    const why = this.#replaced ? 'another node took it over' : reason;
+    const why = this.#replaced ? 'another node took over its connection' : reason;
     log.warn({ address, reason: why }, 'remote signer is unreachable: nothing is signed until it reconnects');
     this.#loggedError = UNREACHED;
     this.#cause = why;

@@ -6,14 +6,18 @@ import { CodedError, INTERNAL_ERROR, toErrorRecord } from '#runtime/errors.ts';
 import type { Frame } from '#runtime/formats/frame.ts';
 import { listenError } from '#runtime/io/libp2p/listen-error.ts';
 import { RateLimiter } from '#runtime/util/rate-limiter.ts';
+import { Lease } from '../core/lease.ts';
 import {
   decodeRequest,
   encodeResponse,
   FRAME_ANSWER,
   FRAME_REQUEST,
-  REMOTE_PROTOCOL,
+  REMOTE_PROTOCOLS,
   type RemoteRequest,
 } from '../core/remote-wire.ts';
+import { SIGNER_ERRORS } from '../errors.ts';
+import type { ServerMetrics } from '../metrics.ts';
+import type { NodeReport, Role, SignRequest } from '../protocol.ts';
 import type { SignerHandlers } from '../signer.ts';
 import { createLinkHost, MAX_STREAMS } from './link-host.ts';
 import { LinkStream } from './link-stream.ts';
@@ -26,6 +30,15 @@ const LOG_RATE = { perSecond: 0.1, burst: 3 };
 const MAX_LOGGED_PEERS = 64;
 /** A request takes one flush at most. The node sees a long one only as a signer that does not answer. */
 const SLOW_REQUEST_MS = 2_000;
+/** What a request for a signature implies about its node. */
+const IN_ROUNDS = {
+  isSyncing: false,
+  hasQuorum: true,
+  isStalled: false,
+  isLeader: false,
+  wasActive: true,
+  wantsHandover: false,
+};
 
 export interface RemoteServerOptions {
   /** Multiaddr to listen on. */
@@ -38,27 +51,37 @@ export interface RemoteServerOptions {
   readonly answers: SignerHandlers;
   readonly clock: Clock;
   readonly log: Logger;
+  readonly metrics: ServerMetrics;
 }
 
 interface Session {
   readonly peerId: string;
   readonly stream: LinkStream;
   hasHello: boolean;
+  hasReported: boolean;
 }
 
 /**
- * The signer's side of the connection. It serves the newest connection and closes the previous one, so a restarted node
- * need not wait for its old connection to time out. The safety record alone decides what is signed, for any node.
+ * The signer's side of the connections. Only the node that holds the lease gets consensus messages signed. A node's new
+ * connection replaces its previous one, so a restarted node need not wait for a timeout. The safety record alone decides what is signed, for any node.
  */
 export class RemoteServer {
   readonly #options: RemoteServerOptions;
   readonly #requests: RateLimiter;
   #host: Libp2p | undefined;
-  #current: Session | undefined;
+  readonly #lease: Lease;
+  /** By peer id. */
+  readonly #sessions = new Map<string, Session>();
 
   private constructor(options: RemoteServerOptions) {
     this.#options = options;
     this.#requests = new RateLimiter(REQUESTS, options.allowed.size);
+    const { allowed, clock } = options;
+    this.#lease = new Lease({
+      nodes: allowed.size,
+      firstTerm: Math.floor(clock.now()),
+      startedMs: clock.monotonicMs(),
+    });
   }
 
   /** @throws PORT_BUSY, LISTEN_FAILED */
@@ -67,7 +90,7 @@ export class RemoteServer {
     const gate = allowOnly(options);
     const host = await createLinkHost({ key: options.key, listen: [options.listen], gate });
     server.#host = host;
-    await host.handle(REMOTE_PROTOCOL, (stream, connection) => server.#onStream(stream, connection), {
+    await host.handle(REMOTE_PROTOCOLS, (stream, connection) => server.#onStream(stream, connection), {
       maxInboundStreams: MAX_STREAMS,
     });
     try {
@@ -85,7 +108,7 @@ export class RemoteServer {
   }
 
   async stop(): Promise<void> {
-    this.#current?.stream.close('the signer is stopping');
+    for (const { stream } of this.#sessions.values()) stream.close('the signer is stopping');
     await this.#host?.stop();
   }
 
@@ -95,12 +118,14 @@ export class RemoteServer {
     const session: Session = {
       peerId,
       hasHello: false,
+      hasReported: false,
       stream: new LinkStream(stream, clock, {
         frame: (frame) => this.#onFrame(session, frame),
         closed: (reason) => {
           connection.abort(new Error(reason));
-          if (this.#current !== session) return;
-          this.#current = undefined;
+          if (this.#sessions.get(peerId) !== session) return;
+          this.#sessions.delete(peerId);
+          this.#lease.onDisconnected(peerId);
           log.warn({ node: peerId, reason }, 'node disconnected');
         },
       }),
@@ -142,8 +167,32 @@ export class RemoteServer {
     const { answers } = this.#options;
     if (ask === 'hello') return this.#onHello(session, body.networkId);
     if (!session.hasHello) throw new CodedError('SIGNER_LINK_MALFORMED', 'The first request of a node must be hello.');
+    if (ask === 'report') {
+      session.hasReported = true;
+      return { role: this.#onReport(session.peerId, body) };
+    }
+    if (ask === 'sign') this.#checkLease(session, body);
     // `decodeRequest` has validated the body against the schema of its method.
     return answers[ask](body as never);
+  }
+
+  #onReport(node: string, report: NodeReport): Role {
+    const { answers, clock, log, metrics } = this.#options;
+    const [signedHeight, nowMs, former] = [answers.record({}).height, clock.monotonicMs(), this.#lease.holder];
+    const cause = this.#lease.onReport(node, report, signedHeight, nowMs);
+    if (cause !== null) {
+      metrics.takeovers.inc({ cause });
+      const level = cause === 'vacant' || cause === 'handover' ? 'info' : 'warn';
+      log[level]({ node, former, cause, height: report.height }, 'the signer now serves this node');
+    }
+    return this.#lease.roleOf(node, signedHeight, nowMs);
+  }
+
+  /** @throws SIGNER_STANDBY */
+  #checkLease({ peerId, hasReported }: Session, { height }: SignRequest): void {
+    // A node that has just reconnected has not reported yet, and one of release 1.0.0 never does.
+    if (!hasReported) this.#onReport(peerId, { ...IN_ROUNDS, height });
+    if (!this.#lease.isHeldBy(peerId)) throw new CodedError('SIGNER_STANDBY', SIGNER_ERRORS.SIGNER_STANDBY);
   }
 
   #onHello(session: Session, networkId: string): object {
@@ -156,25 +205,19 @@ export class RemoteServer {
       );
     }
     session.hasHello = true;
-    const former = this.#current;
-    this.#current = session;
+    const former = this.#sessions.get(session.peerId);
+    this.#sessions.set(session.peerId, session);
     if (former !== session) log.info({ node: session.peerId }, 'node connected');
-    if (former !== undefined && former !== session) this.#replace(former, session);
+    if (former !== undefined && former !== session) this.#replace(former);
     return answers.identity({});
   }
 
-  #replace(former: Session, by: Session): void {
-    const another = former.peerId !== by.peerId;
-    if (another) {
-      this.#options.log.warn(
-        { node: by.peerId, former: former.peerId },
-        'another node took over the signer: run only one of the allowed nodes',
-      );
-    }
+  /** Only a second node with the same link key reads the notice. A node that reconnects has closed its end. */
+  #replace(former: Session): void {
     former.hasHello = false;
     const code = 'SIGNER_LINK_REPLACED';
     const message = 'Another connection took the signer over.';
-    if (another) former.stream.send(FRAME_ANSWER, encodeResponse({ id: 0, error: { code, message, data: {} } }));
+    former.stream.send(FRAME_ANSWER, encodeResponse({ id: 0, error: { code, message, data: {} } }));
     former.stream.finish('it was replaced by a newer connection');
   }
 }

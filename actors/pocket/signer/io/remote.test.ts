@@ -24,7 +24,7 @@ import { systemRandom } from '#runtime/random.ts';
 import { listenOnFreePort } from '#runtime/testing/free-port.ts';
 import { until } from '#test/support/command.ts';
 import { verify } from '#wasm/ed25519/ed25519.ts';
-import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
+import { remoteSignerMetrics, signerMetrics, signerServerMetrics } from '../metrics.ts';
 import { Signer } from '../signer.ts';
 import { createLinkHost } from './link-host.ts';
 import { RemoteClient, type RemoteClientOptions } from './remote-client.ts';
@@ -65,6 +65,7 @@ async function served(record: string, options: { port?: number; networkId?: stri
     answers: signer.answers(() => undefined),
     clock: systemClock,
     log,
+    metrics: signerServerMetrics(new Registry()),
   });
   let stopped = false;
   const stop = async (): Promise<void> => {
@@ -266,18 +267,29 @@ describe('a remote signer', () => {
     assert.equal(warnings[0]!.code, 'SIGNER_LINK_NETWORK');
   });
 
-  it('serves the node that connected last, and notifies the other', async () => {
+  it('signs for one node at a time, and holds the next one to the same record', async () => {
     const { address } = await served('twice');
-    const { log, warnings } = recordWarnings();
-    const first = await node(address, { log });
+    const first = await node(address);
     await first.ask('sign', voteAt(1n));
     const second = await node(address, { key: otherKey! });
-    await assert.rejects(second.ask('sign', { ...voteAt(1n), blockHash: new Uint8Array(32) }), {
-      code: 'SIGN_CONFLICT',
-    });
+    const other = { ...voteAt(1n), blockHash: new Uint8Array(32) };
+    await assert.rejects(second.ask('sign', voteAt(1n)), { code: 'SIGNER_STANDBY' });
+    const flags = { isSyncing: false, isStalled: false, isLeader: false, wasActive: false, wantsHandover: false };
+    const report = { height: 1n, hasQuorum: true, ...flags };
+    const { term, state } = (await second.report(report)).role;
+    assert.deepEqual({ term, state }, { term: 0, state: 'ready' });
+    await first.stop();
+    await until('the takeover', async () => (await second.report(report)).role.state === 'active');
+    await assert.rejects(second.ask('sign', other), { code: 'SIGN_CONFLICT' });
+  });
+
+  it('tells a node that another one uses its link key', async () => {
+    const { address } = await served('shared-key');
+    const { log, warnings } = recordWarnings();
+    await node(address, { log });
+    await node(address);
     await until('the warning of the first node', () => warnings.length > 0);
-    assert.equal(warnings[0]?.reason, 'another node took it over');
-    assert.equal((await second.ask('record', {})).height, 1n);
+    assert.equal(warnings[0]?.reason, 'another node took over its connection');
   });
 
   it('sends no key, signature or network ID in plaintext', async () => {

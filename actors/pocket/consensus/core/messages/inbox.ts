@@ -38,6 +38,8 @@ export function receive(s: State, message: ReceivedMessage) {
   if (message.height < s.height) return receiveLate(s, message);
   if (message.height > s.height) return receiveAhead(s, sender, message);
   recordRound(s, sender, message.round);
+  // A standby gets the decided block pushed. Acting on a DECIDE would make it fetch another copy.
+  if (s.isStandby) return bufferMessage(s, sender, message);
   if (isDecide(message)) return receiveDecide(s, message);
   if (message.round < s.view.round) return drop(s, 'old_round');
   followCertificate(s, message);
@@ -127,7 +129,7 @@ function findOwnDecide({ lastDecide }: State, height: bigint): ConsensusMessage 
 /** Rule C1. A message of a later height shows that this node is behind only if its certificate is valid. */
 function receiveAhead(s: State, sender: string, message: ReceivedMessage) {
   if (message.height === s.height + 1n) bufferMessage(s, sender, message);
-  if (wouldPreemptVote(s, message)) return;
+  if (s.isStandby || wouldPreemptVote(s, message)) return;
   const certified = verifyJustifyQc(s, message);
   if (certified) {
     onLaterCertificate(s, certified, message.address);

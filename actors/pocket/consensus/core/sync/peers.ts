@@ -57,7 +57,8 @@ export function refreshPeers(s: State) {
   sync.set = s.validators;
   const wanted = new Map(otherValidators(s).map(({ address }) => [toHex(address), address]));
   for (const address of sync.connected) wanted.set(toHex(address), address);
-  wanted.delete(s.selfHex);
+  // The active node of a chain's only validator is the only source of its standby.
+  if (!s.isStandby) wanted.delete(s.selfHex);
   const before = new Map(sync.peers);
   sync.peers.clear();
   for (const [hex, address] of wanted) sync.peers.set(hex, before.get(hex) ?? newPeer(address, hex));

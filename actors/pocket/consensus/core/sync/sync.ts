@@ -170,6 +170,12 @@ export function isSyncing(s: State): boolean {
   return s.catchup !== null || isTrailing(s) || (s.sync.snapshot !== null && !isClaimed(s.sync.snapshot));
 }
 
+/** True if certificates or the age of the tip show that more than a few blocks are missing. */
+export function isFarFromTip(s: State): boolean {
+  const isRestoring = s.sync.snapshot !== null && !isClaimed(s.sync.snapshot);
+  return (s.catchup !== null && s.catchup.target - s.tip.height > FOLLOWER_LAG) || isTrailing(s) || isRestoring;
+}
+
 /** True while the header of the snapshot is not yet verified. */
 function isClaimed({ stage }: SnapshotSync): boolean {
   return stage.kind === 'headers';
