@@ -101,12 +101,25 @@ const health = z
       .boolean()
       .optional()
       .describe('Present and false if `rpc.diagnostics` is off, or if a proxy has forwarded the request.'),
+    signer_role: z
+      .object({
+        state: openEnum(['active', 'ready', 'behind', 'no_quorum']).describe(
+          'Whether the signer serves this node. The other states are those of a standby.',
+        ),
+        nodes: z
+          .object({ active: z.int(), ready: z.int(), behind: z.int(), no_quorum: z.int(), absent: z.int() })
+          .describe('The number of allowed nodes in each state, including this one.'),
+      })
+      .optional()
+      .describe('Present if a remote signer allows several nodes, and responds to this one.'),
     standbys: z.array(standbyStatus).optional().describe('The hosts of database.read_url; absent if it is not set.'),
     validator_uptime: validatorUptime.optional(),
   })
   .describe('Node health.')
   .meta({ title: 'Health' });
 export type Health = z.infer<typeof health>;
+
+export type SignerRole = NonNullable<Health['signer_role']>;
 
 export const getHealth = defineRoute({
   operationId: 'getHealth',

@@ -66,6 +66,26 @@ groups:
           summary: "The validator of {{ $labels.instance }} is not signing"
           page: docs/operate/troubleshooting.md#the-validator-is-not-signing
 
+      - alert: PotorooNoStandbyReady
+        # The remote signer allows several nodes, but for ten minutes none could have taken over from the active one.
+        expr: >-
+          sum by (instance) (potoroo_signer_remote_nodes) > 1
+          and on (instance) potoroo_signer_remote_nodes{state="ready"} == 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The validator of {{ $labels.instance }} has no standby that is ready"
+          page: docs/operate/troubleshooting.md#no-standby-is-ready
+
+      - alert: PotorooNoActiveNode
+        # A remote signer has served none of its nodes for a minute.
+        expr: potoroo_signer_remote_nodes{state="active"} == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The remote signer of {{ $labels.instance }} serves no node, so the validator does not vote"
+          page: docs/operate/troubleshooting.md#no-standby-is-ready
+
       # A node that is syncing replays old states, so the next three alerts wait until it has caught up.
       - alert: PotorooValidatorMissingBlocks
         # The validator has missed 20 blocks in a row, or half the number that causes a slash. Suppressed while the node

@@ -146,6 +146,24 @@ tests:
           - { labels: '{alertname="PotorooSignsNothing", instance="a"}', value: 1 }
           - { labels: '{alertname="PotorooKeyUsedTwice", instance="b"}', value: 1 }
 
+  - name: a validator's only node, one with a standby, one whose standby is gone, and a standby that is left behind
+    interval: 1m
+    input_series:
+      - { series: 'potoroo_signer_remote_nodes{instance="only", state="active"}', values: 1x15 }
+      - { series: 'potoroo_signer_remote_nodes{instance="only", state="ready"}', values: 0x15 }
+      - { series: 'potoroo_signer_remote_nodes{instance="pair", state="active"}', values: 1x15 }
+      - { series: 'potoroo_signer_remote_nodes{instance="pair", state="ready"}', values: 1x15 }
+      - { series: 'potoroo_signer_remote_nodes{instance="alone", state="active"}', values: 1x15 }
+      - { series: 'potoroo_signer_remote_nodes{instance="alone", state="ready"}', values: 0x15 }
+      - { series: 'potoroo_signer_remote_nodes{instance="alone", state="absent"}', values: 1x15 }
+      - { series: 'potoroo_signer_remote_nodes{instance="behind", state="active"}', values: 0x15 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="PotorooNoStandbyReady", instance="alone"}', value: 1 }
+          - { labels: '{alertname="PotorooNoActiveNode", instance="behind"}', value: 1 }
+
   - name: a slow disk, a busy thread and an unstable database
     interval: 1m
     input_series:

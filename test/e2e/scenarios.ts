@@ -89,6 +89,14 @@ export const SCENARIOS: readonly Scenario[] = [
     isFullOnly: true,
   },
   {
+    name: 'standby',
+    summary: 'The guide to upgrades without downtime, and failures of the active node, under load',
+    command: ['dist/test/scenarios/standby/main.js'],
+    cpuSeconds: 70,
+    short: ['--size', 'short'],
+    full: ['--size', 'full'],
+  },
+  {
     name: 'generations',
     summary: 'A network with sentries, full nodes and delay, in which every node is replaced',
     command: ['dist/test/scenarios/node-turnover/main.js'],

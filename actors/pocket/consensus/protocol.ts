@@ -18,7 +18,7 @@ export interface ConsensusState {
   sync: SyncStatus;
   /** The error of a signer that is unreachable or refuses all requests. */
   signer: HealthCause | null;
-  /** Null unless a remote signer allows several nodes. */
+  /** Null unless a remote signer allows several nodes, and responds to this one. */
   role: Role | null;
   /** Seconds since the last commit if the chain is stalled, otherwise 0. */
   stalledSeconds: number;

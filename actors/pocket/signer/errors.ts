@@ -11,7 +11,7 @@ export const SIGNER_ERRORS = {
   SIGNER_RECORD_CORRUPT:
     'Both copies inside the safety record are damaged. Restore a backup from this machine or retire the key. Never delete the record of a key that may have signed.',
   SIGNER_RECORD_FOREIGN:
-    'The safety record belongs to another validator address or network. Configure a matching key and record.',
+    'The safety record or export belongs to another key or network. If the record has no signature, `potoroo signer import` replaces it. Otherwise keep it, and put its key back or set signer.record_file to a new path before the import.',
   SIGNER_RECORD_COPIED:
     'The safety record was copied, restored from a backup, or moved from another machine or file system. Export and import it, or accept it.',
   SIGNER_RECORD_STALE:

@@ -45,7 +45,7 @@ export function signerCommand(): Command {
     .examples(
       'potoroo signer status --home ./node',
       'potoroo signer export --home ./node --out ./record.json    on the old machine, after stopping the node',
-      'potoroo signer import ./record.json --home ./node          on the new machine, before the first start',
+      'potoroo signer import ./record.json --home ./node          on the new machine, after stopping its node',
     )
     .addCommand(statusCommand())
     .addCommand(exportCommand())
@@ -95,6 +95,7 @@ function importCommand(): Command {
     .jsonOption()
     .notes(`
 Without --sole-signer, the import is refused if the local record is a copy or lacks a vote that was seen on the chain.
+The record of another key is replaced if that key has never signed, as on a full node.
 `)
     .examples(
       'potoroo signer import ./record.json --home ./node',
@@ -151,7 +152,7 @@ function serveCommand(): Command {
     .option('--listen <host:port>', 'address to listen on', listenAddress, '/ip4/127.0.0.1/tcp/26659')
     .requiredOption(
       '--allow <peer id>',
-      'peer id of a node that may connect (repeatable; one node is active, and the others are standbys)',
+      'peer id of a node that may connect (repeat it or use commas; one node is active, and the others are standbys)',
       allowed,
     )
     .option('--password-file <file>', 'file whose first line is the password of the key (default: prompt)')
@@ -193,10 +194,12 @@ function listenAddress(text: string): string {
   return `/ip${isIP(host)}/${host}/tcp/${port}`;
 }
 
-function allowed(id: string, before: string[] = []): string[] {
-  if (!PEER_ID.test(id)) throw new InvalidArgumentError('Expected a peer id: 12D3KooW followed by 44 characters.');
-  if (before.length >= MAX_ALLOWED) throw new InvalidArgumentError(`At most ${MAX_ALLOWED} nodes can be allowed.`);
-  return [...before, id];
+function allowed(list: string, before: string[] = []): string[] {
+  const ids = [...before, ...list.split(',').map((id) => id.trim())];
+  if (!ids.every((id) => PEER_ID.test(id)))
+    throw new InvalidArgumentError('Expected a peer id: 12D3KooW followed by 44 characters.');
+  if (ids.length > MAX_ALLOWED) throw new InvalidArgumentError(`At most ${MAX_ALLOWED} nodes can be allowed.`);
+  return ids;
 }
 
 function heightIn(text: string): bigint {

@@ -7,9 +7,10 @@ import {
   type Problem,
 } from '#actors/pocket/rpc/core/health/advice.ts';
 import { listCauses } from '#actors/pocket/rpc/core/health/validator-status.ts';
+import { describeStandbys } from '#actors/pocket/signer/protocol.ts';
 import { parseReason } from '#api/health-reason.ts';
 import type { StateSize } from '#api/routes/fields.ts';
-import type { StandbyStatus, ValidatorUptime } from '#api/routes/node.ts';
+import type { SignerRole, StandbyStatus, ValidatorUptime } from '#api/routes/node.ts';
 import type { RelayStatus } from '#api/routes/relays/relay-status.ts';
 import { tokenName } from '#api/text/amounts.ts';
 import { known } from '#local-network/node-observer.ts';
@@ -66,6 +67,8 @@ export interface StatusReport extends RelayStatus {
   readonly peers: number | null;
   /** Absent until the node's validator has had a block to sign. */
   readonly validator_uptime?: ValidatorUptime;
+  /** Present if a remote signer allows several nodes. */
+  readonly signer_role?: SignerRole;
   /** Null before protocol version 4. */
   readonly state_size: StateSize | null;
   /** Absent before protocol version 5. */
@@ -114,6 +117,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     sync_eta_s: state === 'syncing' ? (sync?.eta_s ?? null) : null,
     peers: known(health?.peers),
     ...(health?.validator_uptime && { validator_uptime: health.validator_uptime }),
+    ...(health?.signer_role && { signer_role: health.signer_role }),
     state_size: health?.state_size ?? null,
     ...(view.takeover && { takeover: view.takeover }),
     standbys: health?.standbys ?? [],
@@ -186,6 +190,7 @@ export function formatStatusReport(report: StatusReport, isTerminal: boolean = p
   const { state } = report;
   const problems = inTermsOfUrls(report.problems, report);
   const lines = [`state    ${stateText(report)}`];
+  if (report.signer_role) lines.push(`role     ${roleText(report.signer_role)}`);
   if (state !== 'stopped' && state !== 'no_node') {
     lines.push(`peers    ${report.peers ?? 'unknown'}`, `process  ${processText(report)}`);
   }
@@ -218,6 +223,11 @@ function uptimeLine(uptime: ValidatorUptime): string {
   const period = blocks === 1 ? 'block' : `${blocks} blocks`;
   const misses = missed === 0 ? '' : `; missed ${missed}: ${listCauses(uptime)}`;
   return `uptime   ${formatUptime((blocks - missed) / blocks)} of the last ${period}${misses}`;
+}
+
+function roleText(role: SignerRole): string {
+  if (role.state === 'active') return `active; standbys: ${describeStandbys(role)}`;
+  return `standby, ${role.state === 'ready' ? 'ready' : 'not ready'} to take over`;
 }
 
 function stateSizeLine({ bytes, max_bytes, byte_price }: StateSize): string {

@@ -17,6 +17,8 @@ export const HEALTH_REASONS: Readonly<Record<string, Readonly<Record<string, str
   'The validator': {
     'consensus: CONSENSUS_STARTING':
       'Consensus waits for a remote signer that it has never reached. `/v1/consensus/state` returns 503 with the same text',
+    'signer: SIGNER_STANDBY_NOT_READY': 'This node is a standby that could not take over',
+    'signer: SIGNER_NO_ACTIVE_NODE': 'The remote signer serves none of its nodes, so the validator does not vote',
     'signer: SIGN_BEHIND': 'The node has no block, but its key has signed later heights under this network ID',
     'validator: MISSED_BLOCKS':
       'Its signature is missing from 20 blocks in a row, or from half of the limit if that is fewer. The text gives the limit',

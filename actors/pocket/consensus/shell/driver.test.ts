@@ -35,7 +35,7 @@ function start(t: TestContext, section: z.input<typeof consensusConfigSchema>, p
   return {
     driver,
     clock,
-    health: new HealthMonitor(context, reporter, new Reachability(clock, 0), { role: null, fault: null }),
+    health: new HealthMonitor(context, reporter, new Reachability(clock, 0), { current: null, fault: null }),
   };
 }
 

@@ -16,7 +16,7 @@ import { UptimeMonitor } from './uptime-monitor.ts';
 /** How often to check that blocks are being committed. */
 const STALL_CHECK_MS = 60_000;
 
-type Roles = Pick<RoleKeeper, 'role' | 'fault'>;
+type Roles = Pick<RoleKeeper, 'current' | 'fault'>;
 
 function describeMissingBlock(missing: MissingBlock | null): string {
   if (missing === null) return '';
@@ -98,7 +98,7 @@ export class HealthMonitor {
       sync: getSyncStatus(state),
       // A full node never requests a signature, so it would not notice that the signer has recovered.
       signer: (isValidator ? this.#reporter.signerFault : null) ?? this.#roles.fault,
-      role: this.#roles.role,
+      role: this.#roles.current,
       stalledSeconds,
       aloneSeconds: isOwnQuorum ? 0 : this.#reporter.aloneSeconds,
       missingBlock: describeMissingBlock(findMissingBlock(state)),

@@ -49,6 +49,11 @@ export class RoleKeeper {
     return this.#role && countNodes(this.#role) > 1 ? this.#role : null;
   }
 
+  /** Like `role`, but null while the signer does not respond, because it may have moved on. */
+  get current(): Role | null {
+    return this.#failure === null ? this.role : null;
+  }
+
   /** What keeps the key from signing through any node, as far as the reports show. */
   get fault(): HealthCause | null {
     const { role } = this;

@@ -26,8 +26,6 @@ interface UptimeMonitorOptions {
 
 /** Counts the blocks that this node's validator signs and misses. As in the ledger, only the next header decides. */
 export class UptimeMonitor {
-  /** True while another node signs with this validator's key. */
-  isStandby = false;
   readonly #options: UptimeMonitorOptions;
   readonly #timeline: Timeline;
   readonly #recent = new RecentBlocks();
@@ -69,7 +67,7 @@ export class UptimeMonitor {
       isExecuting: BLOCK_REQUESTS.some((kind) => state.paused.has(kind) || hasPendingRequest(state, kind)),
       awaitsSigner: this.#awaitsSigner,
       isBehind: isSyncing(state) || !state.sync.heard,
-      isStandby: this.isStandby,
+      isStandby: state.isStandby,
     };
     this.#timeline.record(activity, this.#options.clock.now());
     this.#logMisses();

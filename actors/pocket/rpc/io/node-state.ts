@@ -9,7 +9,7 @@ import { cached } from '../core/cached.ts';
 import { canServeQueries, computeHealth, type NodeHealth } from '../core/health/health.ts';
 import { probe, toProbeResult } from '../core/health/probe.ts';
 import type { OwnValidator } from '../core/health/validator-status.ts';
-import { networkWarnings, otherNetworkWarnings } from '../core/health/warnings.ts';
+import { networkWarnings, otherNetworkWarnings, standbyWarnings } from '../core/health/warnings.ts';
 import type { Serializable } from '../core/json.ts';
 import type { ApiContext } from './context.ts';
 import { createValidatorReader, type ValidatorReader } from './own-validator.ts';
@@ -43,7 +43,11 @@ export function createNodeState(context: ApiContext): NodeState {
       askHealth(context, validator, delivery()),
       warnings().catch(() => []),
     ]);
-    const all = [...otherNetworkWarnings(context.networkId, otherNetworks), ...found.map(inOwnToken)];
+    const all = [
+      ...standbyWarnings(health.signer_role),
+      ...otherNetworkWarnings(context.networkId, otherNetworks),
+      ...found.map(inOwnToken),
+    ];
     const response: Serializable<Health> = {
       ...health,
       reasons: health.reasons.map(renderReason).map(inOwnToken),

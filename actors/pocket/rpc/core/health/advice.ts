@@ -37,6 +37,8 @@ export const ADVICE: Readonly<Record<string, Fix>> = {
     'for a second launch, run `potoroo genesis relaunch` with a new chain_id; for a resync, add a peer that has the blocks',
     'the-genesis-file-has-changed',
   ),
+  'signer: SIGNER_STANDBY_NOT_READY': fix('check the peers and the load of this standby', 'no-standby-is-ready'),
+  'signer: SIGNER_NO_ACTIVE_NODE': fix('start the active node, or let this one sync', 'no-standby-is-ready'),
   'standby: *': fix(
     'check the replication and database.read_url; the primary answers meanwhile',
     'a-standby-is-not-used',

@@ -1,7 +1,8 @@
 import type { SyncStatus, Uptime } from '#actors/pocket/consensus/protocol.ts';
+import type { Role } from '#actors/pocket/signer/protocol.ts';
 import type { DeliveryStatus, PendingCause } from '#actors/pocket/utility/protocol.ts';
 import type { HealthCause, HealthReason } from '#api/health-reason.ts';
-import type { Health, StandbyStatus } from '#api/routes/node.ts';
+import type { Health, SignerRole, StandbyStatus } from '#api/routes/node.ts';
 import { describeUnsupported } from '#chain/activation/halt.ts';
 import { hashParams } from '#chain/governance/params-hash.ts';
 import { findUnsupported, type Params, protocolVersion } from '#chain/governance/protocol-state.ts';
@@ -26,7 +27,8 @@ const HALT_CODES: ReadonlySet<string> = new Set(['NO_BLOCK_FOR', 'NO_PEERS_FOR']
 export type ProbeResult<T> = { readonly answer: T } | { readonly code: string; readonly detail?: string };
 
 /** The response of `/v1/health` before its reasons are rendered. */
-export type NodeHealth = Omit<Serializable<Health>, 'reasons' | 'network_id' | 'address_prefix'> & {
+export type NodeHealth = Omit<Serializable<Health>, 'reasons' | 'network_id' | 'address_prefix' | 'signer_role'> & {
+  readonly signer_role?: SignerRole;
   readonly reasons: readonly HealthReason[];
 };
 
@@ -40,6 +42,7 @@ interface ConsensusReport {
   readonly quorum: boolean;
   readonly sync: { readonly state: SyncStatus['state'] | 'unknown' };
   readonly signer: HealthCause | null;
+  readonly role?: Role | null;
   readonly stalledSeconds: number;
   readonly aloneSeconds: number;
   readonly clockErrorMs?: number;
@@ -78,6 +81,7 @@ const SILENT = {
   quorum: true,
   sync: { state: 'unknown' },
   signer: null,
+  role: null,
   stalledSeconds: 0,
   aloneSeconds: 0,
   clockErrorMs: 0,
@@ -117,6 +121,7 @@ export function computeHealth(results: ProbeResults): NodeHealth {
     syncing,
     sync_state: consensus.sync.state,
     ...(params && { protocol_version: protocolVersion(params), params_hash: hashParams(params) }),
+    ...(consensus.role && { signer_role: { state: consensus.role.state, nodes: consensus.role.nodes } }),
     ...renderStateSize(params, stateBytes),
     ...(standbys.length > 0 && { standbys: [...standbys] }),
     ...(uptime && { validator_uptime: { blocks: uptime.blocks, missed: uptime.missed, causes: uptime.causes } }),
@@ -175,7 +180,7 @@ function findOtherProblems(results: ProbeResults, consensus: ConsensusReport): H
     ...reasonOf('validators', !consensus.quorum && { code: 'NO_QUORUM', detail: '' }),
     ...reasonOf('halt', consensus.halt),
     // The node follows the chain, but a validator that does not sign earns nothing and misses blocks.
-    ...reasonOf('signer', consensus.signer),
+    ...reasonOf('signer', consensus.signer ?? (!syncing && findStandbyProblem(consensus.role))),
     // While the node syncs, its state is history: a pause in it may have ended long ago.
     ...reasonOf('validator', validator !== null && !syncing && validatorProblem(validator)),
     ...reasonOf('validator', validator !== null && !syncing && uptime && uptimeProblem(uptime)),
@@ -204,6 +209,12 @@ function joinCauses([first, ...others]: readonly HealthCause[]): HealthCause | n
     code: first.code,
     detail: [first.detail, ...others.map(({ code, detail }) => `${code} ${detail}`)].join(', '),
   };
+}
+
+function findStandbyProblem(role: Role | null | undefined): HealthCause | null {
+  if (role?.state !== 'behind' && role?.state !== 'no_quorum') return null;
+  const detail = role.state === 'behind' ? 'it lacks the latest blocks' : 'it reaches too few validators';
+  return { code: 'SIGNER_STANDBY_NOT_READY', detail };
 }
 
 function describeClockError(errorMs: number): HealthCause {

@@ -1,3 +1,5 @@
+import { describeStandbys } from '#actors/pocket/signer/protocol.ts';
+import type { SignerRole } from '#api/routes/node.ts';
 import type { Validator } from '#chain/consensus/validators.ts';
 import { allowListInForce, openNetworkWarning, shortEpochWarning } from '#chain/consensus/voting-rules.ts';
 import { fromHex } from '#chain/encoding/hex.ts';
@@ -24,6 +26,13 @@ export function networkWarnings(
     isPublic ? shortEpochWarning(params) : null,
     ownersWarning(params),
   ].filter((warning) => warning !== null);
+}
+
+/** The active node still votes, so this is no problem of its own. */
+export function standbyWarnings(role: SignerRole | undefined): string[] {
+  if (role?.state !== 'active' || role.nodes.ready > 0) return [];
+  const page = 'docs/operate/troubleshooting.md#no-standby-is-ready';
+  return [`no standby is ready to take over (${describeStandbys(role)}): see ${page}.`];
 }
 
 /** The peers choose these IDs, so only the first is quoted. @param otherNetworks one ID for each such persistent peer */
