@@ -444,6 +444,32 @@ groups:
           summary: "The fisherman of {{ $labels.instance }} was fined for a report that it did not prove"
           page: docs/operate/troubleshooting.md#a-fisherman-is-fined
 
+      - alert: PotorooApplicationStakeLow
+        # An application's stake lasts less than a week, or is below a fifth of the minimum.
+        expr: potoroo_gateway_application_low_stake == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The application {{ $labels.application }} of the gateway {{ $labels.instance }} is running out of stake"
+          page: docs/operate/troubleshooting.md#an-application-is-running-out-of-stake
+
+      - alert: PotorooServicerFined
+        # A servicer learned of a fine in the last hour.
+        expr: potoroo_miner_last_fine_timestamp_seconds > 0 and time() - potoroo_miner_last_fine_timestamp_seconds < 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "The servicer {{ $labels.instance }} was fined for a claim that it did not prove"
+          page: docs/operate/troubleshooting.md#a-servicer-is-fined
+
+      - alert: PotorooScoreReducesPay
+        # A servicer's report card reduces its pay.
+        expr: potoroo_miner_pay_ratio < 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The servicer {{ $labels.servicer }} of {{ $labels.instance }} keeps {{ $value | humanizePercentage }} of its pay for {{ $labels.service }}"
+          page: docs/operate/troubleshooting.md#a-report-card-reduces-the-pay
+
   - name: potoroo-ibc
     rules:
       - alert: PotorooCheckpointsBehind

@@ -549,3 +549,29 @@ tests:
             exp_annotations:
               summary: "The key aa of one will soon be unable to pay its fees"
               page: docs/operate/troubleshooting.md#a-key-has-a-low-balance
+
+  - name: a servicer that is fined or has a low score, and an application that runs out of stake
+    interval: 1m
+    input_series:
+      - series: potoroo_miner_last_fine_timestamp_seconds{instance="bad"}
+        values: 0x80 4800x20
+      - series: potoroo_miner_last_fine_timestamp_seconds{instance="restarted"}
+        values: _x80 4800x20
+      - series: potoroo_miner_last_fine_timestamp_seconds{instance="good"}
+        values: 0x5 300x95
+      - series: potoroo_miner_pay_ratio{instance="bad", servicer="ab", service="0021"}
+        values: 1x80 0x20
+      - series: potoroo_miner_pay_ratio{instance="good", servicer="cd", service="0021"}
+        values: 1x100
+      - series: potoroo_gateway_application_low_stake{instance="bad", application="ef"}
+        values: _x80 1x20
+      - series: potoroo_gateway_application_low_stake{instance="good", application="ef"}
+        values: 1x60 stale
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 95m
+        exp_samples:
+          - { labels: '{alertname="PotorooServicerFined", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooServicerFined", instance="restarted"}', value: 1 }
+          - { labels: '{alertname="PotorooScoreReducesPay", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooApplicationStakeLow", instance="bad"}', value: 1 }
