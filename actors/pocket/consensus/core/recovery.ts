@@ -1,11 +1,9 @@
-import type { SafetyRecord } from '#actors/pocket/signer/protocol.ts';
-import { type ConsensusMessage, decodeQc } from '#chain/consensus/consensus.ts';
 import { equalBytes } from '#chain/encoding/hex.ts';
+import { compareRecord, lastOwnMessage } from './compare-record.ts';
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
-import type { VerifiedQc } from './rules.ts';
 import { restoreState, type SavedState } from './saved-state.ts';
-import { findPendingRequest, positionOf, type Start, type State } from './state.ts';
+import type { Start, State } from './state.ts';
 import { type StartResult, step } from './step.ts';
 
 /** A journaled input. */
@@ -49,7 +47,7 @@ export function recover(
     if (!replay(s, past.inputs)) return { unfit: 'diverged' };
     // The journal ends with a commit that the database has lost.
     if (!isOf(start.tip, s.height, s.tip.blockHash)) return { unfit: 'other_tip' };
-    const order = compare(s, start.record);
+    const order = compareRecord(s, start.record);
     if (order === 'ahead') return { unfit: 'record_ahead' };
     const effects = step(s, { kind: 'recovered' }, nowMs);
     // The signer must learn that its record is stale before it is asked to sign again.
@@ -69,37 +67,6 @@ function replay(s: State, inputs: readonly JournaledInput[]): boolean {
     if (s.nextNumber !== number && input.kind !== 'recovered') return false;
     return step(s, input, nowMs).every(({ kind }) => kind !== 'fatal');
   });
-}
-
-/**
- * Rules R2 and S5. Compares the signer's record with the replayed state.
- * - `ahead`: the end of the journal is lost. The signer would refuse this state's messages for the rest of the view.
- * - `behind`: the record is an old copy, because a signature is durable in the record before it reaches the journal.
- *   The signer is shown the missing message and stops signing.
- */
-function compare(s: State, record: SafetyRecord): 'ahead' | 'behind' | 'equal' {
-  const lastOwn = lastOwnMessage(s);
-  const { round } = s.view;
-  if (record.height > s.height || (record.height === s.height && record.round > round)) return 'ahead';
-  if (record.height < s.height) return lastOwn ? 'behind' : 'equal';
-  if (!holds(s.prepareQc, record.prepareQc) || !holds(s.lockedQc, record.lockedQc)) return 'ahead';
-  if (record.round < round) return lastOwn ? 'behind' : 'equal';
-  // The message was signed but the response was lost. A repeated request returns the same signature.
-  if (record.step === findPendingRequest(s, 'sign')?.request.step) return 'equal';
-  const step = lastOwn?.step ?? 0;
-  return record.step > step ? 'ahead' : record.step < step ? 'behind' : 'equal';
-}
-
-/** The last message of the view that was signed, whether or not it was sent. */
-function lastOwnMessage({ view: { ownMessages, earlyVote } }: State): ConsensusMessage | undefined {
-  const sent = [...ownMessages.values()].findLast((message) => message !== null);
-  return earlyVote && (!sent || positionOf(sent) < positionOf(earlyVote)) ? earlyVote : sent;
-}
-
-/** True if `own` is the recorded certificate or one of a later round. */
-function holds(own: VerifiedQc | null, recorded: Uint8Array | null): boolean {
-  if (!recorded) return true;
-  return own !== null && (equalBytes(own.bytes, recorded) || own.qc.round > decodeQc(recorded).round);
 }
 
 function recordBehind(s: State): Effect[] {

@@ -1,12 +1,15 @@
-import type { NodeReport, SafetyRecord } from '#actors/pocket/signer/protocol.ts';
+import { countNodes, type NodeReport, type Role, type SafetyRecord } from '#actors/pocket/signer/protocol.ts';
 import { STEP_NEWROUND } from '#chain/consensus/consensus.ts';
 import { CodedError } from '#runtime/errors.ts';
+import { addBlock } from './commit/blocks.ts';
+import { compareRecord } from './compare-record.ts';
 import type { VerifiedQc } from './rules.ts';
 import { cancelRequests, cancelTimer, isInValidatorSet, isLeader, type State } from './state.ts';
 import { isSilent } from './sync/peers.ts';
 import { isFarFromTip } from './sync/sync.ts';
 import { verifyCertificate } from './voting/certificates.ts';
-import { enterView } from './voting/pacemaker.ts';
+import { findMissing } from './voting/leader-tables.ts';
+import { enterView, roundTimeMs } from './voting/pacemaker.ts';
 import { isBeforeGenesis } from './voting/schedule.ts';
 
 /**
@@ -14,9 +17,20 @@ import { isBeforeGenesis } from './voting/schedule.ts';
  * the chain as full nodes do, and buffer the messages of the rounds, so that they can join one at any time.
  */
 
+/** A validator that keeps up misses one or two blocks in a row at most. */
+const UNHEARD_BLOCKS = 4;
+/** A block is counted as missed when the header after the next has no late vote for it either. */
+const COUNTING_BLOCKS = 2;
+
+/** The rounds that a new active node may need: one that it skips, one without a leader, and a good one. */
+const GRACE_ROUNDS = [0, 1, 2];
+
 /** Another node signs from now on. */
 export function standBy(s: State) {
   setStandby(s, true);
+  // Rounds grow during a stall. If the nodes swapped at a pace of their own, each could be too early for the other.
+  if (isSilent(s))
+    s.graceUntilMs = GRACE_ROUNDS.reduce((atMs, at) => atMs + roundTimeMs(s, s.view.round + at), s.nowMs);
   s.draft = null;
   cancelRequests(s, 'sign', 'prove', 'propose');
   cancelTimer(s, 'view');
@@ -25,9 +39,24 @@ export function standBy(s: State) {
 
 /** This node signs from now on. @param record what the key has signed, through any node */
 export function takeOver(s: State, record: SafetyRecord) {
-  const isUnaffected = s.isValidator && record.height < s.height;
+  // After a restart of the signer, the round goes on unless another node has signed in it.
+  const isUnaffected = s.isValidator && compareRecord(s, record) !== 'ahead';
+  if (s.isStandby) s.activeFrom = s.height;
   setStandby(s, false);
-  if (s.isValidator && !s.decided && !isUnaffected) resumeFromRecord(s, record);
+  if (!s.isValidator || s.decided || isUnaffected) return;
+  resumeFromRecord(s, record);
+  keepProposedBlocks(s);
+}
+
+/**
+ * A block of an earlier round may have to be proposed again. The nodes that voted for it may all be standbys by now,
+ * and nobody asks those for a block.
+ */
+function keepProposedBlocks(s: State) {
+  for (const messages of s.buffer.values()) {
+    for (const { height, block, blockHash } of messages.values())
+      if (height === s.height && block && blockHash) addBlock(s, block, blockHash, false);
+  }
 }
 
 function setStandby(s: State, isStandby: boolean) {
@@ -66,12 +95,36 @@ function restoreQc(s: State, bytes: Uint8Array | null): VerifiedQc | null {
   );
 }
 
-/** The part of a node's report to its signer that the core knows. */
-export function describeProgress(s: State): Omit<NodeReport, 'hasQuorum' | 'wantsHandover'> {
+/**
+ * The input that a response of the signer calls for. A new term means that another node may have signed, even if this
+ * one has not noticed that it lost the lease.
+ * @param knownTerm the term whose record the core has
+ */
+export function findRoleChange(isStandby: boolean, knownTerm: number, role: Role): 'takeOver' | 'standBy' | null {
+  if (role.term === 0) return isStandby ? null : 'standBy';
+  return isStandby || (role.term !== knownTerm && countNodes(role) > 1) ? 'takeOver' : null;
+}
+
+/** The report of a node whose core is about to start at this height. */
+export function describeStart(height: bigint): NodeReport {
+  const unknown = { isSyncing: false, isStalled: false, isLeader: false, wasActive: false, hasQuorum: false };
+  return { height, ...unknown, wantsHandover: false };
+}
+
+/** True if the chain goes on without the votes of this active node, which may keep up with it all the same. */
+function isUnheard(s: State): boolean {
+  const isOwnFault = s.isValidator && s.height - s.activeFrom > UNHEARD_BLOCKS + COUNTING_BLOCKS;
+  return isOwnFault && findMissing(s.tip, UNHEARD_BLOCKS).has(s.selfHex);
+}
+
+/** The part of a node's report to its signer that the core knows. @param isLinked its peers are a quorum */
+export function describeProgress(s: State, isLinked: boolean): Omit<NodeReport, 'wantsHandover'> {
+  const isBlockExpected = isInValidatorSet(s) && !s.manual && !isBeforeGenesis(s);
   return {
     height: s.height,
+    hasQuorum: isLinked && !isUnheard(s),
     isSyncing: isFarFromTip(s),
-    isStalled: isInValidatorSet(s) && !s.manual && !isBeforeGenesis(s) && isSilent(s),
+    isStalled: isBlockExpected && isSilent(s) && s.nowMs >= s.graceUntilMs,
     isLeader: isLeader(s),
     wasActive: !s.isStandby,
   };

@@ -5,7 +5,7 @@ import type { HealthCause } from '#api/health-reason.ts';
 import type { Peer } from '#runtime/actor/actor.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import type { Input } from '../core/input.ts';
-import { describeProgress } from '../core/standby.ts';
+import { describeProgress, describeStart, findRoleChange } from '../core/standby.ts';
 import type { State } from '../core/state.ts';
 import type { ConsensusContext } from './context.ts';
 import type { Driver } from './driver.ts';
@@ -68,8 +68,7 @@ export class RoleKeeper {
    * @returns the record too, if another node may have changed it
    */
   async join(height: bigint): Promise<{ isStandby: boolean; record?: SafetyRecord }> {
-    const unknown = { isSyncing: false, isStalled: false, isLeader: false, wasActive: false, hasQuorum: false };
-    const answer = await this.#report({ height, ...unknown, wantsHandover: false }, () => this.role !== null);
+    const answer = await this.#report(describeStart(height), false, 0);
     this.#term = answer?.term ?? 0;
     this.#schedule();
     return { isStandby: this.#role?.term === 0, ...(answer?.record && { record: answer.record }) };
@@ -148,11 +147,10 @@ export class RoleKeeper {
     const { context, driver, reachability, input } = this.#options;
     const { state } = driver;
     if (!state) return;
-    const hasQuorum = reachability.hasQuorum(state.validators, state.settings.self);
-    const report = { ...describeProgress(state), hasQuorum, wantsHandover: this.#handover !== null };
+    const isLinked = reachability.hasQuorum(state.validators, state.settings.self);
+    const report = { ...describeProgress(state, isLinked), wantsHandover: this.#handover !== null };
     this.#reportedHeight = state.height;
-    // A new term means that another node may have signed, even if this one has not noticed that it lost the lease.
-    const answer = await this.#report(report, (term) => state.isStandby || (term !== this.#term && this.role !== null));
+    const answer = await this.#report(report, state.isStandby, this.#term);
     if (answer === null || driver.state !== state) return;
     this.#term = answer.term;
     const { height, isStandby } = state;
@@ -170,14 +168,16 @@ export class RoleKeeper {
   /** @returns null if the key is local, or the signer did not respond */
   async #report(
     report: NodeReport,
-    needsRecord: (term: number) => boolean,
+    isStandby: boolean,
+    knownTerm: number,
   ): Promise<{ term: number; record: SafetyRecord | null } | null> {
     const { signer } = this.#options;
     try {
       const { role } = await signer.ask('report', report);
       this.#role = role;
       this.#isLocal = role === null;
-      const record = role && role.term > 0 && needsRecord(role.term) ? await signer.ask('record', {}) : null;
+      const needsRecord = role !== null && findRoleChange(isStandby, knownTerm, role) === 'takeOver';
+      const record = needsRecord ? await signer.ask('record', {}) : null;
       this.#failure = null;
       return role && { term: role.term, record };
     } catch (error) {

@@ -1,3 +1,5 @@
+import { max } from '#chain/encoding/bigint.ts';
+import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import { NODE_STATES, type NodeReport, type NodeState, type Role } from '../protocol.ts';
 
 /**
@@ -14,8 +16,10 @@ const SILENCE_MS = 2_000;
 const STEADY_MS = 1_000;
 /** After a restart of the signer, the previous holder reconnects within this time. */
 const RECLAIM_MS = 4_000;
-/** How long a standby must be in a better position than the holder. It doubles with each such takeover. */
+/** How long a standby must be in a better position than the holder. It doubles with each takeover for that cause. */
 const PATIENCE_MS = 2_000;
+/** Two of the longest rounds. Without a limit, a broken node could prolong a halt by as long as it has lasted. */
+const MAX_PATIENCE_MS = 128_000;
 /** The patience is reset after this long without such a takeover. */
 const CALM_MS = 300_000;
 /** A handover waits this long for a gap between two heights. A halted chain has none. */
@@ -33,9 +37,13 @@ const READY_LAG = 4n;
  */
 export type TakeoverCause = 'vacant' | 'disconnected' | 'silent' | 'behind' | 'stalled' | 'handover';
 
+type Advantage = Extract<TakeoverCause, 'behind' | 'stalled'>;
+
 interface Member {
   report: NodeReport;
   reportedMs: number;
+  /** True if that report was its first of the height. */
+  isNewHeight: boolean;
   /** Since when it has reported without a gap. */
   steadyMs: number;
   /** Since when it has been in a better position than the holder. */
@@ -57,8 +65,8 @@ export class Lease {
   readonly #members = new Map<string, Member>();
   #holder: string | null = null;
   #term: number;
-  #patienceMs = PATIENCE_MS;
-  #doubledMs = Number.NEGATIVE_INFINITY;
+  /** The recent takeovers for each cause, and the time of the last. A halt must not excuse a holder that lags. */
+  readonly #recent = new Map<Advantage, { readonly count: number; readonly lastMs: number }>();
 
   constructor(options: LeaseOptions) {
     this.#options = options;
@@ -79,13 +87,11 @@ export class Lease {
    * @returns the cause, if this report moved the lease to the node
    */
   onReport(node: string, report: NodeReport, signedHeight: bigint, nowMs: number): TakeoverCause | null {
-    const member = this.#update(node, report, nowMs);
+    const member = this.#update(node, report, signedHeight, nowMs);
     const cause = this.isHeldBy(node) ? null : this.#findCause(member, signedHeight, nowMs);
     if (cause === null) return null;
-    if (cause === 'behind' || cause === 'stalled') {
-      this.#patienceMs *= 2;
-      this.#doubledMs = nowMs;
-    }
+    if (cause === 'behind' || cause === 'stalled')
+      this.#recent.set(cause, { count: this.#countRecent(cause, nowMs) + 1, lastMs: nowMs });
     this.#holder = node;
     this.#term++;
     for (const one of this.#members.values()) one.betterMs = null;
@@ -113,12 +119,13 @@ export class Lease {
     return { term: this.isHeldBy(node) ? term : 0, state: stateOf(node), nodes };
   }
 
-  #update(node: string, report: NodeReport, nowMs: number): Member {
+  #update(node: string, report: NodeReport, signedHeight: bigint, nowMs: number): Member {
     const known = this.#members.get(node);
     const earlier = known && !isSilent(known, nowMs) ? known : undefined;
     const member = {
       report,
       reportedMs: nowMs,
+      isNewHeight: earlier !== undefined && report.height > earlier.report.height,
       steadyMs: earlier?.steadyMs ?? nowMs,
       betterMs: earlier?.betterMs ?? null,
       leavingMs: report.wantsHandover ? (earlier?.leavingMs ?? nowMs) : null,
@@ -126,18 +133,23 @@ export class Lease {
     this.#members.set(node, member);
     const holder = this.#findHolder();
     for (const one of this.#members.values()) {
-      const isBetter = holder !== undefined && one !== holder && findAdvantage(one.report, holder.report) !== null;
+      const isBetter = holder && one !== holder && findAdvantage(one.report, holder.report, signedHeight);
       one.betterMs = isBetter ? (one.betterMs ?? nowMs) : null;
     }
-    if (nowMs - this.#doubledMs > CALM_MS + this.#patienceMs) this.#patienceMs = PATIENCE_MS;
     return member;
+  }
+
+  #countRecent(cause: Advantage, nowMs: number): number {
+    const recent = this.#recent.get(cause);
+    return recent && nowMs - recent.lastMs <= CALM_MS ? recent.count : 0;
   }
 
   #findHolder(): Member | undefined {
     return this.#holder === null ? undefined : this.#members.get(this.#holder);
   }
 
-  #findCause({ report, steadyMs, betterMs }: Member, signedHeight: bigint, nowMs: number): TakeoverCause | null {
+  #findCause(member: Member, signedHeight: bigint, nowMs: number): TakeoverCause | null {
+    const { report, steadyMs, betterMs } = member;
     // The signer would refuse everything below the record.
     if (report.isSyncing || report.height < signedHeight) return null;
     if (this.#holder === null)
@@ -146,12 +158,11 @@ export class Lease {
     if (holder === undefined) return 'disconnected';
     if (nowMs - steadyMs < STEADY_MS) return null;
     if (isSilent(holder, nowMs)) return 'silent';
-    if (holder.leavingMs !== null && report.hasQuorum) {
-      // Late votes go to the next leader. A new leader would lack its own key's vote for the last block.
-      const isGap = report.height > signedHeight && holder.report.height >= report.height && !report.isLeader;
-      if (isGap || nowMs - holder.leavingMs >= HANDOVER_WAIT_MS) return 'handover';
-    }
-    return betterMs !== null && nowMs - betterMs >= this.#patienceMs ? findAdvantage(report, holder.report) : null;
+    if (report.hasQuorum && isHandoverDue(member, holder, signedHeight, nowMs)) return 'handover';
+    const advantage = findAdvantage(report, holder.report, signedHeight);
+    if (advantage === null || betterMs === null) return null;
+    const patienceMs = exponentialDelayMs(this.#countRecent(advantage, nowMs), PATIENCE_MS, MAX_PATIENCE_MS);
+    return nowMs - betterMs >= patienceMs ? advantage : null;
   }
 }
 
@@ -159,9 +170,25 @@ function isSilent({ reportedMs }: Member, nowMs: number): boolean {
   return nowMs - reportedMs >= SILENCE_MS;
 }
 
+/** A handover takes ever worse moments as it waits. */
+function isHandoverDue({ report, isNewHeight }: Member, holder: Member, signedHeight: bigint, nowMs: number): boolean {
+  if (holder.leavingMs === null) return false;
+  const waitedMs = nowMs - holder.leavingMs;
+  const isGap = report.height > signedHeight && holder.report.height >= report.height;
+  // Late votes go to the next leader. A new leader would lack its own key's vote for the last block.
+  if (isGap && !report.isLeader) return true;
+  // A key may lead every height. And under load or with sortition, it signs a NEWROUND before a standby sees the height.
+  return waitedMs >= (isGap || (isNewHeight && !report.isLeader) ? HANDOVER_WAIT_MS / 2 : HANDOVER_WAIT_MS);
+}
+
 /** A holder can be broken in ways that it cannot see. If the chain needs its vote, only the stall shows that. */
-function findAdvantage(standby: NodeReport, holder: NodeReport): 'behind' | 'stalled' | null {
-  if (standby.isSyncing || !standby.hasQuorum) return null;
-  if (holder.height < standby.height || holder.isSyncing || !holder.hasQuorum) return 'behind';
-  return standby.isStalled && standby.height === holder.height ? 'stalled' : null;
+function findAdvantage(standby: NodeReport, holder: NodeReport, signedHeight: bigint): Advantage | null {
+  if (standby.isSyncing) return null;
+  // On a fast chain, a distant holder's signatures are more recent than its reports.
+  const holderHeight = max(holder.height, signedHeight);
+  if (standby.height < signedHeight) return null;
+  if (standby.hasQuorum && (holderHeight < standby.height || holder.isSyncing || !holder.hasQuorum)) return 'behind';
+  // Standbys do not count each other towards a quorum, so none has one if the holders of many keys are cut off.
+  const isNoWorse = standby.height >= holderHeight && (standby.hasQuorum || !holder.hasQuorum);
+  return standby.isStalled && isNoWorse ? 'stalled' : null;
 }
