@@ -34,6 +34,8 @@ export type Invariant =
   | 'liveness'
   /** Within a stated time after a passing trouble, a node behaves like one that never had it. */
   | 'recovery'
+  /** A remote signer leaves a broken node in time, and stays with a healthy one. */
+  | 'lease'
   /** A connected validator votes again within ten blocks. */
   | 'rejoin'
   /** A chain resumes within a few rounds of having a quorum. */
@@ -102,10 +104,10 @@ export class InvariantChecker {
   readonly #sets: ValidatorSet[];
   /** All vote signatures, by position and block, then by validator. */
   readonly #votes = new Map<string, Map<string, string>>();
-  /** The blocks that honest nodes signed, by node and position. */
+  /** The blocks that honest keys signed, through any node, by key and position. */
   readonly #contents = new Map<string, string>();
-  /** Each node's last COMMIT vote. */
-  readonly #locks = new Map<CheckedNode, Lock>();
+  /** Each key's last COMMIT vote. */
+  readonly #locks = new Map<string, Lock>();
   /** The height of each node's last vote. */
   readonly #voted = new Map<CheckedNode, bigint>();
   /** The block that each checked certificate proves. Most nodes commit the very same objects. */
@@ -138,17 +140,18 @@ export class InvariantChecker {
     if (node.options.liar || request.step === STEP_NEWROUND || !request.blockHash) return;
     const blockHash = toHex(request.blockHash);
     const { height, round, step, type } = request;
-    const position = `${node.name} ${height}/${round}/${step}/${type}`;
-    const earlier = this.#contents.get(position);
+    const key = hexOf(node.options.address);
+    const position = `${height}/${round}/${step}/${type}`;
+    const earlier = this.#contents.get(`${key} ${position}`);
     if (earlier !== undefined && earlier !== blockHash) {
-      throw new Violation('double_vote', `${position} signs ${short(blockHash)} after ${short(earlier)}`);
+      throw new Violation('double_vote', `${node.name} ${position} signs ${short(blockHash)} after ${short(earlier)}`);
     }
-    this.#contents.set(position, blockHash);
+    this.#contents.set(`${key} ${position}`, blockHash);
     if (type !== MESSAGE_VOTE) return;
     // A PREPARE vote is signed ahead of its block, and checked when the core uses it.
     if (step === STEP_PREPARE) this.#checkLock(node, { height, round, blockHash });
     else this.cast(node, request);
-    if (step === STEP_COMMIT) this.#locks.set(node, { height, round, blockHash });
+    if (step === STEP_COMMIT) this.#locks.set(key, { height, round, blockHash });
   }
 
   /** Checks a node's own vote when it is sent, or counted towards a QC. */
@@ -191,7 +194,7 @@ export class InvariantChecker {
   }
 
   #checkLock(node: CheckedNode, vote: Lock) {
-    const lock = this.#locks.get(node);
+    const lock = this.#locks.get(hexOf(node.options.address));
     if (!lock || lock.height !== vote.height || lock.blockHash === vote.blockHash) return;
     for (let round = lock.round + 1; round < vote.round; round++) {
       const voters = this.#votes.get(positionOf(vote.height, round, STEP_PREPARE, vote.blockHash));

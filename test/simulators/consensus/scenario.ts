@@ -17,6 +17,8 @@ import type { Protocol } from './node/protocol.ts';
 import { runJoin } from './recovery/join.ts';
 import { runLife } from './recovery/life.ts';
 import { LifeWorld } from './recovery/life-world.ts';
+import { runStandby } from './standby/standby.ts';
+import { createStandbyWorld, StandbyWorld } from './standby/standby-world.ts';
 import { createTopology, runTopology } from './topology/run-topology.ts';
 import { BATCH_FATES, type BatchFate, BatchGossip } from './world/batch-gossip.ts';
 import { populate } from './world/population.ts';
@@ -37,7 +39,7 @@ const WAN_SHARE = 0.25;
 /** The share of runs in which the fault `batches` happens. */
 const BATCHES_SHARE = 0.5;
 /** Among other faults, only every nth seed has these. A life costs as much CPU time as several ordinary runs. */
-const RECOVERY_EVERY = { life: 20, join: 4, wake: 2, bursts: 8 };
+const RECOVERY_EVERY = { life: 20, join: 4, wake: 2, bursts: 8, standby: 40 };
 /** One continent, the whole world, and a mix of nearby and distant nodes. */
 const WAN_RTTS_MS: readonly Range[] = [
   [20, 100],
@@ -190,6 +192,7 @@ function simulateRecovery(drawn: Drawn): FaultCounts {
       // On the world's timeline, a core that throws is reported as a violation.
       if (kind === 'join') world.after(0, () => runJoin(seed, world.trace));
       else if (world instanceof LifeWorld) runLife(world);
+      else if (world instanceof StandbyWorld) runStandby(world, RandomSource.of(seed, 'standby'));
       else if (kind === 'bursts') runBursts(world.start(), RandomSource.of(seed, 'bursts'));
       else runWake(world.start(), RandomSource.of(seed, 'wake'), world.nodes);
       world.run(0);
@@ -203,6 +206,7 @@ function simulateRecovery(drawn: Drawn): FaultCounts {
 
 function createRecoveryWorld(kind: keyof typeof RECOVERY_EVERY, seed: number, version: number): World {
   if (kind === 'wake') return createIdleWorld(seed, version);
+  if (kind === 'standby') return createStandbyWorld(seed, version);
   return kind === 'bursts' ? createBurstWorld(seed, version) : new LifeWorld(seed, version);
 }
 

@@ -36,6 +36,8 @@ export const FAULTS = {
   wake: 'recovery: a further, idle network with unequal stakes gets a transfer, and its leader freezes or restarts',
   bursts:
     'recovery: a further network alternates between idleness and load, with restarts, wrong clocks and leaders without early blocks',
+  standby:
+    'recovery: a further network has two nodes and a remote signer for each key, with handovers, lagging standbys and broken active nodes',
   pause: 'topology: a validator or its sentries freeze',
   outage: 'topology: a validator or its sentries are down, for up to hours',
   signer: 'topology: a signer refuses every message, and is repaired',
@@ -73,7 +75,7 @@ export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {
   clocks: ['skew', 'drift'],
   chain: ['validators', 'idle', 'upgrade'],
   machines: ['crash', 'power', 'slow-disk', 'load', 'trouble'],
-  recovery: ['life', 'join', 'wake', 'bursts'],
+  recovery: ['life', 'join', 'wake', 'bursts', 'standby'],
   byzantine: [...(Object.keys(BEHAVIOURS) as BehaviourName[]), 'siege', 'twins'],
 };
 

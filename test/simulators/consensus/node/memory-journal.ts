@@ -32,9 +32,11 @@ export class MemoryJournal implements NodeJournal {
   }
 
   follow(s: State) {
-    if (!s.catchup && this.#height === s.height) return;
+    const isSuspended = s.catchup !== null || s.isStandby;
+    if (!isSuspended && this.#height === s.height) return;
     this.#records = [];
-    if (s.catchup) return;
+    this.#height = 0n;
+    if (isSuspended) return;
     this.#height = s.height;
     this.#write(encodeHead({ circumstances: '', memory: saveState(s) }));
   }

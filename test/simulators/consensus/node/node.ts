@@ -3,7 +3,7 @@ import type { Input, TimerName } from '#actors/pocket/consensus/core/input.ts';
 import { isRedundant } from '#actors/pocket/consensus/core/messages/forwarding.ts';
 import { isCountedNewRound, isStale } from '#actors/pocket/consensus/core/messages/inbox.ts';
 import type { Rules } from '#actors/pocket/consensus/core/rules.ts';
-import type { State } from '#actors/pocket/consensus/core/state.ts';
+import type { Start, State } from '#actors/pocket/consensus/core/state.ts';
 import { begin, isRequestPending } from '#actors/pocket/consensus/core/step.ts';
 import { votersAt } from '#actors/pocket/consensus/core/voting/certificates.ts';
 import type { Journal } from '#actors/pocket/consensus/io/journal.ts';
@@ -219,14 +219,16 @@ export class SimulatedNode {
     return this.disk.record.value;
   }
 
-  start() {
+  /** @param remote what a remote signer has responded */
+  start(remote: Partial<Pick<Start, 'record' | 'isStandby'>> = {}) {
     if (this.state) return;
     const { settings } = this.#world;
     const { rules, manual, address, lacksEarlyBlocks } = this.options;
     const own = { ...settings, ...(lacksEarlyBlocks && { earlyBlocks: false }), networkId: NETWORK_ID, self: address };
-    const start = { settings: own, rules, tip: this.disk.tip(), record: this.record, manual, mempool: 0 };
+    const start = { settings: own, rules, tip: this.disk.tip(), record: this.record, manual, mempool: 0, ...remote };
     this.#journal = this.options.journal?.() ?? null;
-    const begun = this.#journal?.recover(start, this.#nowMs()) ?? begin(start, this.#nowMs());
+    const recovered = remote.isStandby ? null : this.#journal?.recover(start, this.#nowMs());
+    const begun = recovered ?? begin(start, this.#nowMs());
     this.state = begun.state;
     this.#journal?.follow(begun.state);
     this.#world.stepped(this, 'starts', null);
