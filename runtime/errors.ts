@@ -96,6 +96,7 @@ export function fromErrorRecord(record: ErrorRecord): CodedError {
 /** Codes of the runtime itself. */
 export const RUNTIME_ERRORS = {
   INTERNAL_ERROR: 'An unexpected error, which is a bug. The stack trace is in the log. Please report it.',
+  ABORT_ERR: 'The caller cancelled the request with its `AbortSignal`.',
   ACTOR_RESTARTED: 'The actor restarted or was down before it responded. Retry the request.',
   MAILBOX_FULL: 'The actor is overloaded. Slow down and retry.',
   DEAD_LETTER: 'The request crashed its actor twice and is refused for ten minutes. See `potoroo actor dead-letters`.',

@@ -58,6 +58,11 @@ export interface ActorDefinition<P extends Protocol, C> {
   readonly observes?: boolean;
   /** True if a sample of a message says nothing about it. The quarantine then reads every message in full. */
   readonly hasOpaqueBodies?: boolean;
+  /**
+   * True for an instance of a pool, whose sender counts its unfinished messages. So it also answers a request that is
+   * too late, and its one-way messages arrive as requests with an infinite deadline.
+   */
+  readonly answersAll?: boolean;
   /** A node's own actors have none, because they wait for as long as their database is unreachable. */
   readonly handlerLimit?: HandlerLimit;
   /** Creates the actor. Peers may be down or not connected yet, so contact them in `ready`. */

@@ -24,13 +24,10 @@ export class Callbacks {
     this.#log = log;
   }
 
-  listeners(emitters: readonly Protocol[]): Record<string, Listener<Protocol>> {
+  listener({ emit }: Protocol, owner: object | undefined): Listener<Protocol> {
     const endings = { returned: () => undefined, threw: (error: unknown) => this.#report('an event handler', error) };
-    const listenerOf = ({ name, emit }: Protocol): Listener<Protocol> => {
-      const handlers = Object.entries(adaptHandlers(emit, this.#options.on?.[name], endings));
-      return Object.fromEntries(handlers.map(([type, handler]) => [type, this.#awaitedUnlessStopping(handler)]));
-    };
-    return Object.fromEntries(emitters.map((emitter) => [emitter.name, listenerOf(emitter)]));
+    const handlers = Object.entries(adaptHandlers(emit, owner, endings));
+    return Object.fromEntries(handlers.map(([type, handler]) => [type, this.#awaitedUnlessStopping(handler)]));
   }
 
   /** Call this whenever the program calls `system.stop()`. */

@@ -38,9 +38,8 @@ export function withDefault<T>(check: Check<T>, fallback: NoInfer<T>): Check<T> 
   return (value, path) => check(value === undefined ? fallback : value, path);
 }
 
-export function listOf<T>(check: Check<T>, minLength = 0): Check<T[]> {
-  const expected = minLength > 0 ? `array of at least ${minLength}` : 'array';
-  const list = expect<unknown[]>(expected, (value) => Array.isArray(value) && value.length >= minLength);
+export function listOf<T>(check: Check<T>): Check<T[]> {
+  const list = expect<unknown[]>('array', Array.isArray);
   return (value, path) => Array.from(list(value, path), (item, index) => check(item, `${path}.${index}`));
 }
 

@@ -1,8 +1,36 @@
-import type { Behaviour, Peer } from '../actor/behaviour.ts';
-import type { MessageOf, Protocol } from '../messaging/protocol.ts';
+import type { Behaviour, Envelope, Peer } from '../actor/behaviour.ts';
+import type { MessageOf, Protocol, ReplyOf, RequestOf } from '../messaging/protocol.ts';
 
-/** The handle of another actor. It stays valid across restarts. */
+/** `AbortSignal`, written so that a program compiles without the types of Node.js or the DOM. */
+type Signal = typeof globalThis extends { AbortSignal: { prototype: infer S } } ? S : { readonly aborted: boolean };
+
+export interface TellOptions {
+  /** A pool gives all calls with the same key to the same instance, in order. Any other actor ignores it. */
+  readonly key?: string | number | bigint | undefined;
+  readonly trace?: string;
+}
+
+export interface AskOptions extends TellOptions {
+  /** Includes the time for which the request waits for its turn. */
+  readonly timeoutMs?: number;
+  /** Rejects the call with ABORT_ERR. It is skipped if it has not begun, and otherwise its handler's signal aborts. */
+  readonly signal?: Signal | undefined;
+}
+
+/** The handle of another actor, or of a pool. It stays valid across restarts. */
 export interface ActorHandle<P extends Protocol> extends Peer<P> {
+  /** Sends a one-way message, at most once. Returns false if it was dropped because the receiver is down or full. */
+  tell<K extends keyof P['tell'] & string>(
+    type: K,
+    body: MessageOf<P['tell'][K]>,
+    options?: TellOptions | string,
+  ): boolean;
+  /** Resolves with the reply. @throws ACTOR_RESTARTED, MAILBOX_FULL, DEADLINE_EXCEEDED, ABORT_ERR, or the handler's error */
+  ask<K extends keyof P['ask'] & string>(
+    type: K,
+    body: RequestOf<P['ask'][K]>,
+    options?: AskOptions,
+  ): Promise<ReplyOf<P['ask'][K]>>;
   /**
    * Resolves when the next message fits. It also waits through a restart, by default for up to ten minutes in all.
    * @throws MAILBOX_FULL, ACTOR_RESTARTED, ACTOR_DOWN, SUPERVISOR_STOPPED
@@ -18,6 +46,8 @@ export type Log = Record<
 
 /** What an actor receives when it starts. */
 export interface ActorContext<P extends Protocol, C = unknown> {
+  /** The child's name. An instance of a pool also has its number, as in `hasher#2`. */
+  readonly name: string;
   /** 1 at the first start, and one more after each restart. */
   readonly incarnation: number;
   readonly config: C;
@@ -45,10 +75,18 @@ interface Hooks {
   stop?(): unknown;
 }
 
+interface AllHandlers<P extends Protocol> extends Omit<Behaviour<P>, 'ask' | 'reconfigure' | 'ready' | 'stop'> {
+  readonly ask: {
+    [K in keyof P['ask']]: (
+      body: RequestOf<P['ask'][K]>,
+      /** `signal` aborts when the caller cancels the request. */
+      envelope: Envelope & { readonly signal: Signal },
+    ) => ReplyOf<P['ask'][K]> | Promise<ReplyOf<P['ask'][K]>>;
+  };
+}
+
 /** Only the handlers of declared messages are required. */
-type Handlers<P extends Protocol> = Partial<Omit<Behaviour<P>, 'reconfigure' | 'ready' | 'stop'>> &
-  Hooks &
-  Pick<Behaviour<P>, DeclaredKinds<P>>;
+type Handlers<P extends Protocol> = Partial<AllHandlers<P>> & Hooks & Pick<AllHandlers<P>, DeclaredKinds<P>>;
 
 /** What an actor's module exports as `default`. */
 export interface Actor<P extends Protocol, C> {

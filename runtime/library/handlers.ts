@@ -4,9 +4,9 @@ import type { Handler } from '../actor/dispatch/dispatcher.ts';
 import { unpackValue } from './values/values.ts';
 
 /** What becomes of a handler's result and of its error. */
-interface Endings {
+export interface Endings {
   returned(result: unknown, type: string, envelope: Envelope): unknown;
-  threw(error: unknown): unknown;
+  threw(error: unknown, envelope: Envelope): unknown;
 }
 
 /**
@@ -25,9 +25,12 @@ export function adaptHandlers(
       try {
         const result = methods[type]!(unpackValue(body) as object, envelope);
         if (!isThenable(result)) return returned(result, type, envelope);
-        return Promise.resolve(result).then((value) => returned(value, type, envelope), threw);
+        return Promise.resolve(result).then(
+          (value) => returned(value, type, envelope),
+          (error) => threw(error, envelope),
+        );
       } catch (error) {
-        return threw(error);
+        return threw(error, envelope);
       }
     };
   const types = Object.keys(declared).filter((type) => methods[type] !== undefined);

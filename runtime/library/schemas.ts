@@ -1,4 +1,5 @@
 /** The checks and defaults of what a program passes to the library. */
+import { availableParallelism } from 'node:os';
 import { LANES, type Protocol } from '../messaging/protocol.ts';
 import { attempt } from '../util/attempt.ts';
 import {
@@ -14,10 +15,12 @@ import {
   strictObject,
   withDefault,
 } from './checks.ts';
+import { MAX_ACTORS } from './roster.ts';
 import { Conversion, hasEmptyClone } from './values/convert.ts';
 
 /** A timer with a longer delay fires at once, and the supervisor waits for a few multiples of some timeouts. */
-const MAX_DURATION_MS = 86_400_000;
+export const MAX_DURATION_MS = 86_400_000;
+export const SHUTDOWN_MS = 5_000;
 const duration = integer(1, MAX_DURATION_MS);
 const callback = expect('a function', (value) => typeof value === 'function');
 const strings = listOf(expect<string>('a string', (value) => typeof value === 'string'));
@@ -26,12 +29,13 @@ const anything: Check<unknown> = (value) => value;
 
 const message = object({ lane: oneOf(LANES) }, 'the result of message()');
 const request = object({ lane: oneOf(LANES), timeoutMs: duration }, 'the result of request()');
+const name = expect<string>(
+  'up to 64 letters, digits, - or _, and not "main"',
+  (value) => typeof value === 'string' && /^(?!main$)[\w-]{1,64}$/.test(value),
+);
 const protocol = object(
   {
-    name: expect<string>(
-      'up to 64 letters, digits, - or _, and not "main"',
-      (name) => typeof name === 'string' && /^(?!main$)[\w-]{1,64}$/.test(name),
-    ),
+    name,
     tell: recordOf(message),
     ask: recordOf(request),
     emit: recordOf(message),
@@ -77,22 +81,34 @@ const config: Check<unknown> = (value, path) => {
   return expect('data that structuredClone() can copy', isCloneable)(data, path);
 };
 
-const child = strictObject({
+export const checkSize = integer(1, MAX_ACTORS - 1);
+
+const pool = strictObject({
+  size: (value, path) => checkSize(value === undefined ? availableParallelism() : value, path),
+  maxPending: withDefault(integer(1), 65_536),
+});
+
+export const checkChild = strictObject({
   protocol,
   module: optional((value, path) => url(String((value as URL | null)?.href ?? value), path)),
   actor: anything,
   config,
+  pool: optional(pool),
   restart: withDefault(oneOf(['permanent', 'transient', 'temporary']), 'permanent'),
   dependents: withDefault(strings, []),
   startTimeoutMs: withDefault(duration, 30_000),
-  shutdownMs: withDefault(duration, 5_000),
+  shutdownMs: withDefault(duration, SHUTDOWN_MS),
   stallMs: withDefault(integer(1_000, MAX_DURATION_MS), 5_000),
   handlerTimeoutMs: optional(duration),
   maxHeapMb: withDefault(integer(32), 1_024),
   maxExternalMb: withDefault(integer(32), 1_024),
 });
 
-export const checkChildren = listOf(child, 1);
+export type CheckedChild = ReturnType<typeof checkChild>;
+
+export const checkChildren = listOf(checkChild);
+
+export const checkAddOptions = strictObject({ name: optional(name), on: anything });
 
 export const checkOptions = strictObject({
   maxRestarts: withDefault(integer(0), 10),

@@ -7,14 +7,21 @@ import type { CpuProfile } from '../supervision/threads/cpu-profile.ts';
 import type { ActorHandle } from './define-actor.ts';
 
 /** One actor to run. docs/reference/actors.md lists the defaults. */
-export interface ChildOptions {
-  readonly protocol: Protocol;
+export interface ChildOptions<P extends Protocol = Protocol> {
+  readonly protocol: P;
   /** The URL of the module whose default export is the actor. */
   readonly module?: string | { readonly href: string };
   /** For tests, in place of `module`: the actor itself, which then runs on the calling thread. */
   readonly actor?: { readonly protocol: Protocol; start(context: never): unknown };
   /** Copied to the actor at each start. */
   readonly config?: unknown;
+  /** Runs several instances behind one handle. The other options then apply to each instance. */
+  readonly pool?: {
+    /** Defaults to one instance for each core. */
+    readonly size?: number;
+    /** The most calls that wait or run at once. */
+    readonly maxPending?: number;
+  };
   readonly restart?: RestartPolicy;
   /** The names of the actors that restart with this one. */
   readonly dependents?: readonly string[];
@@ -41,12 +48,39 @@ export interface SuperviseOptions {
   onLoss?(loss: { from: string; to: string; count: number; code: string }): unknown;
 }
 
+/** `slowHandler` is one that has outlasted its limit, and is kept because it may be a slow job. */
+export interface InstanceStatus {
+  name: string;
+  up: boolean;
+  restarts: number;
+  slowHandler?: { name: string; waitedMs: number };
+}
+
+/** A pool is `up` while all its instances are, and its `restarts` include theirs. */
+export interface ChildStatus extends InstanceStatus {
+  /** `pending` counts the calls that wait or run. */
+  pool?: { pending: number; instances: InstanceStatus[] };
+}
+
 /** Running actors. */
 export interface ActorSystem {
   /** Returns the handle of an actor, which stays valid across restarts. @throws ACTOR_UNKNOWN */
   peer<P extends Protocol>(protocol: P): ActorHandle<P>;
-  /** In start order. `slowHandler` is one that has outlasted its limit, and is kept because it may be a slow job. */
-  status(): { name: string; up: boolean; restarts: number; slowHandler?: { name: string; waitedMs: number } }[];
+  /** In start order. */
+  status(): ChildStatus[];
+  /**
+   * Starts another child, and resolves with its handle when it is ready. With `name`, one protocol can serve many children.
+   * `on` handles its events on this thread.
+   * @throws ACTOR_SPEC_INVALID, SUPERVISOR_STOPPED, or the actor's error
+   */
+  addActor<P extends Protocol>(
+    child: ChildOptions<P>,
+    options?: { readonly name?: string; readonly on?: SuperviseOptions['on'] },
+  ): Promise<ActorHandle<P>>;
+  /** Gracefully stops a child that was added, and forgets it. @throws ACTOR_UNKNOWN, ACTOR_SPEC_INVALID, SUPERVISOR_STOPPED */
+  removeActor(actor: Protocol | string): Promise<void>;
+  /** Starts or gracefully stops instances of a pool. @throws as `removeActor`, or the error of a new instance */
+  resize(actor: Protocol | string, size: number): Promise<void>;
   /** Restarts an actor and its dependents gracefully. @throws ACTOR_UNKNOWN, ACTOR_DOWN, SUPERVISOR_STOPPED */
   restartActor(actor: Protocol | string): Promise<void>;
   /** Stops one actor gracefully. @throws ACTOR_UNKNOWN, SUPERVISOR_STOPPED */

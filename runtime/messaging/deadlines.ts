@@ -1,13 +1,20 @@
 import type { Clock } from '../clock.ts';
 
 /**
+ * V8 links each table of a Map to the one that replaces it. Once a table is in the old generation, all later ones survive
+ * the young collections, with their requests. So a busy Map is replaced by a copy now and then.
+ */
+const RENEWAL_ADDITIONS = 1_024;
+
+/**
  * The pending requests of a link, with one timer for all their deadlines. Nearly every request is answered in time, so
  * the timer is not cancelled with it: when it fires, it is set again for the earliest request that is still pending.
  */
 export class Deadlines<T extends { readonly deadlineMs: number }> {
   readonly #clock: Clock;
   readonly #expire: (request: T) => void;
-  readonly #requests = new Map<number, T>();
+  #requests = new Map<number, T>();
+  #additions = 0;
   /** When the timer fires, in monotonic time. It is never later than a pending deadline. */
   #dueMs = Number.POSITIVE_INFINITY;
   #cancel: () => void = () => undefined;
@@ -22,6 +29,10 @@ export class Deadlines<T extends { readonly deadlineMs: number }> {
   }
 
   add(id: number, request: T): void {
+    if (++this.#additions > RENEWAL_ADDITIONS + 8 * this.#requests.size) {
+      this.#requests = new Map(this.#requests);
+      this.#additions = 0;
+    }
     this.#requests.set(id, request);
     if (request.deadlineMs < this.#dueMs) this.#setTimer(request.deadlineMs);
   }

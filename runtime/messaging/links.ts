@@ -16,6 +16,10 @@ interface Connection {
 export class Links extends Map<string, Connection> {
   /** See `LinkEvents.large`. */
   onLarge: ((bytes: number) => void) | undefined;
+  /** Called when a link has closed, and with the peer's `ChildSpec.card` before one opens. */
+  onPeer: ((card?: unknown) => void) | undefined;
+  /** See `changed`. */
+  onChange: (() => void) | undefined;
   readonly #clock: Clock;
   readonly #waiters = new Set<() => void>();
 
@@ -37,6 +41,7 @@ export class Links extends Map<string, Connection> {
 
   /** Call this when a link has opened, has closed or has room again. */
   changed(): void {
+    this.onChange?.();
     for (const wake of this.#waiters) wake();
   }
 

@@ -43,6 +43,13 @@ export interface ChildSpec {
    * first. If its thread cannot be terminated, it stays down until the thread ends, and the others go on.
    */
   readonly isGuest?: boolean;
+  /**
+   * The actor that adds and removes this one, as a pool does with its instances. The two are connected, and whoever
+   * listens to the parent gets this one's events.
+   */
+  readonly parent?: string;
+  /** Describes an actor that was added at run time to the peers that started before it. See `Links.onPeer`. */
+  readonly card?: unknown;
   /** Actors of the same group that hold state derived from this one, and restart with it. */
   readonly dependents: readonly string[];
   /** The timeout of `start`, and separately of `ready`. */

@@ -24,7 +24,7 @@ export interface Child {
   declared: DeclaredActor;
   watchdog: Watchdog;
   phase: ActorPhase;
-  /** False for an on-demand actor that is not needed. Its phase is then `ended`. */
+  /** False for an on-demand actor that is not needed, whose phase is then `ended`, and for one that is being removed. */
   isActive: boolean;
   /** Cancels the pending restart of an actor that is `waiting` or `resting`. */
   cancelWait: () => void;

@@ -17,6 +17,12 @@ interface Flow {
   readonly from: End;
   readonly to: End;
   readonly tally: Tally;
+  hasSenderEnded: boolean;
+}
+
+/** A flow can outlive its sender, and must not keep that one's thread in memory. */
+function endOf({ name, incarnation }: End): End {
+  return { name, incarnation };
 }
 
 interface DeliveryOptions {
@@ -102,15 +108,24 @@ export class Deliveries {
     this.#ended.set(name, incarnation);
     const isIt = (end: End): boolean => end.name === name && end.incarnation === incarnation;
     const flows = this.#flows.filter(({ from, to }) => isIt(from) || isIt(to));
-    for (const { tally } of flows) tally.seal();
+    for (const flow of flows) {
+      flow.tally.seal();
+      flow.hasSenderEnded ||= isIt(flow.from);
+    }
     for (const { from, to, tally } of flows) {
       tally.dropUnposted(KIND.request);
       const count = isIt(to) ? tally.unfinished(KIND.oneWay) : tally.dropUnposted(KIND.oneWay);
       if (count > 0) this.#options.onLoss({ from: from.name, to: to.name, count, code });
     }
     this.#flows = this.#flows.filter(
-      ({ from, to, tally }) => !isIt(to) && !(this.#hasEnded(from) && tally.hasFinished()),
+      ({ to, tally, hasSenderEnded }) => !isIt(to) && !(hasSenderEnded && tally.hasFinished()),
     );
+  }
+
+  /** Call this once an actor has ended for good. Another may then take its name. */
+  forget(name: string): void {
+    this.#ended.delete(name);
+    this.#late.delete(name);
   }
 
   /** Reports a message that its receiver's quarantine dropped. */
@@ -121,7 +136,7 @@ export class Deliveries {
   #addFlow(from: End, to: End): SharedArrayBuffer {
     const tally = new Tally();
     if (this.#hasEnded(to)) tally.seal();
-    else this.#flows.push({ from, to, tally });
+    else this.#flows.push({ from: endOf(from), to: endOf(to), tally, hasSenderEnded: this.#hasEnded(from) });
     return tally.memory;
   }
 

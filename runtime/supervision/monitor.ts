@@ -10,6 +10,7 @@ import type { ActorThread, Threads } from './threads/thread.ts';
 
 /**
  * Periodically checks the threads of all actors, and terminates those that exceed their limits.
+ * @param children may change meanwhile
  * @param delay records the event loop delay of this thread
  * @returns a function that ends the checks
  */
@@ -19,7 +20,7 @@ export function monitorThreads(
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
   delay: LoopDelay,
 ): () => void {
-  const intervalMs = Math.min(WATCH_MS, ...children.map(({ spec }) => watchIntervalMs(spec.limits)));
+  const intervalMs = (): number => Math.min(WATCH_MS, ...children.map(({ spec }) => watchIntervalMs(spec.limits)));
   const cancelWatchdogs = repeat(clock, intervalMs, (nowMs, lateMs) => {
     delay.record(lateMs);
     threads.keepStartable?.();
@@ -46,7 +47,7 @@ function checkLimits(child: Child, nowMs: number, log: Logger): void {
 
 /** Returns a function that ends the checks. */
 function watchGrowth(children: readonly Child[], residentBytes: () => number | null, clock: Clock): () => void {
-  const calmMs = calmCheckMs(Math.min(...children.map(({ spec }) => growthLimitMb(spec.limits))));
+  const calmMs = (): number => calmCheckMs(Math.min(...children.map(({ spec }) => growthLimitMb(spec.limits))));
   const detectors = new WeakMap<ActorThread, RunawayDetector>();
   const check = (): void => {
     const bytes = residentBytes();
@@ -60,10 +61,10 @@ function watchGrowth(children: readonly Child[], residentBytes: () => number | n
       if (detector.isSuspicious) isCalm = false;
     }
     lastBytes = bytes ?? lastBytes;
-    cancel = clock.after(isCalm ? calmMs : RUNAWAY_CHECK_MS, check);
+    cancel = clock.after(isCalm ? calmMs() : RUNAWAY_CHECK_MS, check);
   };
   let lastBytes = residentBytes() ?? Infinity;
-  let cancel = clock.after(calmMs, check);
+  let cancel = clock.after(calmMs(), check);
   return () => cancel();
 }
 
@@ -81,9 +82,10 @@ function createDetector(child: Child, thread: ActorThread): RunawayDetector {
 }
 
 /** Returns a function that ends the repetition. */
-function repeat(clock: Clock, intervalMs: number, work: (nowMs: number, lateMs: number) => void): () => void {
+function repeat(clock: Clock, intervalMsOf: () => number, work: (nowMs: number, lateMs: number) => void): () => void {
   let cancel: () => void;
   const schedule = (): void => {
+    const intervalMs = intervalMsOf();
     const dueMs = clock.monotonicMs() + intervalMs;
     cancel = clock.after(intervalMs, () => {
       schedule();

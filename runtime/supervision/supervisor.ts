@@ -1,7 +1,8 @@
 import { CodedError, toErrorRecord } from '../errors.ts';
 import type { LogLevel } from '../logging/logging.ts';
+import { remove } from '../util/remove.ts';
 import { type Child, detach, markRunning, statusOf } from './child.ts';
-import type { ActorStatus, Fault } from './child-spec.ts';
+import type { ActorStatus, ChildSpec, Fault, GroupSpec } from './child-spec.ts';
 import { ConnectionManager } from './connections.ts';
 import { type Decision, decide } from './decision.ts';
 import { createGroup, type Group } from './group.ts';
@@ -36,8 +37,8 @@ export class Supervisor {
   readonly failed: Promise<CodedError>;
   readonly #options: SupervisorOptions;
   readonly #threads: Threads;
-  readonly #groups: readonly Group[];
-  readonly #children: readonly Child[];
+  readonly #groups: Group[];
+  readonly #children: Child[];
   readonly #launcher: Launcher;
   readonly #main: MainActor;
   readonly #connections: ConnectionManager;
@@ -111,10 +112,38 @@ export class Supervisor {
     this.#cease(stopped());
     const guests = this.#children.filter(({ spec }) => spec.isGuest);
     await Promise.all(guests.map((guest) => this.#groupOf(guest).changes.run(() => this.#takeDown([guest]))));
-    await this.#inAllGroups(() => this.#takeDown(this.#children));
+    await this.#inAllGroups(() => this.#takeDown(this.#children.filter(hasNoParent)));
     await this.#options.deliveries?.drain(this.#main.connectionEnd);
     await this.#main.host.stop();
     this.#options.deliveries?.close(this.#main.connectionEnd, stopped().code);
+  }
+
+  /**
+   * Starts another actor, in a group of its own, so that no other restart waits for it. Resolves when it is ready.
+   * @throws SUPERVISOR_STOPPED, or the actor's error. Nothing of it is kept then.
+   */
+  async add(spec: ChildSpec, policy: Pick<GroupSpec, 'intensity' | 'exceeded'>): Promise<void> {
+    const group = createGroup({ ...policy, name: spec.name, children: [spec] }, this.#options.random);
+    this.#groups.push(group);
+    this.#children.push(...group.children);
+    try {
+      await group.changes.run(() => this.#bringUp([group], group.children, (all) => this.#allReady(all)));
+    } catch (error) {
+      this.#forget(group.children[0]!);
+      throw error instanceof StartFailure ? error.death.reason : error;
+    }
+  }
+
+  /** Gracefully stops an actor that was added, even while it starts, and forgets it. Ignores an unknown name. */
+  async remove(name: string): Promise<void> {
+    const child = this.#children.find(({ spec }) => spec.name === name);
+    if (child === undefined) return;
+    const group = this.#groupOf(child);
+    child.isActive = false;
+    if (child.phase === 'starting') group.interrupt?.(stopped());
+    await group.changes.run(() => this.#takeDown([child]));
+    if (this.#launcher.stuck === undefined) await child.ended;
+    this.#forget(child);
   }
 
   /** The actors whose threads have not exited. `stop` waits for the last of them. */
@@ -235,14 +264,25 @@ export class Supervisor {
     return this.#groups.find(({ spec }) => spec === group)!;
   }
 
-  /** Runs the work as a change of every group. */
+  #forget(child: Child): void {
+    if (!this.#children.includes(child)) return;
+    remove(this.#groups, this.#groupOf(child));
+    remove(this.#children, child);
+    child.cancelWait();
+    this.#connections.forget(child.spec.name);
+    this.#options.deliveries?.forget(child.spec.name);
+  }
+
+  /** Runs the work as a change of every group. A parent may add and remove its own actors meanwhile. */
   #inAllGroups(work: () => Promise<void>): Promise<void> {
-    return this.#groups.reduceRight(
-      (inner, { changes }) =>
-        () =>
-          changes.run(inner),
-      work,
-    )();
+    return this.#groups
+      .filter(({ children }) => children.every(hasNoParent))
+      .reduceRight(
+        (inner, { changes }) =>
+          () =>
+            changes.run(inner),
+        work,
+      )();
   }
 
   /** Stops starting and restarting actors. */
@@ -266,6 +306,7 @@ export class Supervisor {
    * down unnoticed.
    */
   #change(child: Child, work: () => Promise<void>): void {
+    if (!this.#children.includes(child)) return;
     this.#groupOf(child)
       .changes.run(work)
       .catch((error: unknown) => {
@@ -282,7 +323,7 @@ export class Supervisor {
     children: readonly Child[],
     last: (incarnations: Incarnation[]) => Promise<void>,
   ): Promise<void> {
-    if (this.#stopping) throw stopped();
+    if (this.#stopping || children.some(({ isActive }) => !isActive)) throw stopped();
     for (const child of children) {
       child.cancelWait();
       child.phase = 'starting';
@@ -435,7 +476,7 @@ export class Supervisor {
     else log.warn(fields, 'actor was terminated');
     this.#carryOut(child, decision, code);
     this.#main.emitChanges(this.#active());
-    this.#options.onDeath?.(child.spec.name, death, !this.#stopping && child.phase !== 'ended');
+    this.#options.onDeath?.(child.spec.name, death, !this.#stopping && child.isActive && child.phase !== 'ended');
   }
 
   #carryOut(child: Child, decision: Decision, code: string): void {
@@ -515,13 +556,17 @@ export class Supervisor {
         void this.#getReady(incarnations);
       });
     } catch (error) {
-      if (this.#stopping) return;
+      if (this.#stopping || members.some(({ isActive }) => !isActive)) return;
       if (!(error instanceof StartFailure)) throw error;
       // The other members are down again. They restart with the failed actor, or without it if it has ended.
       this.#dead(error.incarnation, error.death);
       if (error.incarnation.child.phase === 'ended') this.#replaceOthers(members, error.death.reason.code);
     }
   }
+}
+
+function hasNoParent({ spec }: Child): boolean {
+  return spec.parent === undefined;
 }
 
 function notBack({ spec, phase }: Child): CodedError {

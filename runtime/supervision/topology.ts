@@ -3,6 +3,7 @@ import type { DeclaredPeers } from '../actor/control.ts';
 /** The properties of an actor that determine its connections. */
 export interface Party {
   readonly name: string;
+  readonly parent?: string | undefined;
   readonly peers: DeclaredPeers;
 }
 
@@ -11,7 +12,11 @@ export function areLinked(a: Party, b: Party): boolean {
   return a.peers.observes || b.peers.observes || talksTo(a, b) || talksTo(b, a);
 }
 
+export function listensTo(listener: Party, emitter: Party): boolean {
+  return listener.peers.listens.includes(emitter.parent ?? emitter.name);
+}
+
 /** True if the first actor sends to the second or listens to its events. */
 function talksTo(a: Party, b: Party): boolean {
-  return a.peers.uses.includes(b.name) || a.peers.listens.includes(b.name);
+  return a.peers.uses.includes(b.name) || a.name === b.parent || listensTo(a, b);
 }

@@ -18,7 +18,8 @@ export interface FollowFilter<Name extends StoredEvent['event'] = StoredEvent['e
 }
 
 /** What an extension receives when it starts. See docs/develop/extensions.md. */
-export interface ExtensionContext<Config = Record<string, unknown>> extends ActorContext<Protocol, Config> {
+export interface ExtensionContext<Config = Record<string, unknown>>
+  extends Omit<ActorContext<Protocol, Config>, 'name'> {
   /** A directory in the node's home for the extension's own files. */
   readonly directory: string;
   /** A client for this node's API. */

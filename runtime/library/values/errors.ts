@@ -77,6 +77,10 @@ export function throwWrapped(error: unknown): never {
   throw wrapError(error);
 }
 
+export function throwUnwrapped(error: CodedError): never {
+  throw unwrapError(error);
+}
+
 /** The copy can be logged and can end a thread, whatever was thrown. */
 export function throwCopy(error: unknown): never {
   throw copyError(error);

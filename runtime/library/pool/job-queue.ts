@@ -1,0 +1,225 @@
+/**
+ * Decides which instance of a pool gets which job of one lane. It does no I/O and has no timer.
+ *
+ * A round trip takes longer than a small job, so an instance that answers quickly is offered some jobs ahead. An offer
+ * stays the queue's until the instance claims its ticket. One that has waited too long, or whose instance has ended, is
+ * revoked and keeps its place in the queue. So a job begins at most once, and does not wait behind a slow one.
+ */
+import { NO_KEY } from '../calls/header.ts';
+import type { Tickets } from '../calls/tickets.ts';
+import { type Listed, OrderedList } from './ordered-list.ts';
+
+/** How long an offer waits at one instance while another has room. It doubles with each move, in case all are slow. */
+export const PATIENCE_MS = 5;
+/** An instance gets one more job ahead for each answer that took less time than this, and otherwise half as many. */
+const PROMPT_MS = 4;
+/** With the job that runs, these fit into the window of every lane. */
+const MAX_AHEAD = 63;
+
+export interface Job<J extends Job<J>> extends Listed<J> {
+  readonly key: number;
+  /** False if it must be offered only to an instance that is free. */
+  readonly mayGoAhead: boolean;
+  /** How often it was taken from a slow instance. */
+  moves: number;
+  /** Its latest offer, unless that was revoked. */
+  offer: Offer<J> | undefined;
+}
+
+export interface Offer<J> extends Listed<Offer<J>> {
+  /** Undefined once it is revoked or answered. */
+  job: J | undefined;
+  readonly ticket: number;
+  readonly sentMs: number;
+  readonly dueMs: number;
+  readonly station: Station<J>;
+}
+
+/** One instance, as the queue of one lane sees it. */
+export interface Instance<J> {
+  /** Shared by the queues of all lanes. `load` counts its unanswered offers. */
+  readonly work: { load: number };
+  /** How many jobs of the lane it runs at once, or 0 while it takes none. */
+  capacity(): number;
+  /** Must lead to one call of `answered` or `lost`, but not within this call, unless it returns false. */
+  send(job: J, offer: Offer<J>): boolean;
+}
+
+interface Station<J> {
+  readonly instance: Instance<J>;
+  /** Its offers that may not have begun, without and with a key. */
+  readonly movable: OrderedList<Offer<J>>;
+  readonly keyed: OrderedList<Offer<J>>;
+  /** Includes the revoked offers, because the instance is busy until it has skipped them. */
+  unanswered: number;
+  ahead: number;
+}
+
+export class JobQueue<J extends Job<J>> {
+  readonly #tickets: Tickets;
+  readonly #shared = new OrderedList<J>();
+  /** By the position of the instance. */
+  #keyed: OrderedList<J>[] = [];
+  #stations: Station<J>[] = [];
+  #lastOffer = 0;
+
+  constructor(tickets: Tickets) {
+    this.#tickets = tickets;
+  }
+
+  /** Offers that have not begun return to the queue, so the jobs of a key still begin in order. */
+  setInstances(instances: readonly Instance<J>[]): void {
+    const waiting = this.takeWaiting();
+    this.#keyed = instances.map(() => new OrderedList());
+    this.#stations = instances.map(
+      (instance) =>
+        this.#stations.find((station) => station.instance === instance) ?? {
+          instance,
+          movable: new OrderedList(),
+          keyed: new OrderedList(),
+          unanswered: 0,
+          ahead: 0,
+        },
+    );
+    for (const job of waiting) this.add(job);
+  }
+
+  /** Removes all jobs that have not begun, and returns them in order. */
+  takeWaiting(): J[] {
+    // The newest offer goes first, because the instance may meanwhile begin the oldest.
+    for (const { movable, keyed } of this.#stations)
+      for (const offer of [...movable.takeAll(), ...keyed.takeAll()].reverse()) this.#revoke(offer);
+    return [this.#shared, ...this.#keyed].flatMap((list) => list.takeAll()).sort((a, b) => a.id - b.id);
+  }
+
+  add(job: J): void {
+    const keyed = job.key === NO_KEY ? undefined : this.#keyed[bucketOf(job.key, this.#keyed.length)];
+    // Before the first instances, jobs with a key wait among the others.
+    (keyed ?? this.#shared).insert(job);
+  }
+
+  /** The job will not begin if it has not yet. Otherwise its handler sees the cancellation, if `tellsHandler`. */
+  withdraw(job: J, tellsHandler: boolean): void {
+    if (job.offer !== undefined && !this.#revoke(job.offer) && tellsHandler) this.#tickets.cancel(job.offer.ticket);
+    job.list?.remove(job);
+  }
+
+  /** Returns the job to which the answer belongs, unless the offer was revoked. */
+  answered(offer: Offer<J>, nowMs: number): J | undefined {
+    const { station } = offer;
+    station.ahead = nowMs - offer.sentMs < PROMPT_MS ? Math.min(MAX_AHEAD, station.ahead + 1) : station.ahead >> 1;
+    return this.#close(offer);
+  }
+
+  /** The instance will never answer. Returns the job if it had begun. Otherwise it waits for another turn. */
+  lost(offer: Offer<J>): J | undefined {
+    offer.station.ahead = 0;
+    this.#revoke(offer);
+    return this.#close(offer);
+  }
+
+  /** Makes all offers that are possible now. Returns when to call it again at the latest, if nothing else happens. */
+  dispatch(nowMs: number): number {
+    for (const station of this.#stations) this.#reclaim(station, nowMs);
+    while (this.#offerNext(nowMs));
+    let dueMs = Infinity;
+    for (const station of this.#stations) {
+      const oldest = station.movable.first;
+      if (oldest !== undefined && oldest.dueMs < dueMs && this.#hasAlternative(station)) dueMs = oldest.dueMs;
+    }
+    return dueMs;
+  }
+
+  #reclaim(station: Station<J>, nowMs: number): void {
+    const { movable } = station;
+    for (let offer = movable.first; offer !== undefined && offer.dueMs <= nowMs; offer = movable.first) {
+      const job = offer.job!;
+      station.ahead = 0;
+      if (!this.#hasAlternative(station)) return;
+      if (this.#revoke(offer)) job.moves++;
+    }
+  }
+
+  #hasAlternative(own: Station<J>): boolean {
+    return this.#stations.some((station) => station !== own && hasRoom(station, true));
+  }
+
+  /** The instance with the least work takes the oldest job that it may take. */
+  #offerNext(nowMs: number): boolean {
+    let best: Station<J> | undefined;
+    let bestJob: J | undefined;
+    const shared = this.#shared.first;
+    for (let at = 0; at < this.#stations.length; at++) {
+      const station = this.#stations[at]!;
+      const keyed = this.#keyed[at]!.first;
+      const job = keyed !== undefined && (shared === undefined || keyed.id < shared.id) ? keyed : shared;
+      if (job === undefined || (best !== undefined && station.instance.work.load >= best.instance.work.load)) continue;
+      if (!hasRoom(station, job.mayGoAhead)) continue;
+      best = station;
+      bestJob = job;
+    }
+    return best !== undefined && !this.#tickets.isExhausted && this.#offer(best, bestJob!, nowMs);
+  }
+
+  #offer(station: Station<J>, job: J, nowMs: number): boolean {
+    const dueMs = nowMs + PATIENCE_MS * 2 ** job.moves;
+    const offer: Offer<J> = {
+      id: ++this.#lastOffer,
+      list: undefined,
+      previous: undefined,
+      next: undefined,
+      job,
+      ticket: this.#tickets.issue(),
+      sentMs: nowMs,
+      dueMs,
+      station,
+    };
+    job.list!.remove(job);
+    job.offer = offer;
+    (job.key === NO_KEY ? station.movable : station.keyed).insert(offer);
+    station.unanswered++;
+    station.instance.work.load++;
+    if (!station.instance.send(job, offer)) this.lost(offer);
+    return true;
+  }
+
+  #revoke(offer: Offer<J>): boolean {
+    const { job } = offer;
+    offer.list?.remove(offer);
+    if (job === undefined || !this.#tickets.revoke(offer.ticket)) return false;
+    offer.job = job.offer = undefined;
+    this.add(job);
+    return true;
+  }
+
+  #close(offer: Offer<J>): J | undefined {
+    const { job, station } = offer;
+    offer.job = undefined;
+    if (job !== undefined) job.offer = undefined;
+    offer.list?.remove(offer);
+    station.unanswered--;
+    station.instance.work.load--;
+    this.#tickets.release(offer.ticket);
+    return job;
+  }
+}
+
+function hasRoom<J>({ instance, unanswered, ahead }: Station<J>, mayGoAhead: boolean): boolean {
+  const capacity = instance.capacity();
+  return capacity > 0 && unanswered < capacity + (mayGoAhead ? ahead : 0);
+}
+
+/** Jump consistent hash (Lamping and Veach, 2014): a change of the size moves only the keys that must move. */
+export function bucketOf(key: number, size: number): number {
+  let bucket = 0;
+  let state = key;
+  for (let next = 0; next < size; ) {
+    bucket = next;
+    // The generator is splitmix32, because JavaScript has no fast 64-bit integers.
+    state = (state + 0x9e3779b9) | 0;
+    let bits = Math.imul(state ^ (state >>> 16), 0x21f0aaad);
+    bits = Math.imul(bits ^ (bits >>> 15), 0x735a2d97);
+    next = Math.floor(((bucket + 1) * 2 ** 32) / (((bits ^ (bits >>> 15)) >>> 0) + 1));
+  }
+  return bucket;
+}
