@@ -1,3 +1,3 @@
 import { describeContract } from './contract.ts';
 
-describeContract('one thread', { values: 20, poisons: 1, schedules: 4, isThorough: false });
+describeContract('one thread', { values: 20, poisons: 1, schedules: 4, pools: 3, isThorough: false });

@@ -6,7 +6,8 @@ export type { ActorContext, ActorHandle, ActorSystem } from '#runtime/index.ts';
 export const { CodedError, defineActor, defineProtocol, listen, message, request, supervise }: typeof Library =
   await import(process.env.ACTORS_BUNDLE ?? 'potoroo/actors');
 
-export type Mode = 'one thread' | 'real threads';
+/** The checks of single calls also run on a pool with one real thread. */
+export type Mode = 'one thread' | 'real threads' | 'a pool';
 
 /** A time that only a broken rule reaches, also on a starved machine. */
 export const TIMEOUT_MS = 120_000;

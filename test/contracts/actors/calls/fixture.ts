@@ -17,7 +17,8 @@ export async function withSubject(
   const notices = new EventEmitter();
   const losses: string[] = [];
   const source = mode === 'one thread' ? { actor } : { module: import.meta.resolve('./subject.js') };
-  const system = await supervise([{ protocol: subject, ...source, ...LONG_TIMEOUTS, ...limits }], {
+  const pool = mode === 'a pool' ? { pool: { size: 1 } } : {};
+  const system = await supervise([{ protocol: subject, ...source, ...pool, ...LONG_TIMEOUTS, ...limits }], {
     ...QUIET,
     // Avoids the backoff after a second crash.
     restartPeriodMs: 1,
