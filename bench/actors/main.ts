@@ -1,114 +1,28 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { availableParallelism } from 'node:os';
-import { join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { percentile } from '#local-network/report.ts';
-import { endlessLoop } from '../cluster/under-load.ts';
-import { describeMachine, ROOT, today, writeResult } from '../support/measure.ts';
-import { choices, parseOptions, versionOfCheckout } from '../support/options.ts';
-import { table } from '../support/table.ts';
-import type { Sample } from './sample.ts';
+import { describeMachine, today, writeResult } from '../support/measure.ts';
+import { choices, parseOptions } from '../support/options.ts';
+import { canRun, measureCalls } from './calls.ts';
+import { POOL_WORKLOADS } from './pool-workloads.ts';
+import { measurePools } from './pools.ts';
 import { WORKLOADS } from './workloads.ts';
 
-const SAMPLE = fileURLToPath(import.meta.resolve('./sample.js'));
-const SAMPLE_TIMEOUT_MS = 600_000;
-const START = 'start and first call, ms';
-const COMPLETE = { runs: 5, calls: 10_000, only: Object.keys(WORKLOADS).join() };
+const ALL = Object.keys({ ...WORKLOADS, ...POOL_WORKLOADS });
+const COMPLETE = { runs: 5, calls: 10_000, only: ALL.join() };
 
 const flags = parseOptions({ ...COMPLETE, beside: undefined });
-const workloads = choices('only', flags.only, Object.keys(WORKLOADS)).filter(canRun);
+const chosen = choices('only', flags.only, ALL);
+const calls = chosen.filter((workload) => workload in WORKLOADS && canRun(workload));
+const pools = chosen.filter((workload) => workload in POOL_WORKLOADS);
+const comparisons = [
+  ...(calls.length > 0 ? [measureCalls(calls, flags)] : []),
+  ...(pools.length > 0 ? [measurePools(pools, flags)] : []),
+];
 
-function canRun(workload: string): boolean {
-  if (WORKLOADS[workload]!.machine !== 'one core' || spawnSync('taskset', ['--version']).status === 0) return true;
-  console.error(`Skipping ${workload}, which needs the program taskset.`);
-  return false;
-}
-
-/** The first core that this process may use. */
-function firstCore(): string {
-  return /^Cpus_allowed_list:\s*(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8'))![1]!;
-}
-
-interface Column {
-  readonly title: string;
-  readonly library: string;
-  /** The URL of `potoroo/actors` in another checkout. */
-  readonly bundle?: string;
-}
-
-function dependency(library: string): Column {
-  const { version } = JSON.parse(readFileSync(join(ROOT, 'node_modules', library, 'package.json'), 'utf8'));
-  return { title: `${library} ${version}`, library };
-}
-
-function otherBuild(checkout: string): Column {
-  const title = `Potoroo ${versionOfCheckout(checkout)}`;
-  const path = createRequire(resolve(checkout, 'package.json')).resolve('potoroo/actors');
-  return { title, library: 'potoroo', bundle: pathToFileURL(path).href };
-}
-
-function sample({ library, bundle }: Column, workload: string, calls: number): Sample {
-  const env = { ...process.env, ACTORS_BUNDLE: bundle };
-  const options = { env, encoding: 'utf8', timeout: SAMPLE_TIMEOUT_MS } as const;
-  const { machine } = WORKLOADS[workload]!;
-  const pinning = machine === 'one core' ? ['taskset', '-c', firstCore()] : [];
-  const [program, ...parameters] = [...pinning, process.execPath, SAMPLE, library, workload, `${calls}`];
-  const rivals = Array.from({ length: machine === 'busy cores' ? availableParallelism() : 0 }, endlessLoop);
-  try {
-    return JSON.parse(execFileSync(program!, parameters, options));
-  } finally {
-    for (const rival of rivals) rival.kill();
-  }
-}
-
-const own: Column = { title: '`potoroo/actors`', library: 'potoroo' };
-const peers = [dependency('piscina'), dependency('comlink')];
-const columns = [own, ...(flags.beside === undefined ? [] : [otherBuild(flags.beside)]), ...peers];
-
-// Fills the file and code caches.
-for (const column of columns) sample(column, 'serial', 1);
-const figures: { row: string; column: Column; value: number }[] = [];
-for (let run = 0; run < flags.runs; run += 1) {
-  for (const workload of workloads) {
-    for (const column of run % 2 === 0 ? columns : columns.toReversed()) {
-      const { startMs, callUs } = sample(column, workload, flags.calls);
-      const { title, machine } = WORKLOADS[workload]!;
-      figures.push({ row: title, column, value: callUs });
-      if (machine === undefined) figures.push({ row: START, column, value: startMs });
-    }
-  }
-}
-
-function summarize(row: string, column: Column): { library: string; median: number; min: number; max: number } {
-  const values = figures
-    .filter((figure) => figure.row === row && figure.column === column)
-    .map(({ value }) => Number(value.toPrecision(3)));
-  return { library: column.title, median: percentile(values, 50), min: Math.min(...values), max: Math.max(...values) };
-}
-
-const rows = [...workloads.map((workload) => WORKLOADS[workload]!.title), START].map((row) => ({
-  row,
-  libraries: columns.map((column) => summarize(row, column)),
-  beside_peers: Number(
-    (summarize(row, own).median / Math.min(...peers.map((peer) => summarize(row, peer).median))).toFixed(2),
-  ),
-}));
 const text = `# Actor library, ${today()}
 
 \`npm run bench -- actors --runs ${flags.runs} --calls ${flags.calls}\` on ${describeMachine()}.
 
-CPU time of the whole process for an echo on one worker thread: the median, and the range of the samples.
-
-${table(
-  ['', ...columns.map(({ title }) => title), '÷ the better peer'],
-  rows.map(({ row, libraries, beside_peers }) => [
-    row,
-    ...libraries.map(({ median, min, max }) => `${median} (${min} to ${max})`),
-    beside_peers,
-  ]),
-)}`;
-const isComplete = workloads.join() === COMPLETE.only && flags.runs >= COMPLETE.runs && flags.calls >= COMPLETE.calls;
-if (isComplete) writeResult(flags.out, 'actors', { rows }, text);
+${comparisons.map((comparison) => comparison.text).join('\n')}`;
+const hasAll = [...calls, ...pools].join() === COMPLETE.only;
+if (hasAll && flags.runs >= COMPLETE.runs && flags.calls >= COMPLETE.calls)
+  writeResult(flags.out, 'actors', { rows: comparisons.flatMap(({ rows }) => rows) }, text);
 else process.stdout.write(text);

@@ -1,1 +1,2 @@
+export { work } from './pool-workloads.ts';
 export { echo } from './workloads.ts';

@@ -1,12 +1,22 @@
+import { availableParallelism } from 'node:os';
 import { Piscina } from 'piscina';
+import type { JobPool } from './pool-workloads.ts';
 import type { Echo } from './workloads.ts';
 
 export function start(atOnce: number): Echo {
+  return startThreads('echo', 1, atOnce);
+}
+
+export function startPool(tasksPerWorker: number): JobPool {
+  return startThreads('work', availableParallelism(), tasksPerWorker);
+}
+
+function startThreads(name: string, threads: number, atOnce: number): Echo {
   const pool = new Piscina({
     filename: import.meta.resolve('./piscina-worker.js'),
-    name: 'echo',
-    minThreads: 1,
-    maxThreads: 1,
+    name,
+    minThreads: threads,
+    maxThreads: threads,
     concurrentTasksPerWorker: atOnce,
     recordTiming: false,
   });
