@@ -26,6 +26,7 @@ const STEP_BYTES = 16 * 2 ** 20;
 /** Above its limit. A leak of external memory stays below the other one, which would give it another code. */
 const [HEAP_STEPS, EXTERNAL_STEPS] = [12, 5];
 const STEP_MS = 20;
+const POOL_SIZE = 32;
 
 export function loop(): never {
   for (;;);
@@ -89,6 +90,15 @@ export const FAILURES: readonly Failure[] = [
     handler() {
       const { memory } = instantiateKernel();
       leak(EXTERNAL_STEPS, () => memory.grow(STEP_BYTES / 65_536) && memory);
+    },
+  },
+  {
+    name: 'Growth of one WebAssembly memory among many',
+    code: 'ACTOR_OUT_OF_MEMORY',
+    time: '3 s above the limit',
+    handler() {
+      const pool = Array.from({ length: POOL_SIZE }, instantiateKernel);
+      leak(EXTERNAL_STEPS, () => pool.at(-1)!.memory.grow(STEP_BYTES / 65_536) && pool);
     },
   },
 ];
