@@ -86,7 +86,7 @@ groups:
           summary: "The remote signer of {{ $labels.instance }} serves no node, so the validator does not vote"
           page: docs/operate/troubleshooting.md#no-standby-is-ready
 
-      # A node that is syncing replays old states, so the next three alerts wait until it has caught up.
+      # A node that is syncing replays old states, so the next four alerts wait until it has caught up.
       - alert: PotorooValidatorMissingBlocks
         # The validator has missed 20 blocks in a row, or half the number that causes a slash. Suppressed while the node
         # syncs.
@@ -101,6 +101,21 @@ groups:
             The validator of {{ $labels.instance }} has missed {{ $value }} blocks in a row
             {{- with printf "potoroo_validator_missed_blocks_limit{instance='%s', namespace='%s'}" $labels.instance $labels.namespace | query -}}
             , and is slashed at {{ . | first | value | printf "%.0f" }}{{ end }}: check its signer, peers and clock
+          page: docs/operate/troubleshooting.md#the-validator-misses-blocks
+
+      - alert: PotorooValidatorLowUptime
+        # The validator has missed more than 5 % of the blocks of 15 minutes, and at least 20. A restart costs fewer.
+        # Suppressed during a long sync only, because a validator that stalls often is often syncing.
+        expr: >-
+          sum without (cause) (increase(potoroo_consensus_missed_blocks_total[15m]))
+          / (sum without (cause) (increase(potoroo_consensus_missed_blocks_total[15m]))
+          + increase(potoroo_consensus_signed_blocks_total[15m])) > 0.05
+          and sum without (cause) (increase(potoroo_consensus_missed_blocks_total[15m])) >= 20
+          unless on (instance) min_over_time(potoroo_consensus_syncing[1m]) == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The validator of {{ $labels.instance }} has missed {{ $value | humanizePercentage }} of the recent blocks: `potoroo status` gives the causes"
           page: docs/operate/troubleshooting.md#the-validator-misses-blocks
 
       - alert: PotorooValidatorPaused

@@ -575,3 +575,33 @@ tests:
           - { labels: '{alertname="PotorooServicerFined", instance="restarted"}', value: 1 }
           - { labels: '{alertname="PotorooScoreReducesPay", instance="bad"}', value: 1 }
           - { labels: '{alertname="PotorooApplicationStakeLow", instance="bad"}', value: 1 }
+
+  - name: a validator that misses scattered blocks
+    interval: 1m
+    input_series:
+      - series: potoroo_consensus_signed_blocks_total{instance="flaky", actor="consensus"}
+        values: 0+54x20
+      - series: potoroo_consensus_missed_blocks_total{instance="flaky", actor="consensus", cause="down"}
+        values: 0+4x20
+      - series: potoroo_consensus_missed_blocks_total{instance="flaky", actor="consensus", cause="signer"}
+        values: 0+2x20
+      - series: potoroo_consensus_syncing{instance="flaky", actor="consensus"}
+        values: 0x20
+      - series: potoroo_consensus_signed_blocks_total{instance="restarted", actor="consensus"}
+        values: 0+60x9 49+60x10
+      - series: potoroo_consensus_missed_blocks_total{instance="restarted", actor="consensus", cause="down"}
+        values: 0x9 11x10
+      - series: potoroo_consensus_signed_blocks_total{instance="replaying", actor="consensus"}
+        values: 0+6000x20
+      - series: potoroo_consensus_missed_blocks_total{instance="replaying", actor="consensus", cause="down"}
+        values: 0+6000x20
+      - series: potoroo_consensus_syncing{instance="replaying", actor="consensus"}
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 18m
+        alertname: PotorooValidatorLowUptime
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: flaky, actor: consensus }
+            exp_annotations:
+              summary: "The validator of flaky has missed 10% of the recent blocks: `potoroo status` gives the causes"
+              page: docs/operate/troubleshooting.md#the-validator-misses-blocks

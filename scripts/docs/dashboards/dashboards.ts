@@ -26,6 +26,9 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
         panel('View timeouts', 'short', 'Per second. The leader was down, slow or unreachable.', [
           rate('potoroo_consensus_timeouts_total'),
         ]),
+        panel('Lost rounds', 'short', 'Per second, by leader.', [
+          rate('potoroo_consensus_lost_rounds_total', 'leader'),
+        ]),
       ],
       Validator: [
         panel(
@@ -40,6 +43,12 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           'At potoroo_validator_missed_blocks_limit the validator is slashed and paused.',
           [gauge('potoroo_validator_missed_blocks')],
         ),
+        panel('Missed blocks', 'short', 'Per second, by cause.', [
+          rate('potoroo_consensus_missed_blocks_total', 'cause'),
+        ]),
+        panel('Active node', 'none', 'With a remote signer: 1 on the node that it serves, and 0 on a standby.', [
+          gauge('potoroo_signer_remote_active'),
+        ]),
         panel('Epoch', 'none', 'A new validator has turns after one to two epochs.', [
           gauge('potoroo_persistence_epoch'),
         ]),
