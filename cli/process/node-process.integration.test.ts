@@ -49,7 +49,7 @@ describe('the node process', () => {
     assert.doesNotMatch(node.output, /hunter2/);
   });
 
-  it('opens a new log file after SIGHUP, and reloads the log level and the peers', async () => {
+  it('opens a new log file after SIGHUP, and reloads the log level, the trace sample and the peers', async () => {
     const home = await createHome({ relays: false });
     const file = join(home.logs, 'node.log');
     editConfig(home, (config) => ({ ...config, log: { file: 'logs/node.log', level: 'warn' } }));
@@ -58,6 +58,7 @@ describe('the node process', () => {
     renameSync(file, `${file}.1`);
     const peers = [`/ip4/127.0.0.1/tcp/${DOWN_PORT}`];
     editConfig(home, (config) => ({ ...config, log: { ...config.log, level: 'info' }, p2p: { ...config.p2p, peers } }));
+    editConfig(home, (config) => ({ ...config, telemetry: { ...config.telemetry, trace_sample: 0.5 } }));
     node.child.kill('SIGHUP');
     const lines = await until('blocks in the new file, and the new peer', () => {
       const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
@@ -65,6 +66,8 @@ describe('the node process', () => {
     });
     const entry = lines.map((line) => JSON.parse(line)).find(({ msg }) => msg === 'peer list changed; reconnecting');
     assert.deepEqual(entry.peers, peers);
+    assert.match(lines.join('\n'), /"sample":0.5,"msg":"tracing is on"/);
+    for (const line of lines) assert.equal(line.match(/"level":/g)?.length, 1, line);
     assert.equal(await node.end('SIGTERM'), 0, node.output);
   });
 });

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
 import { blockHash, decodeBlock, decodeHeader, encodeHeader } from '#chain/blocks/block.ts';
+import { heightTraceId } from '#chain/blocks/trace.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { POOL_DAO } from '#chain/state/pools.ts';
 import { hasCode } from '#runtime/errors.ts';
+import { recordLog } from '#test/support/recorded-log.ts';
 import { sha3_256 } from '#wasm/hash/hash.ts';
 import { damageBalance } from './testing/damage.ts';
 import { commit, comparable, pay } from './testing/fixtures.ts';
@@ -94,11 +96,16 @@ describe('persistence', () => {
     assert.deepEqual(actor.committed, [1n, 2n]);
   });
 
-  it('commits a whole branch with the QCs that its headers carry', async () => {
-    const actor = await startFresh();
+  it('commits a whole branch with the QCs that its headers carry, and logs each block with its own trace id', async () => {
+    const { log, lines } = recordLog();
+    const actor = await startFresh({ log });
     const one = await actor.ask.stage(draft(await actor.ask.tip({})));
     const two = await actor.ask.stage(draft({ height: 1n, blockHash: one.blockHash }, { payments: [pay(1, 3n)] }));
     await commit(actor, two);
+    assert.deepEqual(
+      lines.filter(({ msg }) => msg === 'block committed').map(({ trace }) => trace),
+      [heightTraceId('test', 1n), heightTraceId('test', 2n)],
+    );
     const { blocks } = await actor.ask.blocks({ from: 1n, count: 10, maxBytes: 1_000_000 });
     assert.deepEqual(
       blocks.map(({ commitQc }) => toHex(commitQc)),
