@@ -82,6 +82,12 @@ export interface Role {
   nodes: Record<NodeState, number>;
 }
 
+export interface ReportReply {
+  readonly role: Role | null;
+  /** The commit QC of the node's height, if it is a standby that has not learned of that decision from its peers. */
+  readonly commitQc?: Uint8Array | undefined;
+}
+
 /** The number of nodes that the signer allows. */
 export function countNodes({ nodes }: Pick<Role, 'nodes'>): number {
   return NODE_STATES.reduce((sum, state) => sum + nodes[state], 0);
@@ -122,7 +128,7 @@ export const signerProtocol = defineProtocol('signer', {
      */
     beacon: request<{ height: bigint; previous: Uint8Array }, { proof: Uint8Array }>('high', 5_000),
     /** Tells a remote signer how far this node is, and returns the node's role. The role is null for a local key. */
-    report: request<NodeReport, { role: Role | null }>('control', 5_000),
+    report: request<NodeReport, ReportReply>('control', 5_000),
     /** Returns the safety record, from which consensus restores its lock. */
     record: request<object, SafetyRecord>('control', 5_000),
     /**

@@ -1,7 +1,8 @@
 import { countNodes, type NodeReport, type Role, type SafetyRecord } from '#actors/pocket/signer/protocol.ts';
-import { STEP_NEWROUND } from '#chain/consensus/consensus.ts';
+import { STEP_COMMIT, STEP_NEWROUND } from '#chain/consensus/consensus.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { addBlock } from './commit/blocks.ts';
+import { decide } from './commit/decide.ts';
 import { compareRecord } from './compare-record.ts';
 import type { VerifiedQc } from './rules.ts';
 import { cancelRequests, cancelTimer, isInValidatorSet, isLeader, type State } from './state.ts';
@@ -28,9 +29,8 @@ const GRACE_ROUNDS = [0, 1, 2];
 /** Another node signs from now on. */
 export function standBy(s: State) {
   setStandby(s, true);
-  // Rounds grow during a stall. If the nodes swapped at a pace of their own, each could be too early for the other.
-  if (isSilent(s))
-    s.graceUntilMs = GRACE_ROUNDS.reduce((atMs, at) => atMs + roundTimeMs(s, s.view.round + at), s.nowMs);
+  // Rounds grow during a stall. After a fixed time, the lease would come back before the successor had its chance.
+  s.graceUntilMs = GRACE_ROUNDS.reduce((atMs, at) => atMs + roundTimeMs(s, s.view.round + at), s.nowMs);
   s.draft = null;
   cancelRequests(s, 'sign', 'prove', 'propose');
   cancelTimer(s, 'view');
@@ -57,6 +57,12 @@ function keepProposedBlocks(s: State) {
     for (const { height, block, blockHash } of messages.values())
       if (height === s.height && block && blockHash) addBlock(s, block, blockHash, false);
   }
+}
+
+/** The block is then fetched from the validators that voted for it. */
+export function onMissedDecision(s: State, commitQc: Uint8Array) {
+  const certified = verifyCertificate(s, commitQc);
+  if (certified?.qc.height === s.height && certified.qc.step === STEP_COMMIT) decide(s, certified);
 }
 
 function setStandby(s: State, isStandby: boolean) {

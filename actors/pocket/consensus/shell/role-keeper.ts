@@ -162,6 +162,7 @@ export class RoleKeeper {
       context.log[level]({ height }, 'this node is now a standby: the signer serves another node');
       input({ kind: 'standBy' });
     }
+    if (answer.commitQc) input({ kind: 'missedDecision', commitQc: answer.commitQc });
     if (answer.term === 0) this.#handover?.done(height);
   }
 
@@ -170,16 +171,16 @@ export class RoleKeeper {
     report: NodeReport,
     isStandby: boolean,
     knownTerm: number,
-  ): Promise<{ term: number; record: SafetyRecord | null } | null> {
+  ): Promise<{ term: number; record: SafetyRecord | null; commitQc: Uint8Array | undefined } | null> {
     const { signer } = this.#options;
     try {
-      const { role } = await signer.ask('report', report);
+      const { role, commitQc } = await signer.ask('report', report);
       this.#role = role;
       this.#isLocal = role === null;
       const needsRecord = role !== null && findRoleChange(isStandby, knownTerm, role) === 'takeOver';
       const record = needsRecord ? await signer.ask('record', {}) : null;
       this.#failure = null;
-      return role && { term: role.term, record };
+      return role && { term: role.term, record, commitQc };
     } catch (error) {
       const { code, message } = toErrorRecord(error);
       this.#failure = { code, detail: message };

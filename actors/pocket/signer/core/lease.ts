@@ -1,6 +1,7 @@
+import { decodeQc, STEP_COMMIT } from '#chain/consensus/consensus.ts';
 import { max } from '#chain/encoding/bigint.ts';
 import { exponentialDelayMs } from '#runtime/util/backoff.ts';
-import { NODE_STATES, type NodeReport, type NodeState, type Role } from '../protocol.ts';
+import { NODE_STATES, type NodeReport, type NodeState, type Role, type SignRequest } from '../protocol.ts';
 
 /**
  * Which of a validator's nodes the remote signer serves. The lease is for liveness alone: it keeps two nodes from
@@ -24,6 +25,8 @@ const MAX_PATIENCE_MS = 128_000;
 const CALM_MS = 300_000;
 /** A handover waits this long for a gap between two heights. A halted chain has none. */
 export const HANDOVER_WAIT_MS = 5_000;
+/** A standby normally learns of a decision from its peers within this time. */
+const SPREAD_MS = 1_000;
 /** A standby commits a block a little after the validators, and its report can be older still. */
 const READY_LAG = 4n;
 
@@ -67,6 +70,8 @@ export class Lease {
   #term: number;
   /** The recent takeovers for each cause, and the time of the last. A halt must not excuse a holder that lags. */
   readonly #recent = new Map<Advantage, { readonly count: number; readonly lastMs: number }>();
+  /** The newest commit QC that came with a request for a signature. */
+  #decision: { readonly height: bigint; readonly commitQc: Uint8Array; readonly seenMs: number } | null = null;
 
   constructor(options: LeaseOptions) {
     this.#options = options;
@@ -96,6 +101,24 @@ export class Lease {
     this.#term++;
     for (const one of this.#members.values()) one.betterMs = null;
     return cause;
+  }
+
+  /** Call with each request that was signed. */
+  onSigned({ justify }: Pick<SignRequest, 'justify'>, nowMs: number): void {
+    if (justify === null || this.#options.nodes === 1) return;
+    const { height, step } = decodeQc(justify);
+    if (step === STEP_COMMIT && height > (this.#decision?.height ?? 0n))
+      this.#decision = { height, commitQc: justify, seenMs: nowMs };
+  }
+
+  /**
+   * A holder that fails just after it has decided a block may have told only the signer. The key then never signs at
+   * that height again, so a chain that needs its vote can go on only with this certificate.
+   */
+  findMissedDecision(node: string, nowMs: number): Uint8Array | null {
+    const decision = this.#decision;
+    if (decision === null || this.isHeldBy(node) || nowMs - decision.seenMs < SPREAD_MS) return null;
+    return this.#members.get(node)?.report.height === decision.height ? decision.commitQc : null;
   }
 
   onDisconnected(node: string): void {

@@ -95,6 +95,7 @@ const REPLIES: { [K in RemoteMethod]: z.ZodType<RemoteMethods[K]['reply']> } = {
       state: z.enum(NODE_STATES),
       nodes: z.record(z.enum(NODE_STATES), z.int().min(0)),
     }),
+    commitQc: qc.optional(),
   }),
   record: z.strictObject({
     height,

@@ -23,7 +23,7 @@ import {
 } from '../core/remote-wire.ts';
 import { SIGNER_ERRORS } from '../errors.ts';
 import type { RemoteMetrics } from '../metrics.ts';
-import { NODE_STATES, type NodeReport, type Role } from '../protocol.ts';
+import { NODE_STATES, type NodeReport, type ReportReply, type Role } from '../protocol.ts';
 import { createLinkHost, LINK_TIMEOUT_MS } from './link-host.ts';
 import { LinkStream } from './link-stream.ts';
 import type { SignerIdentityCache } from './signer-identity-cache.ts';
@@ -122,12 +122,13 @@ export class RemoteClient {
   }
 
   /** @throws as `ask` */
-  async report(report: NodeReport): Promise<{ role: Role }> {
+  async report(report: NodeReport): Promise<ReportReply & { role: Role }> {
     const { metrics } = this.#options;
-    const role = ((this.#takesReports || !this.#stream) && (await this.ask('report', report)).role) || SOLE_NODE;
+    const reply = this.#takesReports || !this.#stream ? await this.ask('report', report) : null;
+    const role = reply?.role ?? SOLE_NODE;
     metrics.active.set(Number(role.term > 0));
     for (const state of NODE_STATES) metrics.nodes.set({ state }, role.nodes[state]);
-    return { role };
+    return { ...reply, role };
   }
 
   /** @throws SIGNER_UNREACHABLE, MAILBOX_FULL, or the signer's own error */

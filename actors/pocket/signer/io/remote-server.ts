@@ -164,14 +164,21 @@ export class RemoteServer {
   }
 
   #reply(session: Session, { ask, body }: RemoteRequest): object {
-    const { answers } = this.#options;
+    const { answers, clock } = this.#options;
     if (ask === 'hello') return this.#onHello(session, body.networkId);
     if (!session.hasHello) throw new CodedError('SIGNER_LINK_MALFORMED', 'The first request of a node must be hello.');
     if (ask === 'report') {
       session.hasReported = true;
-      return { role: this.#onReport(session.peerId, body) };
+      const role = this.#onReport(session.peerId, body);
+      const commitQc = this.#lease.findMissedDecision(session.peerId, clock.monotonicMs());
+      return { role, ...(commitQc && { commitQc }) };
     }
-    if (ask === 'sign') this.#checkLease(session, body);
+    if (ask === 'sign') {
+      this.#checkLease(session, body);
+      const signed = answers.sign(body);
+      this.#lease.onSigned(body, clock.monotonicMs());
+      return signed;
+    }
     // `decodeRequest` has validated the body against the schema of its method.
     return answers[ask](body as never);
   }

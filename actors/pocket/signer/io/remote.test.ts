@@ -16,7 +16,7 @@ import { vrfVerify } from '#chain/consensus/ecvrf.ts';
 import { electionInput } from '#chain/consensus/sortition.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { shownHeader, testCheckpoint } from '#chain/ibc/testing/checkpoints.ts';
-import { TEST_NETWORK, testHeaders, testValidators } from '#chain/testing/fixtures.ts';
+import { TEST_NETWORK, testHeader, testHeaderQc, testHeaders, testValidators } from '#chain/testing/fixtures.ts';
 import { createKey } from '#keys/keystore.ts';
 import { systemClock } from '#runtime/clock.ts';
 import { hasCode } from '#runtime/errors.ts';
@@ -281,6 +281,20 @@ describe('a remote signer', () => {
     await first.stop();
     await until('the takeover', async () => (await second.report(report)).role.state === 'active');
     await assert.rejects(second.ask('sign', other), { code: 'SIGN_CONFLICT' });
+  });
+
+  it('passes a decision on to a standby that has not learned of it', async () => {
+    const { address } = await served('decision');
+    const commitQc = testHeaderQc({ ...testHeader(), height: 1n }, validators.slice(1));
+    const active = await node(address);
+    await active.ask('sign', voteAt(1n));
+    await active.ask('sign', { ...voteAt(2n), justify: commitQc });
+    const standby = await node(address, { key: otherKey! });
+    const flags = { isSyncing: false, isStalled: false, isLeader: false, wasActive: false, wantsHandover: false };
+    const reportAt = async (height: bigint) => (await standby.report({ height, hasQuorum: true, ...flags })).commitQc;
+    await until('the certificate', async () => (await reportAt(1n)) !== undefined);
+    assert.equal(toHex((await reportAt(1n))!), toHex(commitQc));
+    assert.equal(await reportAt(2n), undefined);
   });
 
   it('tells a node that another one uses its link key', async () => {

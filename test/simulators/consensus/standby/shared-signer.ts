@@ -22,6 +22,12 @@ export type Reply<T> = { readonly body: T } | { readonly error: CodedError };
 
 export const UNREACHABLE = { error: new CodedError('SIGNER_UNREACHABLE', 'no response') };
 
+/** The response to a report. */
+export interface RoleReply {
+  readonly role: Role;
+  readonly commitQc: Uint8Array | null;
+}
+
 export interface Takeover {
   readonly node: SimulatedNode;
   readonly cause: TakeoverCause;
@@ -71,11 +77,12 @@ export class SharedSigner {
     if (isNoticed) this.#lease?.onDisconnected(node.name);
   }
 
-  report(node: SimulatedNode, report: NodeReport, respond: (reply: Reply<Role>) => void) {
+  report(node: SimulatedNode, report: NodeReport, respond: (reply: Reply<RoleReply>) => void) {
     this.#serve(0, respond, (lease) => {
       this.#reported.add(node);
       const role = this.#onReport(lease, node, report);
-      return () => role;
+      const commitQc = lease.findMissedDecision(node.name, this.#world.nowMs);
+      return () => ({ role, commitQc });
     });
   }
 
@@ -98,6 +105,7 @@ export class SharedSigner {
       if (decision.kind === 'sign') this.#record.write(decision.next(signature));
       return () => {
         this.#record.sync();
+        lease.onSigned(request, world.nowMs);
         world.released(node, request);
         return signature;
       };

@@ -12,7 +12,7 @@ import {
 import { isQuorumOf } from '#chain/consensus/validators.ts';
 import type { SimulatedNode } from '../node/node.ts';
 import type { World } from '../world/world.ts';
-import { type Reply, type SharedSigner, UNREACHABLE } from './shared-signer.ts';
+import { type Reply, type RoleReply, type SharedSigner, UNREACHABLE } from './shared-signer.ts';
 
 /** After this time without a response, the real client drops its connection. */
 const ANSWER_TIMEOUT_MS = 4_000;
@@ -105,14 +105,16 @@ export class SignerClient {
       this.#term = role.term;
       done(role, record);
     };
-    this.#exchange<Role>(
+    this.#exchange<RoleReply>(
       (respond) => signer.report(node, report, respond),
       (reply) => {
         if (!('body' in reply)) return done(null);
-        if (findRoleChange(isStandby, this.#term, reply.body) !== 'takeOver') return finish(reply.body);
+        const { role, commitQc } = reply.body;
+        if (commitQc) node.input({ kind: 'missedDecision', commitQc });
+        if (findRoleChange(isStandby, this.#term, role) !== 'takeOver') return finish(role);
         this.#exchange<SafetyRecord>(
           (respond) => signer.readRecord(respond),
-          (record) => ('body' in record ? finish(reply.body, record.body) : done(null)),
+          (record) => ('body' in record ? finish(role, record.body) : done(null)),
         );
       },
     );

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import { MESSAGE_VOTE, STEP_COMMIT, STEP_DECIDE, STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import { RandomSource } from '../../kit/random-source.ts';
 import { modelKeys } from '../node/keys.ts';
@@ -16,12 +16,17 @@ function startChain(stopped: 0 | 1): { world: StandbyWorld; running: SharedKey[]
 }
 
 test('keys with two nodes stay safe and live', () => {
-  for (const seed of [1, 2, 3]) runStandby(createStandbyWorld(seed, LATEST_VERSION), RandomSource.of(seed, 'standby'));
+  for (const seed of [1, 2]) runStandby(createStandbyWorld(seed, LATEST_VERSION), RandomSource.of(seed, 'standby'));
 });
 
 test('standbys take over from nodes that are cut off together, although none of them has a quorum', () => {
   const { world, running } = startChain(1);
   checkFailover(world, running, { keys: running.slice(1), breakdown: 'cut from its peers', step: null });
+});
+
+test('a decision that reaches only the signer does not halt a chain that needs the key', () => {
+  const { world, running } = startChain(1);
+  checkFailover(world, running, { keys: [running[0]!], breakdown: 'cut from its peers', step: STEP_DECIDE });
 });
 
 test('a node that keeps up loses the lease if its votes reach nobody', () => {

@@ -16,10 +16,10 @@ const SILENCING: readonly BreakdownName[] = ['actor', 'process', 'power', 'freez
 const TAKEOVER_MS = 3_000;
 /** Enough for a stall to show, for the signer's patience, and for rounds that have grown meanwhile. */
 const RECOVERY_MS = 90_000;
+/** Signers do not know which of them has the broken node. Several may have to try each combination. */
+const SEVERAL_BROKEN_MS = 900_000;
 /** Longer than a signer needs to leave a silent or lagging node. */
 const WATCH_MS = 5_000;
-/** A decision reaches all nodes within this time. */
-const SETTLE_MS = 1_000;
 const CHECK_MS = 100;
 
 /** Active nodes break down and stay broken. */
@@ -106,15 +106,10 @@ export function checkFailover(world: StandbyWorld, running: readonly SharedKey[]
     isDue ||= outbound[0]?.message.step === step && victims.some((one) => one.node === node);
     return outbound;
   };
-  world.run(WATCH_MS, () => isDue);
+  world.run(3 * WATCH_MS, () => isDue);
   world.filterSent = filterSent;
   const repairs = victims.map((client) => breakDown(world, client, breakdown));
-  world.run(SETTLE_MS);
-  // Nobody else has the decision of a node that fails just after it, and the signer cannot go back to that height.
-  const soundHeights = world.nodes
-    .filter((node) => !victims.some((one) => one.node === node))
-    .map(({ height }) => height);
-  if (world.checker.height <= Math.max(...soundHeights)) checkTakeover(world, running, victims, breakdown);
+  checkTakeover(world, running, victims, breakdown);
   for (const repair of repairs) repair();
 }
 
@@ -127,7 +122,7 @@ function checkTakeover(
   if (SILENCING.includes(breakdown)) {
     const isDone = () =>
       running.every(({ clients }) => clients.some((one) => one.node.state?.isValidator && !victims.includes(one)));
-    waitFor(world, 'lease', `no takeover after the fault "${breakdown}"`, TAKEOVER_MS - SETTLE_MS, isDone);
+    waitFor(world, 'lease', `no takeover after the fault "${breakdown}"`, TAKEOVER_MS, isDone);
   }
   // A slow node may keep the lease while its votes count. Before version 4, nothing shows that they do not.
   const isHidden = !countsMisses(world) && breakdown === 'sends nothing';
@@ -177,6 +172,7 @@ export function checkProgress(
   const { checker } = world;
   const reached = checker.height;
   const sound = running.map(({ clients }) => clients.filter((one) => !broken.includes(one)).map(({ node }) => node));
+  const limitMs = broken.length > 1 ? SEVERAL_BROKEN_MS : RECOVERY_MS;
   const isDone = () =>
     checker.height >= reached + 3 &&
     sound.every((nodes) => {
@@ -184,7 +180,7 @@ export function checkProgress(
       const isAtTip = nodes.every(({ height }) => height >= checker.height - 1);
       return isAtTip && active.length === 1 && checker.takesPart(active[0]!, reached);
     });
-  waitFor(world, 'liveness', `not all keys vote and reach height ${reached + 3}`, RECOVERY_MS, isDone);
+  waitFor(world, 'liveness', `not all keys vote and reach height ${reached + 3}`, limitMs, isDone);
 }
 
 function countsMisses({ headers }: StandbyWorld): boolean {

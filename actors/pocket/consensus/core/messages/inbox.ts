@@ -7,6 +7,7 @@ import {
   STEP_PREPARE,
 } from '#chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '#chain/encoding/hex.ts';
+import { addBlock } from '../commit/blocks.ts';
 import { drop, emit, isViewOpen, positionOf, report, type State } from '../state.ts';
 import { onLaterCertificate } from '../sync/catchup.ts';
 import { keepLiveBlock } from '../sync/live-blocks.ts';
@@ -38,13 +39,20 @@ export function receive(s: State, message: ReceivedMessage) {
   if (message.height < s.height) return receiveLate(s, message);
   if (message.height > s.height) return receiveAhead(s, sender, message);
   recordRound(s, sender, message.round);
-  // A standby gets the decided block pushed. Acting on a DECIDE would make it fetch another copy.
-  if (s.isStandby) return bufferMessage(s, sender, message);
+  if (s.isStandby) return receiveAsStandby(s, sender, message);
   if (isDecide(message)) return receiveDecide(s, message);
   if (message.round < s.view.round) return drop(s, 'old_round');
   followCertificate(s, message);
   if (message.round === s.view.round && isViewOpen(s)) return dispatchMessage(s, message);
   keepLiveBlock(s, message);
+  bufferMessage(s, sender, message);
+}
+
+/** Rule R3. A standby gets the decided block pushed. Acting on a DECIDE would make it fetch another copy. */
+function receiveAsStandby(s: State, sender: string, message: ReceivedMessage) {
+  const { block, blockHash } = message;
+  // With sortition no proposal is buffered, but its block may be needed after a takeover.
+  if (s.settings.election === 'sortition' && block && blockHash) addBlock(s, block, blockHash, false);
   bufferMessage(s, sender, message);
 }
 
