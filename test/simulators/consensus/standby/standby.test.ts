@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MESSAGE_VOTE, STEP_COMMIT, STEP_DECIDE, STEP_PREPARE } from '#chain/consensus/consensus.ts';
+import { isLeader } from '#actors/pocket/consensus/core/state.ts';
+import { isCommitVote } from '#actors/pocket/consensus/core/voting/late-votes.ts';
+import { STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import { RandomSource } from '../../kit/random-source.ts';
 import { modelKeys } from '../node/keys.ts';
+import { breakDown } from './breakdowns.ts';
 import { activeOf, checkFailover, checkProgress, runStandby, stopKeys } from './standby.ts';
 import { createStandbyWorld, type SharedKey, StandbyWorld } from './standby-world.ts';
 
@@ -26,7 +29,16 @@ test('standbys take over from nodes that are cut off together, although none of 
 
 test('a decision that reaches only the signer does not halt a chain that needs the key', () => {
   const { world, running } = startChain(1);
-  checkFailover(world, running, { keys: [running[0]!], breakdown: 'cut from its peers', step: STEP_DECIDE });
+  const key = running[0]!;
+  const { node } = activeOf(key);
+  assert.ok(world.run(30_000, () => isLeader(node.state!) && node.state!.view.step === STEP_PREPARE));
+  const { height } = node.state!;
+  world.network.filter = (_from, to, message) => !isCommitVote(message) || to === node;
+  assert.ok(world.run(5_000, () => node.state!.decided !== null));
+  breakDown(world, activeOf(key), 'cut from its peers');
+  world.network.filter = () => true;
+  assert.ok(world.run(5_000, () => key.signer.record.height > height));
+  checkProgress(world, running, [activeOf(key)]);
 });
 
 test('a node that keeps up loses the lease if its votes reach nobody', () => {
@@ -44,8 +56,12 @@ test('the lease does not return to a node with a hung disk while its successor w
 test('a locked block is decided although all nodes that voted for it have become standbys', () => {
   const { world, running } = startChain(0);
   const haveMovedOnce = () => running.every(({ signer }) => signer.takeovers.length === 2);
-  world.network.filter = (_from, _to, { type, step }) => type !== MESSAGE_VOTE || step !== STEP_COMMIT;
+  const isLocked = () => running.every((key) => activeOf(key).node.state!.lockedQc !== null);
+  world.network.filter = (_from, _to, message) => !isCommitVote(message);
+  assert.ok(world.run(30_000, isLocked));
+  world.network.filter = () => false;
   assert.ok(world.run(30_000, haveMovedOnce));
+  world.run(1_000);
   world.network.filter = () => true;
   checkProgress(world, running);
   assert.ok(haveMovedOnce());
