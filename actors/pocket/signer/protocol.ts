@@ -64,6 +64,8 @@ export interface NodeReport {
 
 /** How often a node reports if the signer allows several. It also reports each new height. */
 export const REPORT_MS = 250;
+/** A handover waits this long for a gap between two heights. A halted chain has none. */
+export const HANDOVER_WAIT_MS = 5_000;
 
 /**
  * - `active`: the signer serves it.

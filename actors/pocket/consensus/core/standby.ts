@@ -1,11 +1,11 @@
 import { countNodes, type NodeReport, type Role, type SafetyRecord } from '#actors/pocket/signer/protocol.ts';
 import { STEP_COMMIT, STEP_NEWROUND } from '#chain/consensus/consensus.ts';
 import { CodedError } from '#runtime/errors.ts';
-import { addBlock } from './commit/blocks.ts';
+import { addBlock, ensureExecuted } from './commit/blocks.ts';
 import { decide } from './commit/decide.ts';
 import { compareRecord } from './compare-record.ts';
 import type { VerifiedQc } from './rules.ts';
-import { cancelRequests, cancelTimer, isInValidatorSet, isLeader, type State } from './state.ts';
+import { cancelRequests, cancelTimer, getKnownBlock, isInValidatorSet, isLeader, type State } from './state.ts';
 import { isSilent } from './sync/peers.ts';
 import { isFarFromTip } from './sync/sync.ts';
 import { verifyCertificate } from './voting/certificates.ts';
@@ -57,6 +57,9 @@ function keepProposedBlocks(s: State) {
     for (const { height, block, blockHash } of messages.values())
       if (height === s.height && block && blockHash) addBlock(s, block, blockHash, false);
   }
+  // The leader may lack the block of the QC that this node reports, and only an executed block is served.
+  const prepared = s.prepareQc && getKnownBlock(s, s.prepareQc.qc.blockHash);
+  if (prepared) ensureExecuted(s, prepared);
 }
 
 /** The block is then fetched from the validators that voted for it. */

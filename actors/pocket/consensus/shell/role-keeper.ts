@@ -1,6 +1,5 @@
-import { HANDOVER_WAIT_MS } from '#actors/pocket/signer/core/lease.ts';
 import type { NodeReport, Role, SafetyRecord, SignerProtocol } from '#actors/pocket/signer/protocol.ts';
-import { countNodes, describeStandbys, REPORT_MS } from '#actors/pocket/signer/protocol.ts';
+import { countNodes, describeStandbys, HANDOVER_WAIT_MS, REPORT_MS } from '#actors/pocket/signer/protocol.ts';
 import type { HealthCause } from '#api/health-reason.ts';
 import type { Peer } from '#runtime/actor/actor.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';

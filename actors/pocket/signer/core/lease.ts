@@ -1,7 +1,14 @@
 import { decodeQc, STEP_COMMIT } from '#chain/consensus/consensus.ts';
 import { max } from '#chain/encoding/bigint.ts';
 import { exponentialDelayMs } from '#runtime/util/backoff.ts';
-import { NODE_STATES, type NodeReport, type NodeState, type Role, type SignRequest } from '../protocol.ts';
+import {
+  HANDOVER_WAIT_MS,
+  NODE_STATES,
+  type NodeReport,
+  type NodeState,
+  type Role,
+  type SignRequest,
+} from '../protocol.ts';
 
 /**
  * Which of a validator's nodes the remote signer serves. The lease is for liveness alone: it keeps two nodes from
@@ -23,8 +30,6 @@ const PATIENCE_MS = 2_000;
 const MAX_PATIENCE_MS = 128_000;
 /** The patience is reset after this long without such a takeover. */
 const CALM_MS = 300_000;
-/** A handover waits this long for a gap between two heights. A halted chain has none. */
-export const HANDOVER_WAIT_MS = 5_000;
 /** A standby normally learns of a decision from its peers within this time. */
 const SPREAD_MS = 1_000;
 /** A standby commits a block a little after the validators, and its report can be older still. */

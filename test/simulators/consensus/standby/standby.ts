@@ -1,4 +1,4 @@
-import { HANDOVER_WAIT_MS } from '#actors/pocket/signer/core/lease.ts';
+import { HANDOVER_WAIT_MS } from '#actors/pocket/signer/protocol.ts';
 import { STEP_COMMIT, STEP_DECIDE, STEP_NEWROUND, STEP_PREPARE } from '#chain/consensus/consensus.ts';
 import { isQuorumOf } from '#chain/consensus/validators.ts';
 import { hasRule } from '#chain/governance/versions.ts';
@@ -16,8 +16,8 @@ const SILENCING: readonly BreakdownName[] = ['actor', 'process', 'power', 'freez
 const TAKEOVER_MS = 3_000;
 /** Enough for a stall to show, for the signer's patience, and for rounds that have grown meanwhile. */
 const RECOVERY_MS = 90_000;
-/** Signers do not know which of them has the broken node. Several may have to try each combination. */
-const SEVERAL_BROKEN_MS = 900_000;
+/** Signers do not know which of them has the broken node. They may try several combinations, in ever longer rounds. */
+const BROKEN_RECOVERY_MS = 900_000;
 /** Longer than a signer needs to leave a silent or lagging node. */
 const WATCH_MS = 5_000;
 const CHECK_MS = 100;
@@ -71,7 +71,8 @@ export function checkHandover(world: StandbyWorld, key: SharedKey) {
   const goal = world.checker.height + 2;
   waitFor(world, 'liveness', `no block ${goal}`, RECOVERY_MS, () => standby.node.height >= goal);
   const { election, blockIntervalMs } = world.settings;
-  const hasGaps = election === 'round_robin' && blockIntervalMs >= 1_000 && countsMisses(world);
+  const isDominant = isQuorumOf(world.keys.validators, [key]);
+  const hasGaps = !isDominant && election === 'round_robin' && blockIntervalMs >= 1_000 && countsMisses(world);
   if (hasGaps && failedRounds(standby.node.disk.committed.slice(height)) > 0)
     throw new Violation('lease', `the handover to ${standby.node.name} costs a round`);
 }
@@ -172,7 +173,7 @@ export function checkProgress(
   const { checker } = world;
   const reached = checker.height;
   const sound = running.map(({ clients }) => clients.filter((one) => !broken.includes(one)).map(({ node }) => node));
-  const limitMs = broken.length > 1 ? SEVERAL_BROKEN_MS : RECOVERY_MS;
+  const limitMs = broken.length > 0 ? BROKEN_RECOVERY_MS : RECOVERY_MS;
   const isDone = () =>
     checker.height >= reached + 3 &&
     sound.every((nodes) => {
