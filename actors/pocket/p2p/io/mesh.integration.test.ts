@@ -266,3 +266,27 @@ describe('a peer that becomes a validator', () => {
     await until(() => [...late.wantedOf()].sort().join() === missed.join(), 'the forwarding requests');
   });
 });
+
+describe('a link to a standby', () => {
+  it('counts for a full node, but a validator still looks for the active node', async (t) => {
+    const standby = await startNode(t, { index: 0, discover: false });
+    standby.network.followBlocks(true, null);
+    const hub = await startNode(t, { index: 2, peers: [standby.address] });
+    const fullNode = await startNode(t, { index: 4, peers: [standby.address], discover: false });
+    const validator = await startNode(t, { index: 1, peers: [hub.address, standby.address] });
+    await until(() => standby.network.provenValidators === 2 && fullNode.known().length === 1, 'the links');
+    await until(() => hub.wantedOf().includes(hexOf(0)), 'the request to forward that validator');
+    await until(() => validator.known().join() === hexOf(2), 'only the hub counts');
+
+    const active = await startNode(t, { index: 0, peers: [hub.address], discover: false });
+    await untilValidators(2, active, validator);
+    const message = bytes('to both nodes');
+    validator.network.sender.send([addressOfValidator(0)], message);
+    await until(() => [active, standby].every((node) => node.copiesOf(message).length === 1), 'the message');
+
+    await active.stop();
+    await untilValidators(1, validator);
+    standby.network.followBlocks(false, null);
+    await untilValidators(2, validator);
+  });
+});
