@@ -1,2 +1,1 @@
-export { work } from './pool-workloads.ts';
 export { echo } from './workloads.ts';

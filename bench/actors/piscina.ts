@@ -4,16 +4,16 @@ import type { JobPool } from './pool-workloads.ts';
 import type { Echo } from './workloads.ts';
 
 export function start(atOnce: number): Echo {
-  return startThreads('echo', 1, atOnce);
+  return startThreads('./piscina-worker.js', 'echo', 1, atOnce);
 }
 
 export function startPool(tasksPerWorker: number): JobPool {
-  return startThreads('work', availableParallelism(), tasksPerWorker);
+  return startThreads('./pool-workloads.js', 'work', availableParallelism(), tasksPerWorker);
 }
 
-function startThreads(name: string, threads: number, atOnce: number): Echo {
+function startThreads(module: string, name: string, threads: number, atOnce: number): Echo {
   const pool = new Piscina({
-    filename: import.meta.resolve('./piscina-worker.js'),
+    filename: import.meta.resolve(module),
     name,
     minThreads: threads,
     maxThreads: threads,

@@ -1,3 +1,5 @@
+import { pbkdf2Sync } from 'node:crypto';
+
 /** A pool with one worker thread for each core. */
 export interface JobPool {
   call(body: Job): Promise<unknown>;
@@ -16,27 +18,27 @@ interface PoolWorkload {
   readonly share: number;
 }
 
-/** The handler of every library. It counts steps and not time, so a job that waits for a core does not get shorter. */
-export function work({ steps }: Job): { state: number } {
-  let state = 1;
-  for (let step = 0; step < steps; step++) state = (Math.imul(state ^ (state >>> 15), 0x2c1b3c6d) + step) | 0;
-  return { state };
+/**
+ * The handler of every library. It counts steps and not time, so a job that waits for a core does not get shorter. The
+ * steps are native code, because the speed of a JavaScript loop would depend on how V8 happens to optimize it.
+ */
+export function work({ steps }: Job): { byte: number } {
+  return { byte: steps === 0 ? 0 : pbkdf2Sync('job', 'salt', steps, 1, 'sha256')[0]! };
 }
 
 export function measureStepsPerMs(): number {
-  const steps = 100_000_000;
-  work({ steps });
+  const steps = 2_000_000;
   const before = process.cpuUsage();
   work({ steps });
   return Math.round((1_000 * steps) / process.cpuUsage(before).user);
 }
 
 export const POOL_WORKLOADS: Readonly<Record<string, PoolWorkload>> = {
-  'pool-empty': { title: 'no work', workMs: () => 0, share: 8 },
-  'pool-1ms': { title: '1 ms', workMs: () => 1, share: 0.2 },
+  'pool-empty': { title: 'no work', workMs: () => 0, share: 25 },
+  'pool-1ms': { title: '1 ms', workMs: () => 1, share: 0.4 },
   'pool-mixed': {
     title: 'mixed lengths',
     workMs: (index) => (index % 100 === 37 ? 50 : index % 10 === 3 ? 1 : 0),
-    share: 0.3,
+    share: 0.6,
   },
 };

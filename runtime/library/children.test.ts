@@ -157,3 +157,36 @@ test('a full pool refuses calls until it has room, and a call that timed out in 
   await system.stop();
   assert.equal(finishes.length, 1);
 });
+
+test('a pool starts and stops in its place among the children, and restarts as a dependent', async (t) => {
+  const log: string[] = [];
+  const hooks = { start: () => log.push('start'), ask: () => log.push('ask'), stop: () => log.push('stop') };
+  const first = defineProtocol('first', {});
+  const early = defineActor({ protocol: first, start: () => ({ stop: () => log.push('first') }) });
+  const late = defineActor({
+    protocol: watcher,
+    uses: [named],
+    start({ peer }) {
+      const ask = () => peer(named).ask('name', {});
+      return { ask: { call: () => ({ heard: [] }) }, ready: ask, stop: ask };
+    },
+  });
+  const system = await start(t, [
+    { protocol: first, actor: early, dependents: ['named'], ...PATIENT },
+    { ...namedChild(hooks), pool: { size: 2 } },
+    { protocol: watcher, actor: late, ...PATIENT },
+  ]);
+  assert.equal(log.splice(0).join(), 'start,start,ask');
+  await system.restartActor(first);
+  assert.equal(log.splice(0).join(), 'stop,stop,first,start,start');
+  await system.stop();
+  assert.equal(log.join(), 'ask,stop,stop,first');
+});
+
+test('if an instance hangs too often, the supervisor gives up and the waiting calls fail', async () => {
+  const child = { ...namedChild({ ask: () => new Promise(() => {}) }), pool: { size: 1 }, handlerTimeoutMs: 10 };
+  const system = await supervise([child], { logLevel: 'silent', maxRestarts: 0 });
+  const calls = Promise.allSettled([1, 2, 3].map(() => system.peer(named).ask('name', {})));
+  await assert.rejects(system.failed, { code: 'INTENSITY_EXCEEDED', message: /named#1 .* HANDLER_STUCK/ });
+  for (const call of await calls) assert.match(Object(call).reason.code, /^(SUPERVISOR_STOPPED|ACTOR_RESTARTED)$/);
+});

@@ -5,7 +5,7 @@ import type { Protocol } from '../messaging/protocol.ts';
 import { readHeader } from './calls/header.ts';
 import { RequestEnvelope } from './calls/request-envelope.ts';
 import type { Endings } from './handlers.ts';
-import { findMember, MAX_VALUE_BYTES, type Roster } from './roster.ts';
+import { findMember, MAIN, MAX_VALUE_BYTES, type Roster } from './roster.ts';
 import { throwWrapped } from './values/errors.ts';
 import { packBody } from './values/values.ts';
 
@@ -20,7 +20,8 @@ export function requestServer(
 ): (handler: Handler) => Handler {
   return (handler) => (body, outer) => {
     const header = readHeader(outer.trace);
-    const envelope = new RequestEnvelope(outer, header, clock);
+    const from = isInstance ? header.origin || MAIN : outer.from;
+    const envelope = new RequestEnvelope(from, outer.deadlineMs, header, clock);
     // This job may be slow, or crash the thread. The reply to the one before must not depend on it.
     if (isInstance) links!.get(outer.from)?.link.flush();
     const mayBegin = header.ticket === 0 || RequestEnvelope.begin(envelope, findMember(roster, outer.from)?.tickets);

@@ -5,6 +5,8 @@ import { createTicketMemory } from './calls/tickets.ts';
 import { invalidSpec } from './checks.ts';
 import type { Capacity } from './values/values.ts';
 
+/** The name of the supervisor's thread. */
+export const MAIN = 'main';
 /** The largest value, which leaves room for others in its frame. */
 export const MAX_VALUE_BYTES = 2 ** 30;
 /** The most children and instances of pools that a supervisor has at once. */

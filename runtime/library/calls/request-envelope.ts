@@ -19,8 +19,8 @@ export class RequestEnvelope implements Envelope {
   #signal: AbortSignal | undefined;
   #cancelPoll: (() => void) | undefined;
 
-  constructor({ from, deadlineMs }: Envelope, { origin, trace, ticket }: Header, clock: Clock) {
-    this.from = origin || from;
+  constructor(from: string, deadlineMs: number, { trace, ticket }: Header, clock: Clock) {
+    this.from = from;
     this.trace = trace;
     this.deadlineMs = deadlineMs;
     this.#clock = clock;

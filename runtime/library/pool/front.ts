@@ -95,7 +95,7 @@ export class Front {
     const forward = (type: number, lane: Lane) => (body: object, outer: Envelope) => {
       const header = readHeader(outer.trace);
       const { key, trace, ticket } = header;
-      const envelope = new RequestEnvelope(outer, header, clock);
+      const envelope = new RequestEnvelope(outer.from, outer.deadlineMs, header, clock);
       if (ticket !== 0 && !RequestEnvelope.begin(envelope, findMember(roster, outer.from)?.tickets)) return [];
       const timeoutMs = Math.ceil(outer.deadlineMs - clock.monotonicMs());
       const signal = ticket === 0 ? undefined : envelope.signal;

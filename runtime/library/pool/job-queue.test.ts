@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { NO_KEY } from '../calls/header.ts';
 import { hashKey } from '../calls/options.ts';
 import { claimTicket, createTicketMemory, Tickets } from '../calls/tickets.ts';
-import { bucketOf, type Job, JobQueue, type Offer, PATIENCE_MS } from './job-queue.ts';
+import { bucketOf, type Job, JobQueue, MAX_WAIT_MS, type Offer, PATIENCE_MS } from './job-queue.ts';
 
 interface TestJob extends Job<TestJob> {}
 
@@ -69,6 +69,19 @@ test('jobs that wait behind a slow one move to another instance, and never begin
   assert.equal(queue.dispatch(PATIENCE_MS), Infinity);
   assert.equal(queue.answered(inboxes[0]!.shift()!.offer, 100)?.id, 1);
   assert.deepEqual(work(0, 100), []);
+});
+
+test('jobs stay with an instance that keeps answering, but only for a limited time', () => {
+  const { queue, add, begin, work, warmUp, inboxes } = createQueue(2);
+  warmUp();
+  add(16);
+  assert.equal(work(1, 0).length, 8);
+  for (let nowMs = 4; nowMs < MAX_WAIT_MS; nowMs += 4) {
+    assert.ok(begin(0));
+    queue.answered(inboxes[0]!.shift()!.offer, nowMs);
+    assert.deepEqual(work(1, nowMs), []);
+  }
+  assert.deepEqual(work(1, MAX_WAIT_MS), [13, 15]);
 });
 
 test('an instance that ends loses only the job that it had begun, and its keys keep their order', () => {

@@ -9,10 +9,14 @@ import { NO_KEY } from '../calls/header.ts';
 import type { Tickets } from '../calls/tickets.ts';
 import { type Listed, OrderedList } from './ordered-list.ts';
 
-/** How long an offer waits at one instance while another has room. It doubles with each move, in case all are slow. */
+/**
+ * While another instance has room, an offer waits this long at one that answers nothing, and at most MAX_WAIT_MS in all.
+ * Both double with each move of its job, in case all instances are slow.
+ */
 export const PATIENCE_MS = 5;
-/** An instance gets one more job ahead for each answer that took less time than this, and otherwise half as many. */
-const PROMPT_MS = 4;
+export const MAX_WAIT_MS = 25;
+/** An instance gets one more job ahead for each answer that took less time than this, and otherwise one fewer. */
+const PROMPT_MS = 12;
 /** With the job that runs, these fit into the window of every lane. */
 const MAX_AHEAD = 63;
 
@@ -31,7 +35,6 @@ export interface Offer<J> extends Listed<Offer<J>> {
   job: J | undefined;
   readonly ticket: number;
   readonly sentMs: number;
-  readonly dueMs: number;
   readonly station: Station<J>;
 }
 
@@ -53,6 +56,9 @@ interface Station<J> {
   /** Includes the revoked offers, because the instance is busy until it has skipped them. */
   unanswered: number;
   ahead: number;
+  answeredMs: number;
+  /** True from an overdue offer until its next answer. It gets no job ahead meanwhile. */
+  isLate: boolean;
 }
 
 export class JobQueue<J extends Job<J>> {
@@ -79,6 +85,8 @@ export class JobQueue<J extends Job<J>> {
           keyed: new OrderedList(),
           unanswered: 0,
           ahead: 0,
+          answeredMs: 0,
+          isLate: false,
         },
     );
     for (const job of waiting) this.add(job);
@@ -107,7 +115,10 @@ export class JobQueue<J extends Job<J>> {
   /** Returns the job to which the answer belongs, unless the offer was revoked. */
   answered(offer: Offer<J>, nowMs: number): J | undefined {
     const { station } = offer;
-    station.ahead = nowMs - offer.sentMs < PROMPT_MS ? Math.min(MAX_AHEAD, station.ahead + 1) : station.ahead >> 1;
+    const step = nowMs - offer.sentMs < PROMPT_MS ? 1 : -1;
+    station.ahead = Math.max(0, Math.min(MAX_AHEAD, station.ahead + step));
+    station.answeredMs = nowMs;
+    station.isLate = false;
     return this.#close(offer);
   }
 
@@ -125,16 +136,16 @@ export class JobQueue<J extends Job<J>> {
     let dueMs = Infinity;
     for (const station of this.#stations) {
       const oldest = station.movable.first;
-      if (oldest !== undefined && oldest.dueMs < dueMs && this.#hasAlternative(station)) dueMs = oldest.dueMs;
+      if (oldest !== undefined && this.#hasAlternative(station)) dueMs = Math.min(dueMs, dueMsOf(oldest));
     }
     return dueMs;
   }
 
   #reclaim(station: Station<J>, nowMs: number): void {
     const { movable } = station;
-    for (let offer = movable.first; offer !== undefined && offer.dueMs <= nowMs; offer = movable.first) {
+    for (let offer = movable.first; offer !== undefined && dueMsOf(offer) <= nowMs; offer = movable.first) {
       const job = offer.job!;
-      station.ahead = 0;
+      station.isLate = true;
       if (!this.#hasAlternative(station)) return;
       if (this.#revoke(offer)) job.moves++;
     }
@@ -162,7 +173,6 @@ export class JobQueue<J extends Job<J>> {
   }
 
   #offer(station: Station<J>, job: J, nowMs: number): boolean {
-    const dueMs = nowMs + PATIENCE_MS * 2 ** job.moves;
     const offer: Offer<J> = {
       id: ++this.#lastOffer,
       list: undefined,
@@ -171,7 +181,6 @@ export class JobQueue<J extends Job<J>> {
       job,
       ticket: this.#tickets.issue(),
       sentMs: nowMs,
-      dueMs,
       station,
     };
     job.list!.remove(job);
@@ -204,9 +213,14 @@ export class JobQueue<J extends Job<J>> {
   }
 }
 
-function hasRoom<J>({ instance, unanswered, ahead }: Station<J>, mayGoAhead: boolean): boolean {
+function dueMsOf<J extends Job<J>>({ job, sentMs, station }: Offer<J>): number {
+  const factor = 2 ** job!.moves;
+  return Math.min(Math.max(sentMs, station.answeredMs) + factor * PATIENCE_MS, sentMs + factor * MAX_WAIT_MS);
+}
+
+function hasRoom<J>({ instance, unanswered, ahead, isLate }: Station<J>, mayGoAhead: boolean): boolean {
   const capacity = instance.capacity();
-  return capacity > 0 && unanswered < capacity + (mayGoAhead ? ahead : 0);
+  return capacity > 0 && unanswered < capacity + (mayGoAhead && !isLate ? ahead : 0);
 }
 
 /** Jump consistent hash (Lamping and Veach, 2014): a change of the size moves only the keys that must move. */

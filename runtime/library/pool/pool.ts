@@ -11,7 +11,7 @@ import { estimateSize } from '../../messaging/wire.ts';
 import { aborted, onAbort } from '../calls/abort.ts';
 import { NO_KEY, writeHeader } from '../calls/header.ts';
 import { Tickets } from '../calls/tickets.ts';
-import type { Member } from '../roster.ts';
+import { MAIN, type Member } from '../roster.ts';
 import type { Packed } from '../values/values.ts';
 import { type Instance, type Job, JobQueue, type Offer } from './job-queue.ts';
 
@@ -67,8 +67,6 @@ interface PoolOptions {
   /** A full pool has room again. */
   onRoom(): void;
 }
-
-const MAIN = 'main';
 
 export class Pool {
   readonly #options: PoolOptions;
@@ -196,7 +194,7 @@ export class Pool {
   }
 
   #send(link: Link, job: PoolJob, offer: Offer<PoolJob>): boolean {
-    const { call, origin = MAIN, weight, deadlineMs } = job;
+    const { call, origin = '', weight, deadlineMs } = job;
     const { lane, body, signal } = call;
     if (signal?.aborted) {
       this.#fail(job, aborted(this.#name, signal));
