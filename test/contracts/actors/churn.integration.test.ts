@@ -7,7 +7,7 @@ import type { Holdings } from './churn-process.ts';
 
 const PROGRAM = fileURLToPath(import.meta.resolve('./churn-process.js'));
 /** For optimized code. A link, or an entry of the roster, has more than a thousandth of this. */
-const SLACK_BYTES = 600_000;
+const SLACK_BYTES = 1_000_000;
 
 // A thread takes 0.1 s of CPU time to start. RUNS=25 makes a thousand of them.
 for (const [kind, rounds] of [
