@@ -51,7 +51,7 @@ export interface NodeReport {
   height: bigint;
   /** True if the node knows that it lacks more than a few blocks. */
   isSyncing: boolean;
-  /** True if it reaches a quorum of the validators. */
+  /** True if it reaches a quorum of the validators and, if it is active, has not missed four blocks in a row. */
   hasQuorum: boolean;
   /** True if a block has been due for longer than a round takes. */
   isStalled: boolean;

@@ -22,9 +22,9 @@ import { step } from '#test/support/step.ts';
 import { ValidatorNode } from './validator-node.ts';
 
 const isFull = parseArgs({ options: { size: { type: 'string' } } }).values.size === 'full';
-const { handovers, transfersPerSecond } = isFull
-  ? { handovers: 10, transfersPerSecond: 200 }
-  : { handovers: 2, transfersPerSecond: 10 };
+const { handovers, transfersPerSecond, warmUpBlocks } = isFull
+  ? { handovers: 10, transfersPerSecond: 200, warmUpBlocks: 40 }
+  : { handovers: 2, transfersPerSecond: 10, warmUpBlocks: 0 };
 const BATCHES_PER_SECOND = 5;
 /** The block rate of a new network. */
 const GENESIS = { block_interval_ms: 500, empty_block_interval_ms: 1_000 };
@@ -104,14 +104,20 @@ await runScenario('standby', async ({ directory, defer }) => {
     const [from, beganMs] = [await network.height(WITNESS), Date.now()];
     await step(title, event);
     const after = (await network.height(WITNESS)) + 1;
-    await network.until('a vote', async () => (await blocksAfter(after)).some(isSigned));
-    const blocks = await blocksAfter(from);
+    const blocks = await network.until('a vote', async () => {
+      const settled = await blocksAfter(from);
+      const last = settled.at(-1);
+      return last !== undefined && last.height > after && isSigned(last) && settled;
+    });
     const missed = blocks.filter((block) => !isSigned(block));
     const lostMs = Math.max(beganMs, Number(missed.at(-1)?.timestamp_ms ?? 0));
-    const resumed = blocks.find(({ timestamp_ms }) => timestamp_ms > lostMs)!;
+    const resumed = blocks.find(({ timestamp_ms }) => timestamp_ms > lostMs) ?? blocks.at(-1)!;
     const seconds = ((Number(resumed.timestamp_ms) - beganMs) / 1_000).toFixed(1);
     const rounds = blocks.reduce((sum, { round }) => sum + round, 0);
-    console.log(`       missed ${missed.length} of ${blocks.length}, lost ${rounds} rounds, signed after ${seconds} s`);
+    // The others miss blocks only if the machine is overloaded.
+    const others = blocks.reduce((sum, block) => sum + (block.missed?.length ?? 0), 0) - missed.length;
+    const loss = `missed ${missed.length} of ${blocks.length} blocks (the others: ${others}), ${rounds} rounds lost`;
+    console.log(`       ${loss}, signed again after ${seconds} s`);
   }
   const isSigned = ({ signers }: { signers: readonly string[] }): boolean => signers.includes(address);
 
@@ -123,6 +129,7 @@ await runScenario('standby', async ({ directory, defer }) => {
     });
   }
 
+  await network.reaches((await network.height(WITNESS)) + warmUpBlocks, [WITNESS]);
   await measure('upgrade both nodes, and hand back', async () => {
     for (const [standby, heading] of [
       [second, 'Upgrade'],
