@@ -289,4 +289,18 @@ describe('a link to a standby', () => {
     standby.network.followBlocks(false, null);
     await untilValidators(2, validator);
   });
+
+  it('forwards nothing to the active node of its key, whose own messages it could not forward', async (t) => {
+    const standby = await startNode(t, { index: 0, discover: false });
+    standby.network.followBlocks(true, null);
+    const active = await startNode(t, { index: 0, peers: [standby.address], discover: false });
+    await until(() => standby.known().length === 1, 'the link between the two');
+    await startNode(t, { index: 1, peers: [standby.address], discover: false });
+    await until(() => standby.wantedOf().includes(hexOf(2)), 'the forwarding request of the other validator');
+    const [forwarded, marker] = [bytes('forwarded'), bytes('marker')];
+    standby.network.sender.forward(addressOfValidator(2), addressOfValidator(3), forwarded);
+    standby.network.sender.broadcast(marker);
+    await until(() => active.copiesOf(marker).length === 1, 'what follows on the link');
+    assert.equal(active.copiesOf(forwarded).length, 0);
+  });
 });

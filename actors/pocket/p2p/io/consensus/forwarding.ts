@@ -114,7 +114,9 @@ export class Forwarding {
     for (const { link } of this.#options.sessions.all) link?.want(list);
   }
 
+  /** Nodes of one key cannot forward each other's messages. Help in one direction would hide that a node is cut off. */
   #peers(): Session[] {
-    return this.#options.sessions.all.filter(({ proven }) => proven);
+    const { sessions, certificates } = this.#options;
+    return sessions.all.filter(({ proven, address }) => proven && address !== certificates.address);
   }
 }
