@@ -17,6 +17,14 @@ export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [
     reason: 'These lists had no effect.',
     step: 'Remove the ignored lists of field names',
   })),
+  ...'ChildOptions.pool tell.options AskOptions.timeoutMs AskOptions.trace AskOptions.key AskOptions.signal addActor.name addActor.on'
+    .split(' ')
+    .map((option) => ({
+      name: `actors ${option}`,
+      change: 'a new option without a probe',
+      reason: 'Without it, a child or a call behaves as before. A call had timeoutMs and trace under other type names.',
+      step: null,
+    })),
   {
     name: 'config gateway.applications[].api_keys',
     change: '[] -> none',
