@@ -295,6 +295,7 @@ describe('a link to a standby', () => {
     standby.network.followBlocks(true, null);
     const active = await startNode(t, { index: 0, peers: [standby.address], discover: false });
     await until(() => standby.known().length === 1, 'the link between the two');
+    assert.equal(standby.network.provenValidators, 0, 'its own key is no other validator');
     await startNode(t, { index: 1, peers: [standby.address], discover: false });
     await until(() => standby.wantedOf().includes(hexOf(2)), 'the forwarding request of the other validator');
     const [forwarded, marker] = [bytes('forwarded'), bytes('marker')];

@@ -109,10 +109,10 @@ export class ConsensusStreams {
 
   /** Hex addresses of the other current validators that this node reaches without forwarding, sentries included. */
   get reachable(): string[] {
-    const { sessions, validators, reachedBySentries } = this.#options;
+    const { sessions, validators, certificates, reachedBySentries } = this.#options;
     const connected = sessions.all.flatMap((session) => (session.isKnown ? session.voters : []));
     const all = new Set([...connected, ...sessions.carriedHere, ...reachedBySentries()]);
-    return [...all].filter((address) => validators.isCurrent(address));
+    return [...all].filter((address) => validators.isCurrent(address) && address !== certificates.address);
   }
 
   /** Opens the outbound stream on the connection that is kept. */
