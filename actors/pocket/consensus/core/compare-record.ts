@@ -19,7 +19,8 @@ export function compareRecord(s: State, record: SafetyRecord): 'ahead' | 'behind
   if (!holds(s.prepareQc, record.prepareQc) || !holds(s.lockedQc, record.lockedQc)) return 'ahead';
   if (record.round < round) return lastOwn ? 'behind' : 'equal';
   // The message was signed but the response was lost. A repeated request returns the same signature.
-  if (record.step === findPendingRequest(s, 'sign')?.request.step) return 'equal';
+  const pending = findPendingRequest(s, 'sign')?.request;
+  if (pending?.height === record.height && pending.step === record.step) return 'equal';
   const step = lastOwn?.step ?? 0;
   return record.step > step ? 'ahead' : record.step < step ? 'behind' : 'equal';
 }

@@ -52,6 +52,21 @@ test('a replica votes once per step, and commits on DECIDE', () => {
   assert.equal(node.proposals(STEP_NEWROUND).length, 2);
 });
 
+test('a COMMIT vote whose signature comes after the commit is still sent, and a refusal costs the next height nothing', () => {
+  for (const refusal of [null, 'SIGN_BEHIND', 'SIGNER_STANDBY']) {
+    const node = new Harness(replica!);
+    const proposed = block();
+    node.take(prepare(proposed), certified(STEP_PRECOMMIT, proposed.hash));
+    node.delayed.add('sign');
+    node.refuse = ({ height }) => (height === 1n ? refusal : null);
+    node.take(certified(STEP_COMMIT, proposed.hash), certified(STEP_DECIDE, proposed.hash));
+    assert.deepEqual([node.state.height, node.votes(STEP_COMMIT)], [2n, []]);
+    node.respond('sign');
+    assert.deepEqual([...new Set(node.votes(STEP_COMMIT).map(({ height }) => height))], refusal ? [] : [1n]);
+    assert.equal(node.proposals(STEP_NEWROUND).at(-1)!.height, 2n);
+  }
+});
+
 test('a repeated proposal is answered with the same vote', () => {
   const node = new Harness(replica!);
   const proposal = prepare(block());
