@@ -103,7 +103,7 @@ export async function measure(
     await load.run({ rate: firstRate(settings, schedule.rate), seconds: warmUpSeconds, isWarmUp: true });
     usages.push(null);
     const trials: Trial[] = [];
-    for (let rate: number | null = firstRate(settings, schedule.rate); rate !== null && !signal.aborted; ) {
+    for (let rate: number | null = firstRate(settings, schedule.rate); rate !== null && !signal.aborted;) {
       trials.push(await tryRate(rate));
       if (settings.is_search) tried(trials.at(-1)!);
       rate = settings.is_search ? nextRate(trials, schedule.rate) : null;

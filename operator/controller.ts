@@ -46,7 +46,7 @@ export class Controller {
   }
 
   async run(): Promise<never> {
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       try {
         this.#follow(await this.#cluster.listNetworks());
         failures = 0;

@@ -13,7 +13,7 @@ export async function* readChangePages(
   first: RequestOf<typeof listBalanceChanges>,
   options?: RequestOptions,
 ): AsyncGenerator<ResponseOf<typeof listBalanceChanges>, void> {
-  for (let request = first; ; ) {
+  for (let request = first; ;) {
     const read = (allow_pruned: boolean) => node.call(listBalanceChanges, { ...request, allow_pruned }, options);
     // Another URL may have the whole history.
     const page = await read(false).catch((error: unknown) => {

@@ -87,7 +87,7 @@ export async function* followCursor<R extends CursorRoute, Item>(
   itemsOf: (page: ResponseOf<R>) => readonly Item[],
   options: CursorOptions = {},
 ): AsyncGenerator<Item, void> {
-  for (let { cursor } = request as { cursor?: string | undefined }; ; ) {
+  for (let { cursor } = request as { cursor?: string | undefined }; ;) {
     const response = await readCursorPage(node, route, { ...request!, cursor }, options);
     yield* itemsOf(response);
     const page = response as CursorPage;

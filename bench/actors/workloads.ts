@@ -19,7 +19,7 @@ export const SMALL = { value: 1 };
 /** The handler of every library. It first works for as long as the body says. */
 export function echo(body: { workUs?: number }): object {
   if (body.workUs === undefined) return body;
-  for (const endNs = process.hrtime.bigint() + BigInt(1_000 * body.workUs); process.hrtime.bigint() < endNs; );
+  for (const endNs = process.hrtime.bigint() + BigInt(1_000 * body.workUs); process.hrtime.bigint() < endNs;);
   return body;
 }
 

@@ -35,7 +35,7 @@ export type MerkleTree = readonly [Uint8Array, ...Uint8Array[]];
 /** Like merkleRoot, but keeps the levels so that paths can be extracted. */
 export function merkleTree(leaves: readonly Uint8Array[]): MerkleTree {
   const levels: [Uint8Array, ...Uint8Array[]] = [hashMany('sha256', encodeLeaves(leaves))];
-  for (let level = levels[0]; level.length > HASH_BYTES; ) {
+  for (let level = levels[0]; level.length > HASH_BYTES;) {
     level = levelAbove(level);
     levels.push(level);
   }

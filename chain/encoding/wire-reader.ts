@@ -39,7 +39,7 @@ export function withoutField(bytes: Uint8Array, tag: number): Uint8Array {
 /** Where a field lies in a canonical message, with its tag and length. Null if it is absent. */
 export function findField(bytes: Uint8Array, tag: number): { start: number; end: number } | null {
   const reader = new Reader(bytes);
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const end = reader.skip();
     if (bytes[start] === tag) return { start, end };
     start = end;

@@ -50,7 +50,7 @@ export class Dispatcher<T> {
     if (this.#retries.length > 0) this.queue = this.#retries.splice(0).concat(this.queue);
     const nowMs = performance.now();
     let taken = 0;
-    for (let passed = 0; passed < this.#targets.length && taken < this.queue.length; ) {
+    for (let passed = 0; passed < this.#targets.length && taken < this.queue.length;) {
       const node = this.#turn++ % this.#targets.length;
       const connection = this.#connectionTo(node, nowMs);
       passed = connection === undefined ? passed + 1 : 0;

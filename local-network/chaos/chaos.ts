@@ -164,7 +164,7 @@ export class Chaos {
   async #until<T>(name: string, poll: () => Promise<T | undefined>): Promise<T> {
     const { limitMs = LIMIT_MS, seed } = this.#options;
     let seen = '';
-    for (const end = performance.now() + limitMs; performance.now() < end; ) {
+    for (const end = performance.now() + limitMs; performance.now() < end;) {
       try {
         const found = await poll();
         if (found !== undefined) return found;

@@ -87,7 +87,7 @@ class ThreadChannel implements Channel, Pollable {
 
   drain(): void {
     this.#reader.read(this.#onQueued);
-    for (let left = this.#reader.bypassing; left > 0; ) {
+    for (let left = this.#reader.bypassing; left > 0;) {
       const next = receiveMessageOnPort(this.#port);
       if (next === undefined) return;
       if (next.message !== WAKE_UP) left--;

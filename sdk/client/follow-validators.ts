@@ -60,7 +60,7 @@ function trustedHeightOf(trust: Trust): bigint {
 
 /** Yields the changes that a node reports, each with the set that it names as signers. */
 async function* changesBelow(node: Connection, first: bigint, end: bigint, options: RequestOptions | undefined) {
-  for (let from: bigint | number | null = first; from !== null && from < end; ) {
+  for (let from: bigint | number | null = first; from !== null && from < end;) {
     const page: Page = await fetchPage(node, from, options);
     if (page.changes.length === 0) return;
     let signers = page.validators;

@@ -11,7 +11,7 @@ export function blockHashes(client: NodeClient, from: number, to: number): Promi
 
 /** All committed heights of the range in order, page by page. Ends early where the node has no more. */
 export async function* allBlockHashes(client: NodeClient, from: number, to: number): AsyncGenerator<BlockHashes> {
-  for (let next = from; next <= to; ) {
+  for (let next = from; next <= to;) {
     const rows = await blockHashes(client, next, to);
     if (rows.length === 0) return;
     yield* rows;

@@ -35,7 +35,7 @@ function blake2b(source: usize, length: usize, target: usize, digestBytes: usize
   store<u64>(STATE, load<u64>(STATE) ^ 0x01010000 ^ digestBytes);
   let taken: usize = 0;
   // The last block is compressed with the final flag, even if it is full.
-  for (; length - taken > BLOCK_BYTES; ) {
+  for (; length - taken > BLOCK_BYTES;) {
     taken += BLOCK_BYTES;
     compress(source, taken, false);
     source += BLOCK_BYTES;

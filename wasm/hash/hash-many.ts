@@ -19,7 +19,7 @@ export function hashMany(
 ): Uint8Array {
   const size = digestBytes(algorithm);
   const digests = new Uint8Array(size * messages.length);
-  for (let first = 0; first < messages.length; ) {
+  for (let first = 0; first < messages.length;) {
     const end = hashNext(kernel, algorithm, messages, first);
     digests.set(kernel.output.subarray(0, size * (end - first)), size * first);
     first = end;

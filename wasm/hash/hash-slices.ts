@@ -13,7 +13,7 @@ export type SliceAlgorithm = 'sha256' | 'sha3-256';
 export function hashSlices(algorithm: SliceAlgorithm, slices: Slices | GappedSlices, prefix?: number): Uint8Array {
   const kernel = hashKernel();
   const digests = new Uint8Array(DIGEST_BYTES * slices.starts.length);
-  for (let first = 0; first < slices.starts.length; ) {
+  for (let first = 0; first < slices.starts.length;) {
     const count = kernel.hashSlices(algorithm, slices, first, prefix);
     if (count > 0) {
       digests.set(kernel.output.subarray(0, DIGEST_BYTES * count), DIGEST_BYTES * first);

@@ -46,7 +46,7 @@ export function relayDifficulty(
   const digests = new Uint8Array(DIGEST_BYTES * relays);
   const bitmap = new Uint8Array(Math.ceil(relays / 8));
   kernel.target.set(target);
-  for (let first = 0; first < relays; ) {
+  for (let first = 0; first < relays;) {
     const count = write(bytes, offsets, first, kernel);
     kernel.hashMixed(count);
     kernel.markBelow(count);

@@ -174,7 +174,7 @@ export function stageSource(kernel: TrieKernel, source: EntrySource): void {
   if (sum || !hashesPaths || !hashesValues) {
     throw new CodedError('TRIE_OPTIONS_INVALID', 'An entry source needs a plain trie that hashes keys and values.');
   }
-  for (let first = 0; first < source.length; ) first += stageSourceBatch(kernel, source, first);
+  for (let first = 0; first < source.length;) first += stageSourceBatch(kernel, source, first);
 }
 
 /** Returns the number of entries that the batch took. */

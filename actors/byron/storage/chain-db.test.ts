@@ -151,7 +151,7 @@ test('a follower receives each block once, and is notified of the fork point', a
   const reader = new ChainReader(chain.blocks);
   const line = [FIRST, ...trunk];
   const followed: Uint8Array[] = [];
-  for (let after = ORIGIN; ; ) {
+  for (let after = ORIGIN; ;) {
     const { headers, rollback } = reader.headersAfter(after, 7);
     assert.equal(rollback, null);
     if (headers.length === 0) break;
@@ -186,7 +186,7 @@ test('a block range is served in chunks, including from an unselected branch', a
   const line = lineOf(side.at(-1)!).slice(3);
   const [from, to] = [pointOf(line[0]!), pointOf(line.at(-1)!)];
   const served: Uint8Array[] = [];
-  for (let after: Point | null = null, isEnd = false; !isEnd; ) {
+  for (let after: Point | null = null, isEnd = false; !isEnd;) {
     const answer = reader.range(from, to, after, 9);
     assert(answer.blocks && answer.blocks.length > 0);
     served.push(...answer.blocks.map(({ bytes }) => bytes));

@@ -26,7 +26,7 @@ export type Connect = (avoided: readonly string[]) => RpcClient;
 
 /** Runs a read of several calls at one backend, and starts over at another if that one fails in between. */
 export async function readAtOneBackend<T>(connect: Connect, read: (rpc: RpcClient) => Promise<T>): Promise<T> {
-  for (const avoided: string[] = []; ; ) {
+  for (const avoided: string[] = []; ;) {
     const rpc = connect(avoided);
     try {
       return await read(rpc);

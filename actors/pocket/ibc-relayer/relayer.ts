@@ -152,7 +152,7 @@ export class Relayer {
 
   /** Returns the outcome of the last round; null if it failed. */
   async #repeat(job: Job, isDone: (outcome: Outcome | null, failedRounds: number) => boolean): Promise<Outcome | null> {
-    for (let failedRounds = 0; !this.#isStopped; ) {
+    for (let failedRounds = 0; !this.#isStopped;) {
       const outcome = await job.runRound().catch((error: unknown) => {
         if (!this.#isStopped) reportFailure(this.#options, job, error);
         return null;

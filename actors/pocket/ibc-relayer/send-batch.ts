@@ -99,7 +99,7 @@ export async function sendMessages(
 ): Promise<CreatedIds> {
   const sizer = new TransactionSizer(host.limits);
   let created: CreatedIds = {};
-  for (let rest = messages; rest.length > 0; ) {
+  for (let rest = messages; rest.length > 0;) {
     const count = sizer.count(rest);
     try {
       created = await host.submit(rest.slice(0, count), count === rest.length ? onSent : undefined);

@@ -81,7 +81,7 @@ export class GossipIntake {
     // Those transfers have left the queue, and are not in the mempool yet.
     if (this.#admitting !== null && mempool.proposableWeight(transactions) < transactions) await this.#admitting;
     // Twice as many may be read, because some are refused.
-    for (let left = 2 * transactions; left > 0 && !journal.hasDue; ) {
+    for (let left = 2 * transactions; left > 0 && !journal.hasDue;) {
       const wanted = transactions - mempool.proposableWeight(transactions);
       const taken = gossip.takeDeferred(Math.min(wanted, PROPOSAL_STEP), this.#context.clock.monotonicMs());
       const codes = await this.#admit(taken);

@@ -208,7 +208,7 @@ export class PendingTransactions {
   }
 
   async #check(replayKeys: HashList): Promise<void> {
-    for (let left = replayKeys; left.length > 0; ) left = await this.#checkPage(left);
+    for (let left = replayKeys; left.length > 0;) left = await this.#checkPage(left);
     this.#finishCheck();
   }
 

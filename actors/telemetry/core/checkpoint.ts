@@ -12,7 +12,7 @@ export function encodeWithinLimit(
   limitBytes: number,
   encode: (note: TotalsCheckpoint) => Uint8Array,
 ): Fitted {
-  for (let rows = note.rows; ; ) {
+  for (let rows = note.rows; ;) {
     const bytes = encode({ ...note, rows });
     if (bytes.length <= limitBytes || rows.length === 0) return { bytes, missing: note.rows.length - rows.length };
     // Rows differ in length, so this retries with slightly fewer than the average size predicts.

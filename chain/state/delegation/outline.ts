@@ -19,7 +19,7 @@ export function validatorsOfDelegator(encoded: Uint8Array): string[] {
 /** The offset of each position. */
 export function locatePositions(encoded: Uint8Array): number[] {
   const starts: number[] = [];
-  for (let at = ADDRESS_AT + ADDRESS_BYTES; encoded[at++] === POSITION_TAG; ) {
+  for (let at = ADDRESS_AT + ADDRESS_BYTES; encoded[at++] === POSITION_TAG;) {
     // A position is far shorter than 16 kB, so its length has one or two bytes.
     const low = encoded[at++]!;
     const length = low < 0x80 ? low : (low & 0x7f) | (encoded[at++]! << 7);

@@ -76,12 +76,7 @@ export interface MessageDaoTreasury {
 }
 
 export type GovernanceMessage =
-  | MessageChangeParameter
-  | MessageOwners
-  | MessageUpgrade
-  | MessageFeature
-  | MessageDaoTreasury
-  | MessageRateLimit;
+  MessageChangeParameter | MessageOwners | MessageUpgrade | MessageFeature | MessageDaoTreasury | MessageRateLimit;
 
 const row = rowsOf<GovernanceMessage>();
 

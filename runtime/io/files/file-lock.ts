@@ -6,8 +6,7 @@ import { identityOf, isAlive, parseIdentity } from './process-identity.ts';
 
 /** The result of an attempt to take a lock. */
 export type LockAttempt =
-  | { readonly taken: true; readonly release: () => void }
-  | { readonly taken: false; readonly holder: number | null };
+  { readonly taken: true; readonly release: () => void } | { readonly taken: false; readonly holder: number | null };
 
 /** The process that holds the lock, or null if no process visible to this one holds it. */
 export function lockHolder(path: string): number | null {

@@ -40,7 +40,7 @@ export function readParsed<T>(file: UserFile, parse: (text: string) => T): T {
 export function readBytes(fd: number, { name, code, maxBytes }: UserFile): Buffer {
   const chunks: Buffer[] = [];
   const expectedBytes = Math.min(fstatSync(fd).size, maxBytes);
-  for (let size = 0; ; ) {
+  for (let size = 0; ;) {
     const chunk = Buffer.allocUnsafe(size < expectedBytes ? expectedBytes - size : CHUNK_BYTES);
     const read = readSync(fd, chunk);
     if (read === 0) return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);

@@ -1,9 +1,5 @@
 type RefusalCode =
-  | 'DATABASE_REFUSED'
-  | 'DATABASE_CERTIFICATE'
-  | 'DATABASE_POOL_MODE'
-  | 'DATABASE_TOO_OLD'
-  | 'DISK_FULL';
+  'DATABASE_REFUSED' | 'DATABASE_CERTIFICATE' | 'DATABASE_POOL_MODE' | 'DATABASE_TOO_OLD' | 'DISK_FULL';
 
 /** The server was reached, but the node cannot use it. The message continues "The database at ADDRESS …". */
 export class Refusal extends Error {

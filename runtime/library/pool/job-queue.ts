@@ -227,7 +227,7 @@ function hasRoom<J>({ instance, unanswered, ahead, isLate }: Station<J>, mayGoAh
 export function bucketOf(key: number, size: number): number {
   let bucket = 0;
   let state = key;
-  for (let next = 0; next < size; ) {
+  for (let next = 0; next < size;) {
     bucket = next;
     // The generator is splitmix32, because JavaScript has no fast 64-bit integers.
     state = (state + 0x9e3779b9) | 0;

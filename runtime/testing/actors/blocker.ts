@@ -36,7 +36,7 @@ export default defineActor({
         compute({ amount }) {
           // On Linux, a priority belongs to one thread.
           setPriority(19);
-          for (const untilMs = readTaskStat()!.cpuMs + amount; readTaskStat()!.cpuMs < untilMs; );
+          for (const untilMs = readTaskStat()!.cpuMs + amount; readTaskStat()!.cpuMs < untilMs;);
           return {};
         },
         flush: ({ amount }) => ({ result: fsyncSync(amount) }),

@@ -69,7 +69,7 @@ export default defineActor<typeof callerProtocol, CallerConfig>({
         if (late) await new Promise(() => undefined);
         if (context.incarnation !== crashesEchoIn) return;
         await echo.ask('misbehave', { how: 'die' }).catch(() => undefined);
-        for (let isBack = !waitsForEcho; !isBack; ) {
+        for (let isBack = !waitsForEcho; !isBack;) {
           isBack = await echo.ask('say', { text: '', amount: 0n }).then(
             () => true,
             () => false,

@@ -31,9 +31,9 @@ export default defineActor<typeof echoProtocol, object>({
           if (how.startsWith('die')) context.fail(new CodedError('ECHO_DIED', 'as asked'));
           if (how === 'exit') process.exit(7);
           if (how === 'trap') trap();
-          if (how === 'heap') for (const hoard: object[] = []; ; ) hoard.push(Array.from({ length: 100 }, () => how));
-          if (how === 'map') for (const hoard = new Map<number, object>(); ; ) hoard.set(hoard.size, { how });
-          if (how === 'array') for (const hoard: number[] = []; ; ) hoard.push(0.5);
+          if (how === 'heap') for (const hoard: object[] = []; ;) hoard.push(Array.from({ length: 100 }, () => how));
+          if (how === 'map') for (const hoard = new Map<number, object>(); ;) hoard.set(hoard.size, { how });
+          if (how === 'array') for (const hoard: number[] = []; ;) hoard.push(0.5);
           if (how === 'garbage') setInterval(() => Array.from({ length: 4 }, () => new Array(4 << 20).fill(how)), 500);
           if (how === 'buffers') for (let i = 0; i < 8; i++) hoarded.push(new Uint8Array(64 << 20));
           if (how === 'hang') for (;;);

@@ -121,7 +121,7 @@ export class QueryClient extends Connection {
     const rest: string[] = [];
     for (const address of addresses) rest.push(await this.resolveAddress(address, options));
     const amounts: bigint[] = [];
-    for (let { height } = atHeight(options); rest.length > 0; ) {
+    for (let { height } = atHeight(options); rest.length > 0;) {
       const page = await this.call(
         getAccountBalances,
         { addresses: rest.splice(0, MAX_BALANCE_ADDRESSES), height },

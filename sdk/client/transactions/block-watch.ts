@@ -89,7 +89,7 @@ export class BlockWatch {
   async #run(): Promise<void> {
     this.#polling = new AbortController();
     const { signal } = this.#polling;
-    for (let failure: unknown; !signal.aborted; ) {
+    for (let failure: unknown; !signal.aborted;) {
       failure = await sleep(pauseMsAfter(failure), signal)
         .then(() => this.#poll(signal))
         .catch((error: unknown) => error);

@@ -84,7 +84,7 @@ export function planKillPoints(points: number, seed: number): Point[] {
   const next = { voting: cycle(VOTING, random), start: cycle(RETURN, random) };
   const planned: Omit<Point, 'id'>[] =
     points >= 2 * CREATION.length ? CREATION.flatMap((one) => onceEach(one, random)) : [];
-  for (let voted = 0; planned.length < points; ) {
+  for (let voted = 0; planned.length < points;) {
     const point = next.voting();
     planned.push(point);
     voted++;

@@ -48,7 +48,7 @@ export class Transactions {
 
   /** Advances the chain until these nodes, or all, have the height. */
   async advanceTo(goal: number, members?: readonly Member[]): Promise<void> {
-    for (let height = await this.#entry!.height(); height < goal; ) height = await this.advance();
+    for (let height = await this.#entry!.height(); height < goal;) height = await this.advance();
     await this.#network.reach(goal, members);
   }
 

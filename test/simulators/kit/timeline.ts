@@ -16,7 +16,7 @@ export class Timeline {
   after(delayMs: number, run: () => void) {
     const task = { atMs: this.nowMs + Math.max(0, delayMs), order: this.#order++, run };
     this.#tasks.push(task);
-    for (let at = this.#tasks.length - 1; at > 0; ) {
+    for (let at = this.#tasks.length - 1; at > 0;) {
       const parent = (at - 1) >> 1;
       if (!isBefore(task, this.#tasks[parent]!)) break;
       this.#tasks[at] = this.#tasks[parent]!;
@@ -45,7 +45,7 @@ export class Timeline {
     const last = this.#tasks.pop()!;
     const size = this.#tasks.length;
     if (size === 0) return;
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       let child = 2 * at + 1;
       if (child + 1 < size && isBefore(this.#tasks[child + 1]!, this.#tasks[child]!)) child++;
       this.#tasks[at] = last;

@@ -54,7 +54,7 @@ function repeated(frame: () => Uint8Array): Uint8Array {
 
 function bodyFrames(body: Uint8Array): Uint8Array {
   const [id, frames] = [sha256(body), [] as Uint8Array[]];
-  for (let offset = 0; offset < body.length; ) {
+  for (let offset = 0; offset < body.length;) {
     const { frame, next } = encodeFragment(body, offset, id);
     frames.push(frame);
     offset = next;

@@ -54,7 +54,7 @@ export class ChainDriver {
     const before = await waitForHeight(client, 0, check);
     const hash = (await this.submit(client, count)).at(-1)!;
     const giveUpAtMs = performance.now() + STALL_MS;
-    for (let height = before; performance.now() < giveUpAtMs; ) {
+    for (let height = before; performance.now() < giveUpAtMs;) {
       height = await waitForHeight(client, height + 1, check);
       const found = await retryUntil(`transfer ${hash}`, () => client.transaction(hash), STALL_MS, check);
       if (found !== null) return Math.max(height, Number(found.height));

@@ -97,7 +97,7 @@ export function hashSpans(source: usize, spans: usize, spanBytes: u32, count: u3
     if (next < count) begins(lane, next++, source, spans, spanBytes);
     else rests(lane);
   }
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     compressUntilNext();
     for (let lane: usize = 0; lane < 16; lane += 4) {
       if (load<u32>(LANE_BLOCKS + lane) !== 0) continue;

@@ -75,7 +75,7 @@ export function readImage(stack: usize, source: usize, bytes: usize): i32 {
   if (!hasRoom(bytes / LEAF_BYTES, bytes / BRANCH_BYTES, 0)) return FULL;
   const end = source + bytes;
   let leaves = 0;
-  for (let at = source; at < end; ) {
+  for (let at = source; at < end;) {
     const tag = load<u8>(at);
     if (tag === LEAF_TAG && at + LEAF_BYTES <= end && load<u32>(stack) <= LEVELS) {
       push(stack, readLeaf(at));

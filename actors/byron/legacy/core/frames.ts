@@ -36,7 +36,7 @@ export class FrameDecoder {
 
   /** @throws PEER_PROTOCOL */
   *push(chunk: Uint8Array): Generator<Frame> {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.#dataBytes > 0) {
         const bytes = chunk.subarray(at, at + this.#dataBytes);
         at += bytes.length;

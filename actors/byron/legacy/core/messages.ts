@@ -129,8 +129,7 @@ export const subscribeMessage: Codec<'subscribe' | 'keepAlive'> = {
 
 /** Sent by the side that has a transaction. `bytes` includes the witnesses. */
 type OfferMessage =
-  | { readonly type: 'offer'; readonly id: Uint8Array }
-  | { readonly type: 'transaction'; readonly bytes: Uint8Array };
+  { readonly type: 'offer'; readonly id: Uint8Array } | { readonly type: 'transaction'; readonly bytes: Uint8Array };
 
 export const offerMessage: Codec<OfferMessage> = {
   name: 'InvOrData',

@@ -55,7 +55,7 @@ export class ChainServer {
     const to = request && from && (await this.#locate(request.to));
     if (!from || !to) return;
     let after: Point | null = null;
-    for (let left = RANGE_MAX; left > 0; ) {
+    for (let left = RANGE_MAX; left > 0;) {
       const limit = Math.min(left, PAGE_BLOCKS);
       const sent: Point[] = await this.#sendPage(conversation, async () => {
         return (await this.#storage.ask('range', { from, to, after, limit })).blocks ?? [];

@@ -90,7 +90,7 @@ export class ChunkIndex {
   /** The position of the block with this slot and hash, if any. */
   find(slot: bigint, hash: Uint8Array): number | undefined {
     let low = 0;
-    for (let high = this.#count; low < high; ) {
+    for (let high = this.#count; low < high;) {
       const middle = (low + high) >> 1;
       if (this.#slotOf(middle) < slot) low = middle + 1;
       else high = middle;

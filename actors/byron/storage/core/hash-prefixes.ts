@@ -15,7 +15,7 @@ export class HashPrefixes {
   mayHave(hash: Uint8Array): boolean {
     const prefix = prefixAt(hash, 0);
     let low = 0;
-    for (let high = this.#sorted.length; low < high; ) {
+    for (let high = this.#sorted.length; low < high;) {
       const middle = (low + high) >> 1;
       if ((this.#sorted[middle] as number) < prefix) low = middle + 1;
       else high = middle;

@@ -150,7 +150,7 @@ interface ChunkOptions {
 /** The position of the first corrupt block. `readEnd` checks the last one. */
 function firstDamaged(blocks: AppendOnlyFile, index: ChunkIndex): number | undefined {
   const last = index.count - 1;
-  for (let first = 0; first < last; ) {
+  for (let first = 0; first < last;) {
     const from = index.offset(first);
     let next = first + 1;
     while (next < last && index.offset(next) - from < PIECE_BYTES) next++;

@@ -101,7 +101,7 @@ export class ImmutableDb {
 
   /** Appends blocks in chain order. @throws CodedError BYRON_DATABASE_…, in which case some may have been written */
   append(blocks: readonly (ImmutableBlock & { readonly number: bigint })[]): void {
-    for (let first = 0; first < blocks.length; ) {
+    for (let first = 0; first < blocks.length;) {
       const epoch = this.#epochOf(blocks[first] as ImmutableBlock);
       let next = first + 1;
       while (next < blocks.length && this.#epochOf(blocks[next] as ImmutableBlock) === epoch) next++;
@@ -195,7 +195,7 @@ export class ImmutableDb {
   /** How many epochs before this one have blocks. */
   #ordinal(epoch: number): number {
     let low = 0;
-    for (let high = this.#epochs.length; low < high; ) {
+    for (let high = this.#epochs.length; low < high;) {
       const middle = (low + high) >> 1;
       if ((this.#epochs[middle] as number) < epoch) low = middle + 1;
       else high = middle;

@@ -144,7 +144,7 @@ export function* readStoredBlocks(
   from: number,
   onCut: (cut: Truncation) => void,
 ): Generator<Found> {
-  for (let at = from; at < file.length; ) {
+  for (let at = from; at < file.length;) {
     const piece = file.read(at, Math.min(PIECE_BYTES, file.length - at));
     const blocks = splitBlocks(piece, at + piece.length === file.length);
     for (let next = nextOf(blocks); next !== undefined; next = nextOf(blocks)) {

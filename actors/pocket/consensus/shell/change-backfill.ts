@@ -74,7 +74,7 @@ export class ChangeBackfill {
     const { persistence, p2p, log } = this.#options;
     let gap: ChangeGap | null = first;
     try {
-      for (let after = -1n; gap !== null && gap.after > after && run === this.#run; ) {
+      for (let after = -1n; gap !== null && gap.after > after && run === this.#run;) {
         after = gap.after;
         const request = encodeSyncRequest({ kind: 'headers', from: CHANGES_OFFSET + after + 1n, count: PAGE });
         const answer = decodeSyncResponse(

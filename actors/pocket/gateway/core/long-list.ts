@@ -16,6 +16,6 @@ export function shortenList(response: string): string {
   const head = LIST_START.exec(response)?.[0];
   if (head === undefined) return response;
   let end = head.length;
-  for (ELEMENT.lastIndex = end; ELEMENT.test(response); ) end = ELEMENT.lastIndex;
+  for (ELEMENT.lastIndex = end; ELEMENT.test(response);) end = ELEMENT.lastIndex;
   return head + response.slice(end);
 }

@@ -116,7 +116,7 @@ async function findBase(rpc: RpcClient, history: EventHistory, head: Block): Pro
   }
   if (low < anchors.length) return max(deepest, anchors[low]!.number);
   // The branches part before the history begins. Only the replaced blocks themselves tell where.
-  for (let oldest = anchors.at(-1)!; ; ) {
+  for (let oldest = anchors.at(-1)!; ;) {
     const hash = await fetchHashBelow(rpc, oldest);
     if (hash === null || oldest.number <= history.floor.number - MAX_TRACED_BLOCKS)
       return min(oldest.number, head.number) - 1n;

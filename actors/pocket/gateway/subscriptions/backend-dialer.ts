@@ -99,7 +99,7 @@ export class BackendDialer {
     let reason = 'no servicer is available';
     let rounds = 0;
     const isOver = (): boolean => clock.monotonicMs() >= untilMs || signal.aborted || refusals?.isConclusive === true;
-    for (let tries = 0; tries < MAX_TRIES && !isOver(); ) {
+    for (let tries = 0; tries < MAX_TRIES && !isOver();) {
       const seat = this.#pick(await this.#findSeats(untilMs), failed, options);
       if (seat === undefined) {
         if (!keepsTrying && !SESSION_CODES.has(reason)) break;

@@ -36,7 +36,7 @@ export function sizeOfRecords(records: RecordStores<null>): number {
 export function sizeOfDelegators(rows: LeafRows): number {
   const view = viewOf(rows);
   let bytes = 0;
-  for (let at = 0; at < rows.length; ) {
+  for (let at = 0; at < rows.length;) {
     const start = at + ROW_HEAD_BYTES;
     at = start + valueBytesAt(view, at);
     bytes += encodedDelegatorBytes(rows.subarray(start, at));

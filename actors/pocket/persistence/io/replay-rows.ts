@@ -46,7 +46,7 @@ export async function* readReplayGroups(sql: Sql, height: bigint): AsyncGenerato
 
 /** No cursor, because deriving a value needs the connection. */
 async function* readRange(sql: Sql, height: bigint, from: Uint8Array, to: Uint8Array): AsyncGenerator<ReplayRow[]> {
-  for (let after = from; ; ) {
+  for (let after = from; ;) {
     const stored = await sql<ReplayRow[]>`
       select key, value, height from (
         select *, sum(coalesce(nullif(length(value), 0), ${EMPTIED_GROUP_BYTES}::int))
@@ -72,7 +72,7 @@ async function* readRange(sql: Sql, height: bigint, from: Uint8Array, to: Uint8A
  * earlier state needs them, and they follow from those blocks. It must not run beside pruning.
  */
 export async function emptyReplayRows(sql: Sql, from: bigint, to: bigint): Promise<void> {
-  for (let next = from; ; ) {
+  for (let next = from; ;) {
     const emptied = await sql<{ gone_height: bigint }[]>`
       update state_value set value = '' where ctid = any(array(
         select ctid from state_value

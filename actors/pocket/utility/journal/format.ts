@@ -115,7 +115,7 @@ function payloadAt(file: Buffer, at: number): Buffer | null {
 function decodePayload(payload: Buffer): JournalRecord {
   const forgotten = fieldAt(payload, 0);
   const batches: Batch[] = [];
-  for (let at = 4 + forgotten.length; at < payload.length; ) {
+  for (let at = 4 + forgotten.length; at < payload.length;) {
     const transactions = fieldAt(payload, at + 8);
     batches.push({ height: payload.readBigUInt64BE(at), transactions });
     at += 8 + 4 + transactions.length;

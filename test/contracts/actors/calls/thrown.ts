@@ -18,8 +18,7 @@ export const ERRORS: Readonly<Record<string, (message: string) => Error>> = {
 
 /** The recipe of what a handler throws. */
 export type Thrown =
-  | { value: Recipe }
-  | { kind: string; message: string; fields: [string, Recipe][]; cause: Thrown | null };
+  { value: Recipe } | { kind: string; message: string; fields: [string, Recipe][]; cause: Thrown | null };
 
 export function buildThrown(thrown: Thrown, side: 'sent' | 'received' = 'sent'): unknown {
   if ('value' in thrown) return build(thrown.value, side).value;

@@ -26,7 +26,7 @@ export async function readStoredChain(home: string, genesis: Genesis): Promise<B
   const chain = await ChainDb.open({ directory, genesis, signatureShare: 1, clock: systemClock, log });
   const reader = new ChainReader(chain.blocks);
   const made: BlockSummary[] = [];
-  for (let after: Point | undefined = { slot: 0n, hash: new Uint8Array() }; after !== undefined; ) {
+  for (let after: Point | undefined = { slot: 0n, hash: new Uint8Array() }; after !== undefined;) {
     const { blocks } = reader.blocksAfter(after, Number.POSITIVE_INFINITY);
     for (const { point, bytes } of blocks) {
       const block = decodeBlock(bytes);

@@ -74,11 +74,11 @@ export function flee(world: World, random: RandomSource): Tactic {
   function* plot(): Generator<Message[], undefined> {
     for (const key of keys.hostile.filter(({ hex }) => world.stakeOf(hex) > 0n)) {
       yield [profileOf(key, 0, HOLDER), ...MEMBERS.map((member) => delegateOf(member, key, world.headroom / 4n + 1n))];
-      for (const { lastHeight } = world.state.epoch!; chain.height <= lastHeight; ) yield [];
+      for (const { lastHeight } = world.state.epoch!; chain.height <= lastHeight;) yield [];
       yield MEMBERS.flatMap((member) => exitsOf(member, key));
       // The last block in which those tokens have power, and the last that takes its evidence.
       const offence = random.pick([chain.height, world.state.epoch!.lastHeight]);
-      for (const due = offence + random.pick([0n, chain.rules.maxEvidenceAge]); chain.height < due; ) yield [];
+      for (const due = offence + random.pick([0n, chain.rules.maxEvidenceAge]); chain.height < due;) yield [];
       offenders.push(key);
       yield [
         doubleSignOf(key, offence),

@@ -34,7 +34,7 @@ function burstOf(
   make: (sender: TestKey) => Message,
 ): Message[] {
   const burst: Message[] = [];
-  for (let count = 0; count < total; ) {
+  for (let count = 0; count < total;) {
     const [sender, size] = [random.pick(senders), random.pick(sizes)];
     burst.push(size === 1 ? make(sender) : batchMessageOf(sender, Array(size).fill(make(sender))));
     count += size;

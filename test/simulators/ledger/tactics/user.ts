@@ -32,5 +32,5 @@ export function* attempt(world: World, intent: Intent, ...messages: Message[]): 
 
 /** Repeats goals until all are committed. The oracle decides which refusals are acceptable. */
 export function* achieve(world: World, ...messages: Message[]): Script {
-  for (let left = messages; left.length > 0; ) left = yield* attempt(world, 'goal', ...left);
+  for (let left = messages; left.length > 0;) left = yield* attempt(world, 'goal', ...left);
 }

@@ -21,7 +21,7 @@ async function sendRange(
   { storage, metrics, traces }: NetworkContext,
   { from, to }: { from: Point; to: Point },
 ): Promise<void> {
-  for (let after: Point | null = null; ; ) {
+  for (let after: Point | null = null; ;) {
     const { blocks, isEnd }: ReplyOf<StorageProtocol['ask']['range']> = await storage.ask('range', {
       from,
       to,

@@ -44,7 +44,7 @@ export async function serveMempool(
 async function take(storage: StorageClient): Promise<Snapshot> {
   const { slot, ...sizes } = await storage.ask('mempool', {});
   const entries: MempoolEntry[] = [];
-  for (let ticket = 0n; ; ) {
+  for (let ticket = 0n; ;) {
     const answer = await storage.ask('pendingAfter', { ticket, limit: ENTRIES_AT_ONCE });
     const last = answer.entries.at(-1);
     if (!last) return { slot, sizes, entries, given: 0 };

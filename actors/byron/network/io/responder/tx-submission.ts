@@ -15,7 +15,7 @@ export async function receiveTransactions(
   encoding: PeerEncoding,
 ): Promise<void> {
   await channel.receive();
-  for (let acknowledged = 0; ; ) {
+  for (let acknowledged = 0; ;) {
     await channel.send({ type: 'waitForIds', acknowledged, wanted: UNACKNOWLEDGED_MAX });
     const answer = await channel.receive();
     if (answer.type !== 'ids') return;

@@ -10,14 +10,7 @@ const STALL_MS = 60_000;
 
 /** `unchecked`: it accepts connections, and the service speaks no known protocol. */
 export type CheckState =
-  | 'healthy'
-  | 'unchecked'
-  | 'ahead'
-  | 'behind'
-  | 'down'
-  | 'refused'
-  | 'wrong_chain'
-  | 'wrong_protocol';
+  'healthy' | 'unchecked' | 'ahead' | 'behind' | 'down' | 'refused' | 'wrong_chain' | 'wrong_protocol';
 
 export interface Rules {
   /** The chain to serve, once the configuration or an earlier round has fixed it. It stays even if every URL leaves it. */

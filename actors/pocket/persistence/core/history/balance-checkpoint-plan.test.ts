@@ -7,7 +7,7 @@ const ACCOUNTS = 100_000;
 /** The changes per account at which checkpoints are written, and at which those are written that are kept. */
 function follow(changesPerBlock: number): { written: number[]; kept: number[] } {
   const [written, kept]: [number[], number[]] = [[], []];
-  for (let total = 0, changes = 0, ordinal = 0; total <= 32 * ACCOUNTS; ) {
+  for (let total = 0, changes = 0, ordinal = 0; total <= 32 * ACCOUNTS;) {
     const plan = planBalanceCheckpoint({ accounts: ACCOUNTS, ordinal, changes, blocks: changes / changesPerBlock });
     if (plan.kind === 'wait') {
       [total, changes] = [total + plan.changes, changes + plan.changes];

@@ -9,8 +9,7 @@ export interface BalanceCheckpointBacklog {
 }
 
 type BalanceCheckpointPlan =
-  | { readonly kind: 'wait'; readonly changes: number }
-  | { readonly kind: 'write'; readonly ordinal: number };
+  { readonly kind: 'wait'; readonly changes: number } | { readonly kind: 'write'; readonly ordinal: number };
 
 /** The interval between checkpoints. It bounds what a start and `v_accounts` read. */
 const CHANGES_PER_ACCOUNT = 2;

@@ -43,7 +43,7 @@ export class IndexPageBuilder {
     // An entry shrinks by at least a byte, which makes room for the head of a full page.
     this.#pages = fitted(this.#pages, entries.buffer.byteLength + PAGE_BYTES);
     const pages: SortedPage[] = [];
-    for (let row = 0, at = 0; row < order.length; ) {
+    for (let row = 0, at = 0; row < order.length;) {
       if (pages.length % STEP_PAGES === 0) yield;
       const { count, data } = this.#encode(entries, order.subarray(row), this.#pages.subarray(at));
       pages.push({ first: entries.subarray(order[row], order[row]! + ENTRY_BYTES), data });

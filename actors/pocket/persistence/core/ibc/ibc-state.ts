@@ -98,7 +98,7 @@ function detached(text: string): string {
 /** The number of heights below one, by binary search. */
 function countBelow(heights: readonly bigint[], height: bigint): number {
   let low = 0;
-  for (let high = heights.length; low < high; ) {
+  for (let high = heights.length; low < high;) {
     const middle = (low + high) >>> 1;
     if (heights[middle]! < height) low = middle + 1;
     else high = middle;

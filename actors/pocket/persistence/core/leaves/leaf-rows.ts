@@ -35,7 +35,7 @@ export function* listLeafRows(table: LeafTable): Generator<LeafRows> {
   const page = new Uint8Array(PAGE_BYTES);
   const view = viewOf(page);
   const count = table.addresses.size;
-  for (let entry = 0; entry < count; ) {
+  for (let entry = 0; entry < count;) {
     let at = 0;
     for (; entry < count && at + ROW_HEAD_BYTES + table.valueBytes(entry) <= PAGE_BYTES; entry++) {
       at = writeRow(table, entry, page, view, at);

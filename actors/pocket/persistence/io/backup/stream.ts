@@ -167,7 +167,7 @@ class SectionReader {
 
   async #take(length: number): Promise<Buffer> {
     const parts = [this.#rest];
-    for (let available = this.#rest.length; available < length; ) {
+    for (let available = this.#rest.length; available < length;) {
       const part = await this.#next();
       if (part === undefined) throw this.#invalid('unexpected end of file');
       parts.push(part);

@@ -79,7 +79,7 @@ async function* scanVersions(tx: Transaction, height: bigint): AsyncGenerator<Le
 }
 
 async function* probeKeys(sql: Sql, height: bigint): AsyncGenerator<LeafRows> {
-  for (let below: Uint8Array | null = ABOVE_ALL_KEYS; below !== null; ) {
+  for (let below: Uint8Array | null = ABOVE_ALL_KEYS; below !== null;) {
     const batches: Batch[] = await sql.unsafe<Batch[]>(PROBE, [below, height], { prepare: true });
     const { last, rows, isMalformed } = batches[0]!;
     if (isMalformed) throw malformed(height);

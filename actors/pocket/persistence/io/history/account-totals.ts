@@ -49,7 +49,7 @@ export async function fillEarlierTotals(run: Runner, pause: () => Promise<void>)
   const paced: Runner = (work) => pause().then(() => run(work));
   for await (const total of replayTotals(paced, checkpoint, max(checkpoint, to - STEP_BLOCKS), to)) totals.push(total);
   // Newest first, so that an interruption leaves no gap.
-  for (let above = to + 1n; totals.length > 0; ) {
+  for (let above = to + 1n; totals.length > 0;) {
     const [statement, part] = [new Statement(), totals.splice(-STATEMENT_ROWS)];
     // Whatever removes the pages that were read also removes their checkpoint.
     statement.onlyIf(`exists (select from checkpoint where height = ${statement.value(checkpoint, 'bigint')} and is_ready)

@@ -23,7 +23,7 @@ export interface StoredPage extends Page {
 
 /** The committed pages of one kind in a range of heights, in order, in batches. */
 export async function* readPages(run: Runner, kind: number, from: bigint, to: bigint): AsyncGenerator<StoredPage[]> {
-  for (let after = { height: from, page: -1 }; ; ) {
+  for (let after = { height: from, page: -1 }; ;) {
     const pages = await run(
       (sql) => sql<StoredPage[]>`
         select height, page, items, data from committed_page
@@ -64,7 +64,7 @@ export async function findBalanceCheckpoint(sql: Sql, height: bigint): Promise<b
 
 /** The rows of a checkpoint, ordered by address, in batches. */
 export async function* readBalanceCheckpoint(run: Runner, height: bigint): AsyncGenerator<DatedBalances> {
-  for (let after: Uint8Array = new Uint8Array(); ; ) {
+  for (let after: Uint8Array = new Uint8Array(); ;) {
     const pages = await run(
       (sql) => sql<SortedPage[]>`
         select first, data from checkpoint_page where height = ${height} and first > ${after}

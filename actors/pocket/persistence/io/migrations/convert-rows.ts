@@ -25,7 +25,7 @@ const NO_DEADLINE = Number.POSITIVE_INFINITY;
  */
 export async function convertRows(database: Database, log: Logger): Promise<void> {
   let reportedMs = performance.now();
-  for (let done = -1n; ; ) {
+  for (let done = -1n; ;) {
     const batch = await database.transaction(NO_DEADLINE, (tx) => convertBatch(tx, done), LONG_ATTEMPT_MS);
     if (batch === null) return;
     done = batch.height;

@@ -50,7 +50,7 @@ async function findCandidates(database: Database, progress: Progress): Promise<b
   );
   const heights = new Set<bigint>();
   for (const [done, { address }] of validators.entries()) {
-    for (let from = 0n, isLast = false; !isLast; ) {
+    for (let from = 0n, isLast = false; !isLast;) {
       const rows = await database.run(NO_DEADLINE, (sql) => readStatusChanges(sql, address, from));
       for (const { height } of rows) if (height > 0n) heights.add(height);
       isLast = !rows.at(-1)?.isFull;

@@ -48,7 +48,7 @@ describe('a stopped chain', () => {
   const growTo = async (height: bigint): Promise<string[]> => {
     const actor = await databases.startActor({ schema, genesis: GENESIS });
     const hashes: string[] = [];
-    for (let tip = await actor.ask.tip({}); tip.height < height; ) {
+    for (let tip = await actor.ask.tip({}); tip.height < height;) {
       tip = await advance(actor, { ...BLOCKS[Number(tip.height)], ...IBC_HISTORY[Number(tip.height)] });
       hashes.push(toHex(tip.stateHash));
     }

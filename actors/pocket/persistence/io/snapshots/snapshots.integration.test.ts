@@ -125,7 +125,7 @@ describe('snapshots', () => {
   };
   /** Commits the blocks from the tip up to a height. */
   const grow = async (actor: TestActor, to: bigint): Promise<void> => {
-    for (let tip = await actor.ask.tip({}); tip.height < to; ) {
+    for (let tip = await actor.ask.tip({}); tip.height < to;) {
       tip = await advance(actor, BLOCKS[Number(tip.height)]);
     }
   };

@@ -28,7 +28,7 @@ export async function* findChangeFaults(
   expected: readonly bigint[],
 ): AsyncGenerator<{ height: bigint; message: string }> {
   const missing = new Set(expected);
-  for (let after = -1n; ; ) {
+  for (let after = -1n; ;) {
     const rows = await tx()<ChangeRow[]>`
       select c.*, (select hash from block b where b.height = c.height) as hash from validator_change c
       where height > ${after} order by height limit ${BATCH}`;

@@ -338,7 +338,7 @@ describe('a node with a flipped bit', () => {
       for (const from of heights.toReversed()) {
         const page = await orNull(actor.ask.changes({ from }), 'VALIDATOR_CHANGE_DAMAGED');
         if (page !== null) assertPrefix(page.headers, all.slice(CHANGES.indexOf(from)), 1);
-        for (let { gap } = await actor.ask.changeGap({}); gap !== null; )
+        for (let { gap } = await actor.ask.changeGap({}); gap !== null;)
           ({ gap } = await actor.ask.fillChangeGap({ gap, changes: all }));
       }
       assertPrefix(await changesOf(actor), all, all.length);

@@ -19,7 +19,7 @@ export async function auditWorld(world: World, checker: string): Promise<void> {
   await step(`ics23/go accepts the node's proofs of its ${entries.size} keys, and of as many absent ones`, async () => {
     const { links, potoroo } = world.pairs[0]!;
     const chain = links[0].from(potoroo.user).from.client.host;
-    for (const remaining = [...entries.keys()]; remaining.length > 0; ) {
+    for (const remaining = [...entries.keys()]; remaining.length > 0;) {
       const keys = remaining.splice(0, KEYS_PER_REQUEST).flatMap((key) => [key, `${key}/absent`]);
       const { signedHeader, values } = await chain.prove(keys);
       const root = signedHeader.header.appHash;

@@ -41,7 +41,7 @@ export function balanceChangeQueries(database: Pick<Database, 'query'>): Balance
       if (height === 0n) return [];
       const request = { height, sort: 'asc', per_page: BLOCK_PAGE_ITEMS, allow_pruned: false } as const;
       const all: Serializable<BalanceEntry>[] = [];
-      for (let cursor: bigint | undefined; ; ) {
+      for (let cursor: bigint | undefined; ;) {
         const { changes, next_cursor } = await readPage(sources, { ...request, cursor });
         all.push(...changes);
         if (next_cursor === undefined) return all;

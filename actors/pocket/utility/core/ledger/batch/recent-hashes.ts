@@ -25,7 +25,7 @@ export class RecentHashes {
   has(list: HashList, index: number): boolean {
     const view = this.#viewOf(list);
     const overwritten = Math.max(0, this.#count - KEPT_HASHES);
-    for (let number = this.#newest[this.#bucketOf(view, index)]!; number > overwritten; ) {
+    for (let number = this.#newest[this.#bucketOf(view, index)]!; number > overwritten;) {
       const slot = number & (KEPT_HASHES - 1);
       if (equalWords(this.#ring, slot * HASH_BYTES, view, index * HASH_BYTES, HASH_BYTES)) return true;
       number = this.#previous[slot]!;

@@ -55,7 +55,7 @@ export class RecentTransfers {
   /** Fills the rows of the transfers that are kept. Returns the indexes of all other transactions. */
   recall(transactions: Slices, columns: TransferColumns): number[] {
     const missing: number[] = [];
-    for (let index = 0; index < transactions.starts.length; ) {
+    for (let index = 0; index < transactions.starts.length;) {
       const copied = this.#copyRun(transactions, index, columns);
       if (copied === 0) missing.push(index++);
       index += copied;
