@@ -95,6 +95,7 @@ export const SCENARIOS: readonly Scenario[] = [
     cpuSeconds: 70,
     short: ['--size', 'short'],
     full: ['--size', 'full'],
+    isFullOnly: true,
   },
   {
     name: 'generations',

@@ -13,11 +13,11 @@ import { type HomeLayout, homeLayout } from '#config/home-layout.ts';
 import { localnetLayout } from '#local-network/files.ts';
 import { prepareNetwork } from '#local-network/setup/network.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
-import { until } from '#test/support/command.ts';
-import { editGenesis } from '#test/support/edit-config.ts';
+import { ONE_THREAD_BIN, potorooJson, until } from '#test/support/command.ts';
+import { editGenesis, setConfig } from '#test/support/edit-config.ts';
 import { MovedSigner, NOBODY } from '#test/support/faults/moved-signer.ts';
 import { fetchJson, fetchText } from '#test/support/http.ts';
-import { RunningCommand } from '#test/support/running-command.ts';
+import { RunningCommand, RunningProcess } from '#test/support/running-command.ts';
 
 const BLOCK_MS = 250;
 /** Long enough to tell that a chain has halted. */
@@ -139,5 +139,35 @@ describe('a validator with a remote signer', () => {
     renameSync(join(directory, 'original'), record);
     signer.serve();
     await commits(1);
+  });
+
+  it('hands over to a standby, which hands back', async (t) => {
+    const home = join(directory, 'standby');
+    const { remote, peer_id: ownId } = await potorooJson('signer', 'status', '--home', node.home);
+    await potorooJson('init', '--home', home, '--join', urlOf(''), '--unencrypted');
+    setConfig(homeLayout(home), { signer: { remote } });
+    const { peer_id: standbyId } = await potorooJson('signer', 'status', '--home', home);
+    await signer.process.end();
+    signer.serve(`${ownId},${standbyId}`);
+    await commits(2);
+    const standby = new RunningProcess([process.execPath, ONE_THREAD_BIN, 'start', '--home', home]);
+    t.after(() => standby.end());
+    const roleIs = (state: string) => async () =>
+      (await fetchJson<Health>(urlOf('/v1/health'))).signer_role?.state === state;
+
+    await until(
+      'a ready standby',
+      async () => (await fetchJson<Health>(urlOf('/v1/health'))).signer_role?.nodes.ready === 1,
+    );
+    await potorooJson('signer', 'handover', '--home', node.home, '--wait');
+    await standby.waitForOutput(/this node is now active/);
+    await commits(3);
+    await until('this node is a standby', roleIs('ready'));
+
+    await potorooJson('signer', 'handover', '--home', home, '--wait');
+    await commits(2);
+    await until('this node is active', roleIs('active'));
+    assert.equal(await standby.end(), 0);
+    await commits(2);
   });
 });
