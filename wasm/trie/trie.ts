@@ -22,8 +22,8 @@ import { type Claim, type CompactProof, compactProof, expandProof, type Proof } 
 import { HASH_BYTES, requirePath, resolveSpec, type TrieOptions, type TrieSpec } from './spec.ts';
 import { prepareClaimChecks, runProofChecks, type Verdict } from './verify.ts';
 
-export type { EntrySource, ImportedLeaf, PackedEntries, TrieEntry } from './batches.ts';
-export type { ClosestProof, CompactClosestProof } from './closest.ts';
+export type { EntrySource, PackedEntries, TrieEntry } from './batches.ts';
+export type { ClosestProof } from './closest.ts';
 export { TrieKernel } from './kernel.ts';
 export type { Claim, CompactProof, Proof } from './proof.ts';
 export type { TrieOptions } from './spec.ts';

@@ -94,7 +94,7 @@ process.report.getReport = () => ({ header: { glibcVersionRuntime: '${glibc}' } 
       write('platforms', { 'machine.cjs': preload });
       const options = { cwd: root, env: { npm_lifecycle_event: event, npm_execpath: 'npm.cjs' } };
       assert.match(
-        String(spawnSync(process.execPath, ['-r', './machine.cjs', 'scripts/prepare.mjs'], options).stderr),
+        String(spawnSync(process.execPath, ['-r', join(root, 'machine.cjs'), 'scripts/prepare.mjs'], options).stderr),
         expected,
       );
     }
