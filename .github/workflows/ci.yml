@@ -33,6 +33,9 @@ jobs:
         with:
           go-version: stable
           cache-dependency-path: test/scenarios/ibc/go/go.sum
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

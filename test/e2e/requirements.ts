@@ -49,6 +49,6 @@ export const valkey: Requirement = () =>
   findProgram('valkey-server', 'redis-server') ? null : 'valkey-server or redis-server on PATH';
 
 export const python: Requirement = () => {
-  const check = 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 11))';
-  return spawnSync('python3', ['-c', check]).status === 0 ? null : 'Python 3.11 or later, with venv';
+  const check = 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 15))';
+  return spawnSync('python3', ['-c', check]).status === 0 ? null : 'Python 3.15 or later, with venv';
 };

@@ -1,6 +1,6 @@
 module potoroo/bench/peers/gouroboros
 
-go 1.26.11
+go 1.27.0
 
 require github.com/blinklabs-io/gouroboros v0.220.4
 

@@ -1,6 +1,6 @@
 module potoroo/test/peers/gouroboros
 
-go 1.25.7
+go 1.27.0
 
 require github.com/blinklabs-io/gouroboros v0.190.0
 
