@@ -24,12 +24,13 @@ export function buildPallas(): string {
 /** Installs python-cardano into a virtual environment, and returns its interpreter. */
 export function installPythonCardano(): string {
   const environment = cached(`python-cardano-${PYTHON_CARDANO}`, (into) => {
-    // Optimizing its C extensions would take longer than the scenario.
-    const options = { env: { ...process.env, CFLAGS: '-O0 -g0' }, stdio: 'inherit' } as const;
+    // Optimizing its C extensions would take longer than the scenario. They also lack some declarations.
+    const CFLAGS = '-O0 -g0 -Wno-error=implicit-function-declaration';
+    const options = { env: { ...process.env, CFLAGS }, stdio: 'inherit' } as const;
     const install = (...args: string[]) =>
       execFileSync(join(into, 'bin', 'pip'), ['install', '--quiet', ...args], options);
     execFileSync('python3', ['-m', 'venv', into], options);
-    install('Cython<3', 'setuptools', 'wheel', 'cbor', 'gevent', 'recordclass');
+    install('Cython', 'setuptools', 'wheel', 'cbor', 'gevent', 'recordclass');
     install('--no-build-isolation', '--no-deps', `python-cardano==${PYTHON_CARDANO}`);
   });
   return join(environment, 'bin', 'python');
