@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import postgres from 'postgres';
 import { LostConnection } from './errors.ts';
-import { monitorLogin } from './login-monitor.ts';
+import { monitorLogin, SUPPORTED_METHODS } from './login-monitor.ts';
 import { openSocket, tlsError } from './socket.ts';
 import type { DatabaseTarget, Endpoint } from './url.ts';
 
@@ -19,8 +19,7 @@ export interface ConnectionOptions<Types extends TypeMap> {
 
 /**
  * One socket with a postgres.js client of its own. It never reconnects: postgres.js would resume without the session's
- * settings and possibly on another server, and it loses a statement that is sent between a connection's error and its
- * close.
+ * settings, and possibly on another server.
  */
 export class Connection<Types extends TypeMap> {
   readonly sql: Client<Types>;
@@ -37,7 +36,8 @@ export class Connection<Types extends TypeMap> {
     // postgres.js reads an environment variable for every option that is absent here. Its types lack some of them.
     const driver: object = {
       socket: () => {
-        if (isDialled) throw new LostConnection();
+        // After CONNECTION_CLOSED, postgres.js would dial again at once and forever, which blocks the thread.
+        if (isDialled) throw Object.assign(new LostConnection(), { code: 'CONNECTION_ENDED' });
         isDialled = true;
         return this.#dial(server, endpoint);
       },
@@ -45,6 +45,11 @@ export class Connection<Types extends TypeMap> {
       port: [endpoint.port],
       ssl: false,
       sslnegotiation: null,
+      // It fails behind a proxy that terminates TLS.
+      channel_binding: 'disable',
+      // `monitorLogin` and `connectTo` check what the URL asks for.
+      require_auth: SUPPORTED_METHODS.join(),
+      target_session_attrs: 'any',
       keep_alive: 0,
       max_pipeline: 100,
     };
@@ -56,8 +61,13 @@ export class Connection<Types extends TypeMap> {
       connection: { application_name: options.application, ...server.settings },
       prepare: server.usesPreparedStatements,
       types: options.types,
+      // A bigint, a boolean or a byte array has its own SQL type. Otherwise the server would guess, often int4 or text.
+      infer: true,
+      min: 0,
       max: 1,
       connect_timeout: 0,
+      queue_timeout: 0,
+      query_timeout: 0,
       idle_timeout: options.idleTimeoutS,
       max_lifetime: 0,
       backoff: () => 0,

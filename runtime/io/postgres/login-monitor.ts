@@ -8,16 +8,16 @@ const AUTH_SASL = 10;
 const AUTH_SASL_CONTINUE = 11;
 const AUTH_SASL_FINAL = 12;
 const METHODS: Readonly<Record<number, string>> = { 3: 'password', 5: 'md5', 7: 'gss', 9: 'sspi' };
-const SUPPORTED_METHODS = ['none', 'password', 'md5', 'scram-sha-256'];
+export const SUPPORTED_METHODS = ['none', 'password', 'md5', 'scram-sha-256'];
 /** A type byte and a length. */
 const HEADER_BYTES = 5;
 /** Far more than any message of a login. */
 const MAX_MESSAGE_BYTES = 65_536;
 
 /**
- * Reads the server's messages alongside postgres.js while a connection is being set up. postgres.js cannot restrict the
- * authentication method, hangs on methods it does not know, and drops an error that a pooler sends just before it
- * disconnects.
+ * Reads the server's messages alongside postgres.js while a connection is being set up, and turns a failure into a
+ * refusal that says what to do. postgres.js retries some failed logins instead of reporting them, and a pooler may send
+ * its error only after the login, just before it disconnects.
  * @param allowedMethods from `require_auth`; null for any
  * @param fail must destroy the socket at once, so that no password is sent
  * @returns stops the monitor

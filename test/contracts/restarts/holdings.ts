@@ -31,7 +31,7 @@ async function listen(server: Server): Promise<Held> {
   return { port: await listenOnFreePort(server) };
 }
 
-export const connectTo = (url: string) => postgres(url, { host: decodeURIComponent(new URL(url).hostname), max: 1 });
+export const connectTo = (url: string) => postgres(url, { max: 1 });
 
 /** It ends with its standard input, which closes with the actor's thread. */
 export const spawnChild = () => spawn('cat', { stdio: ['pipe', 'ignore', 'ignore'] });

@@ -57,8 +57,8 @@ export async function measurePages(
   };
   const statements: [string, postgres.ParameterOrJSON<never>[]][] = [];
   const sql = postgres(url, {
-    host: decodeURIComponent(new URL(url).hostname),
     max: 1,
+    infer: true,
     types: TYPES,
     connection: { search_path: 'potoroo', jit: 'off' },
     debug: (_, text, values) => statements.push([text, values]),

@@ -11,7 +11,7 @@ const KEEP_OPEN_MS = 20_000;
 /** A statement in a loop is held only this often. */
 const MAX_REPEATS = 2;
 
-/** The private side of a statement of postgres.js. Awaiting it calls `handler`, which sends it. */
+/** The private side of a statement of postgres.js. Awaiting it calls `handler`, which sends it and has the options. */
 interface Statement extends PromiseLike<unknown> {
   readonly strings: readonly string[];
   handler?: (statement: Statement) => void;
@@ -105,7 +105,8 @@ export class StatementGate {
     // An identifier or a list of values.
     if (handler === undefined) return statement;
     const isWatched = this.#answering.getStore();
-    statement.handler = () => {
+    const fail = (error: unknown) => statement.reject(error);
+    const hold = () => {
       const text = statement.strings.join('?').replace(/\s+/g, ' ').trim();
       const isRefused = () =>
         statement.then(
@@ -113,8 +114,9 @@ export class StatementGate {
           ({ code }) => code === 'PT410',
         );
       if (this.#onStatement === null || !isWatched?.()) handler(statement);
-      else this.#onStatement({ text, sql, isRefused, send: () => handler(statement), fail: statement.reject });
+      else this.#onStatement({ text, sql, isRefused, send: () => handler(statement), fail });
     };
+    statement.handler = Object.assign(hold, handler);
     return statement;
   }
 }

@@ -14,11 +14,9 @@ interface BlockRow {
 
 /** Connects to a node's database directly, bypassing its actors. */
 export function openSql(databaseUrl: string): postgres.Sql {
-  const host = decodeURIComponent(new URL(databaseUrl).hostname);
   return postgres(databaseUrl, {
-    // postgres.js does not decode the directory of a unix socket.
-    ...(host.startsWith('/') ? { host } : {}),
     max: 2,
+    infer: true,
     onnotice: () => undefined,
     connection: { search_path: 'potoroo', application_name: 'audit' },
   });

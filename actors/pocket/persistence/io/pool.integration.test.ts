@@ -4,6 +4,7 @@ import { VirtualClock } from '#runtime/testing/virtual-clock.ts';
 import { until } from '#test/support/command.ts';
 import { suiteServer } from '../testing/suite.ts';
 import { createPool, type Sql } from './pool.ts';
+import { isLostConnection } from './server/database-errors.ts';
 
 const server = await suiteServer();
 const TIMEOUT_MS = 600_000;
@@ -39,4 +40,27 @@ test('a pool closes a spare connection only after a long time without work, and 
   assert.ok(reopened !== first && reopened !== spare);
   await pool.close(1);
   assert.equal(clock.next(), undefined);
+});
+
+test('a lost connection fails the statements that follow, and does not reconnect', async (t) => {
+  const pool = createPool({ url: server.url, schema: 'potoroo', clock: new VirtualClock() }, 1, TIMEOUT_MS);
+  t.after(() => pool.close(1));
+  const { sql } = await pool.use(TIMEOUT_MS, async (sql) => ({ sql }));
+  await assert.rejects(sql`select pg_terminate_backend(pg_backend_pid())`, isLostConnection);
+  for (let attempt = 0; attempt < 3; attempt++) await assert.rejects(backendOf(sql), isLostConnection);
+  assert.ok(await pool.use(TIMEOUT_MS, backendOf));
+});
+
+test("the driver's own environment variables have no effect", async (t) => {
+  const variables = { PGQUERY_TIMEOUT: '0.001', PGQUEUE_TIMEOUT: '0.001', PGINFER: 'false', PGREQUIREAUTH: 'gss' };
+  const { env } = process;
+  process.env = { ...env, ...variables };
+  t.after(() => {
+    process.env = env;
+  });
+  const url = `${server.url}?require_auth=none`;
+  const pool = createPool({ url, schema: 'potoroo', clock: new VirtualClock() }, 1, TIMEOUT_MS);
+  t.after(() => pool.close(1));
+  const rows = await pool.use(TIMEOUT_MS, (sql) => sql`select ${2n ** 60n} + 1 as sum from pg_sleep(0.05)`);
+  assert.deepEqual([...rows], [{ sum: 2n ** 60n + 1n }]);
 });

@@ -62,8 +62,8 @@ export async function testServer(settings: Readonly<Record<string, string>> = {}
 /** A connection for inspecting what the actor wrote. @param schema null for the role's default */
 export function connect(url: string, schema: string | null = 'potoroo'): postgres.Sql {
   return postgres(url, {
-    host: decodeURIComponent(new URL(url).hostname),
     max: 1,
+    infer: true,
     fetch_types: false,
     onnotice: () => undefined,
     connection: schema === null ? {} : { search_path: schema },

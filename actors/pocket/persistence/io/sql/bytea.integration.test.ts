@@ -3,8 +3,10 @@ import { Socket } from 'node:net';
 import { getDefaultHighWaterMark } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
+import { errorCode } from '#runtime/io/postgres/errors.ts';
 import { until } from '#test/support/command.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
+import { copyIn } from './copy-stream.ts';
 
 const databases = await suiteDatabases();
 
@@ -17,9 +19,51 @@ test('bytea values survive the binary format, which a prepared statement uses fo
   const large = Uint8Array.from({ length: 300_000 }, (_, index) => index);
   for (const value of [large, large.subarray(7, 300), new Uint8Array(), Buffer.from('\\x00'), null, null])
     await echo(value);
-  // The driver cannot parse this text format.
   await sql`set bytea_output = 'escape'`;
   await echo(large);
+});
+
+test("the node's connections send and receive bytea in binary", async (t) => {
+  const database = databases.open();
+  const value = Buffer.alloc(100_000, 7);
+  const echo = () => database.run(Number.POSITIVE_INFINITY, (sql) => sql`select ${value} as value`);
+  await echo();
+  const writes = t.mock.method(Socket.prototype, 'write').mock;
+  await echo();
+  const socket = writes.calls.find(({ arguments: [bytes] }) => bytes.length > value.length)!.this as Socket;
+  const [sentBefore, receivedBefore] = [socket.bytesWritten, socket.bytesRead];
+  assert.deepEqual([...(await echo())], [{ value }]);
+  // Hex takes twice as many bytes.
+  for (const bytes of [socket.bytesWritten - sentBefore, socket.bytesRead - receivedBefore])
+    assert.ok(bytes > value.length && bytes < value.length + 200, `${bytes} bytes`);
+});
+
+test('a COPY hands its chunks to the socket without copying them', async (t) => {
+  const chunk = Buffer.from('1\n'.repeat(10_000));
+  const writes = t.mock.method(Socket.prototype, 'write').mock;
+  const [row] = await databases.open().transaction(Number.POSITIVE_INFINITY, async (tx) => {
+    await tx()`create temporary table ones (n int)`;
+    await copyIn(tx, 'copy ones from stdin', (send) => send(chunk));
+    return tx()`select sum(n) from ones`;
+  });
+  assert.equal(row?.sum, 10_000n);
+  assert.ok(writes.calls.some(({ arguments: [bytes] }) => bytes === chunk));
+});
+
+test('pipelined statements are repeated if their result type has changed', async () => {
+  const sql = databases.connect();
+  const read = async () => [...(await sql`select * from changing`.values())];
+  await sql`create temporary view changing as select 1 as one`;
+  await read();
+  await sql`create or replace temporary view changing as select 1 as one, 2 as two`;
+  assert.deepEqual(await Promise.all([read(), read(), read()]), new Array(3).fill([[1, 2]]));
+});
+
+test('pipelined statements that cannot be prepared all report the cause', async () => {
+  const sql = databases.connect();
+  const read = () => sql`select from absent`.catch(errorCode);
+  await sql`select 1`;
+  assert.deepEqual(await Promise.all([read(), read(), read()]), new Array(3).fill('42P01'));
 });
 
 test('a statement that the driver repeats has the same parameters', async () => {

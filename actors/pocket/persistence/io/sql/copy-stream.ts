@@ -1,8 +1,7 @@
-import { once } from 'node:events';
 import type { Writable } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { AbandonedStatement } from '#runtime/io/postgres/errors.ts';
 import type { Transaction } from '../database.ts';
-import type { Sql } from '../pool.ts';
 
 /** The server sends one message for each row. They are passed on in chunks of at least this size. */
 const CHUNK_BYTES = 2 ** 20;
@@ -17,20 +16,11 @@ export async function copyIn(
   produce: (send: (chunk: Uint8Array) => Promise<void>) => Promise<void>,
   meanwhile?: () => void,
 ): Promise<void> {
-  const copying = tx().unsafe(command) as ReturnType<Sql['unsafe']> & { reject(reason: unknown): void };
-  // If the server rejects the rows (a violated constraint, a full disk), postgres.js reports it to the command, even
-  // though its promise resolved when the stream opened.
-  let refusal: unknown;
-  const { reject } = copying;
-  copying.reject = (reason) => {
-    refusal = reason;
-    reject(reason);
-  };
-  const stream = await copying.writable();
+  const stream = await tx().unsafe(command).writable();
   // An early error destroys the stream and is stored in `errored`. Without a listener it would crash the thread.
   stream.on('error', () => undefined);
   try {
-    // postgres.js finishes the COPY in `end` only if no write is pending, so each chunk is awaited.
+    // `end` finishes the COPY at once only if no write is pending, so each chunk is awaited.
     await produce((chunk) => write(stream, chunk));
   } finally {
     // Also after a failure, because the connection takes no rollback during a COPY.
@@ -39,14 +29,8 @@ export async function copyIn(
   try {
     meanwhile?.();
   } finally {
-    // Once this query returns, the result of the COPY is known. postgres.js must also see the stream close before it
-    // can start another.
-    await tx()`select 1`.catch((error: unknown) => {
-      throw refusal ?? error;
-    });
-    // If the connection was lost, the query may have run on a new one, and the stream would never close.
-    tx();
-    if (!stream.closed) await once(stream, 'close');
+    // The stream finishes when the server has accepted the rows, and fails on a violated constraint or a full disk.
+    await finished(stream);
   }
 }
 

@@ -2,7 +2,7 @@ import type { Transaction } from '../database.ts';
 import { type ColumnValue, type CopyTarget, copyRows, formatColumns } from './copy.ts';
 import { Statement } from './statement.ts';
 
-/** From this many rows on, the per-row savings of COPY outweigh its three round trips. */
+/** From this many rows on, the per-row savings of COPY outweigh its two round trips. */
 const COPIED_ROWS = 128;
 
 /** Rows for one table. */
