@@ -3,7 +3,7 @@ import { Socket } from 'node:net';
 import { getDefaultHighWaterMark } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { errorCode } from '#runtime/io/postgres/errors.ts';
+import { errorCode, QUERY_CANCELED } from '#runtime/io/postgres/errors.ts';
 import { until } from '#test/support/command.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
 import { copyIn } from './copy-stream.ts';
@@ -72,6 +72,19 @@ test('a statement that the driver repeats has the same parameters', async () => 
   const first = await echo();
   await sql`deallocate all`;
   assert.deepEqual([first, await echo()], new Array(2).fill({ flag: true, json: { a: 1 } }));
+});
+
+test('a prepared statement that times out on a lock is not repeated', async (t) => {
+  const [sql, locking] = [databases.connect(), databases.connect()];
+  const read = () => sql`select from locked`;
+  await sql`create table locked ()`;
+  await read();
+  await sql`set statement_timeout = 50`;
+  await locking.unsafe('begin; lock table locked');
+  const writes = t.mock.method(Socket.prototype, 'write').mock;
+  await assert.rejects(read(), { code: QUERY_CANCELED });
+  assert.ok(!writes.calls.some(({ arguments: [bytes] }) => String(bytes).includes('select from locked')));
+  await locking`rollback`;
 });
 
 test('a statement that fails changes no other result of its connection', async () => {
