@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chooseAdditionalPorts, choosePorts, reusePort } from './ports.ts';
+import { chooseAdditionalPorts, chooseHomePorts, choosePorts, reusePort } from './ports.ts';
 
 test('networks that do not know each other get different ports, although no node listens yet', async () => {
   // Without reservations, 400 ports out of 12,000 would repeat one in 999 of 1,000 runs.
@@ -13,10 +13,11 @@ test('a network keeps its ports at the next start', async () => {
   assert.deepEqual(await choosePorts(2, former), former);
 });
 
-test('a network gives up a port that another process has reserved since', async () => {
+test('a network gives up a port that another process has reserved since, but a new home takes the one that it is given', async () => {
   // Each instance of the module has reservations of its own.
   const other = await import(`${import.meta.resolve('./ports.js')}?other`);
   const [ports] = await other.choosePorts(1, []);
   assert.notEqual((await choosePorts(1, [ports]))[0]!.rpc, ports.rpc);
   assert.notEqual(await reusePort(ports.p2p, []), ports.p2p);
+  assert.deepEqual(await chooseHomePorts(ports), ports);
 });

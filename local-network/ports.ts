@@ -68,14 +68,27 @@ function toPortSet(nodes: readonly NodePorts[]): Set<number> {
  * valid across restarts.
  * @param reserved ports of nodes that do not listen yet
  */
-export async function choosePorts(
+export function choosePorts(
   count: number,
   former: readonly Partial<NodePorts>[],
   reserved: readonly NodePorts[] = [],
 ): Promise<NodePorts[]> {
-  const taken = toPortSet(reserved);
+  return chooseFrom(count, former, toPortSet(reserved), canReuse);
+}
+
+/** The ports of a new home. Peers dial the one that a genesis file names, so only a listener makes it unavailable. */
+export async function chooseHomePorts(preferred: Partial<NodePorts>): Promise<NodePorts> {
+  return (await chooseFrom(1, [preferred], new Set(), isFree))[0]!;
+}
+
+async function chooseFrom(
+  count: number,
+  former: readonly Partial<NodePorts>[],
+  taken: Set<number>,
+  isUsable: (port: number) => Promise<boolean>,
+): Promise<NodePorts[]> {
   const choose = async (wanted: number | undefined): Promise<number> => {
-    const usable = wanted !== undefined && !taken.has(wanted) && (await canReuse(wanted));
+    const usable = wanted !== undefined && !taken.has(wanted) && (await isUsable(wanted));
     const port = usable ? wanted : await freePort(taken);
     taken.add(port);
     return port;

@@ -5,7 +5,7 @@ import type { HomeLayout } from '#config/home-layout.ts';
 import { parseConfig, traceConfig } from '#config/load.ts';
 import type { NodeConfigInput } from '#config/schema.ts';
 import type { KeyInfo } from '#keys/keystore.ts';
-import { choosePorts, type NodePorts } from '#local-network/ports.ts';
+import { chooseHomePorts, type NodePorts } from '#local-network/ports.ts';
 import { attempt } from '#runtime/util/attempt.ts';
 import { listDirectory } from '#runtime/util/list-directory.ts';
 import { defaultHome } from '../../client/resolve-node.ts';
@@ -39,8 +39,8 @@ export interface HomeOptions extends OwnEntry {
  * @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_*
  */
 export async function initializeHome(layout: HomeLayout, options: HomeOptions): Promise<KeyInfo> {
-  const [ports] = await choosePorts(1, [preferredPorts(layout.home, options)]);
-  const config = configOf(ports!, options);
+  const ports = await chooseHomePorts(preferredPorts(layout.home, options));
+  const config = configOf(ports, options);
   parseConfig(JSON.stringify(config));
   const key = await ensureValidatorKey(layout, options.protection);
   createHome(layout.home, { config, genesis: options.genesis });
