@@ -42,7 +42,11 @@ export async function lookInside(network: LocalNetwork): Promise<void> {
   await eventually(network, 'the trace of the height is complete', async () =>
     assert.match((await potoroo('trace', String(height), ...home)).stdout, RegExp(`height +height ${height},`)),
   );
-  const traces = await reader.paste(`HEIGHT=${height}\nHASH=${hash}\n${reader.code('Read a trace')}`);
+  const traces = await new Reader(network, 'debugger', PAGE, {
+    POTOROO_HOME: layout.home,
+    HEIGHT: String(height),
+    HASH: hash,
+  }).follow('Read a trace');
   assert.match(traces, /rpc submitted.*^Tracing is off/ms);
   assert.match((await potoroo('trace', '1', ...home)).stderr, /TRACES_OFF/);
 

@@ -68,6 +68,26 @@ export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [
     reason: 'It is new, and empty until it is first given.',
     step: null,
   },
+  ...Object.entries({
+    'debug profile --seconds': '10',
+    'debug profile --top': '20',
+    'debug profile --out': 'ACTOR-TIME.cpuprofile',
+    'debug tracing --sample': '1',
+    'debug dump --seconds': '5',
+    'debug dump --log': 'log.file in config.json, else logs/node.log',
+    'debug dump --out': 'potoroo-dump-TIME.tar.gz',
+  }).map(([option, value]) => ({
+    name: `command potoroo ${option}`,
+    change: `none -> ${value}`,
+    reason: 'The subcommand is new.',
+    step: null,
+  })),
+  {
+    name: 'command potoroo servicer earnings --by',
+    change: 'none -> sessions and services, or days with --csv) (choices: "session", "day", "service"',
+    reason: 'It is new. Without it, the sessions are listed as before.',
+    step: null,
+  },
   ...'chain forecast balanceAfter typedAddresses ownAddresses namedValidators runningValidators'
     .split(' ')
     .map((field) => ({
