@@ -508,6 +508,17 @@ test('expired transactions are removed from the mempool and the journal', async 
   assert.deepEqual(await w.restored(), []);
 });
 
+test('a transfer counts once if the new balance arrives before the news of its block', async () => {
+  const w = await world();
+  await w.submit(send(alice, carol.address, 490_000n, 'a'));
+  const { blockHash } = await w.propose(leader.address);
+  w.store.commit(blockHash);
+  const results = w.send(send(alice, carol.address, 490_000n, 'b'));
+  await w.host.advance(10);
+  await w.commit(blockHash);
+  assert.equal((await results)[0]!.code, 0);
+});
+
 test('a missed commit is detected when persistence recovers', async () => {
   const w = await world();
   await w.submit(send(alice, carol.address, 1n, 'a'));

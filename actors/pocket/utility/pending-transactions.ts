@@ -41,6 +41,8 @@ export type Committed = MessageOf<(typeof persistenceProtocol)['emit']['committe
 
 /** A read is repeated if a block is committed before its result is used. That is rare, even while the node syncs. */
 const MAX_READS = 8;
+/** A block's event follows within a few turns of the event loop, unless a restart of persistence has lost it. */
+const EVENT_WAIT_MS = 100;
 /** Staged blocks whose slots are remembered until they commit. A forgotten one costs a reconciliation. */
 const REMEMBERED_BLOCKS = 64;
 
@@ -205,6 +207,16 @@ export class PendingTransactions {
       if (tip.height >= this.#height) return steps.use({ ...tip, forecasts });
     }
     throw new CodedError('INTAKE_FULL', 'The node is catching up with the chain. Retry in a few seconds.');
+  }
+
+  /**
+   * Waits until the mempool has seen this block. A read's response can overtake the block's event, and its transactions
+   * would then count twice: in the balance, and as pending.
+   */
+  async awaitBlock(height: bigint): Promise<void> {
+    const { clock } = this.#context;
+    const endMs = clock.monotonicMs() + EVENT_WAIT_MS;
+    while (this.#height < height && clock.monotonicMs() < endMs) await sleep(clock, 1);
   }
 
   async #check(replayKeys: HashList): Promise<void> {
