@@ -122,7 +122,7 @@ export class Deliveries {
     );
   }
 
-  /** Call this once an actor has ended for good. Another may then take its name. */
+  /** Call this once an actor has ended permanently. Another may then take its name. */
   forget(name: string): void {
     this.#ended.delete(name);
     this.#late.delete(name);

@@ -41,7 +41,8 @@ export class FaultyValidator {
     const link = await DelayedLink.open(network.node(SENTRY).ports.p2p, 0);
     const signer = await MovedSigner.from(network.home(VICTIM), join(network.directory, 'signer'));
     setConfig(network.home(SENTRY), { p2p: { private_peers: [network.node(VICTIM).address] } });
-    setConfig(network.home(VICTIM), { p2p: { peers: [], sentries: [link.multiaddr] } });
+    // A frozen node answers the scrape of `status` when it resumes, and would cache those old counts.
+    setConfig(network.home(VICTIM), { p2p: { peers: [], sentries: [link.multiaddr] }, telemetry: { cache_ms: 0 } });
     await network.control('start', SENTRY);
     await network.restartAs(VICTIM, 'process');
     const validator = new FaultyValidator(network, link, signer);
