@@ -203,10 +203,17 @@ for (const actors of [
 }
 
 test('restarts leak no threads or descriptors', { skip: process.platform !== 'linux' }, async () => {
-  const actors = (await admin.status()).map(({ name }) => name);
+  const statuses = await admin.status();
+  const actors = statuses.map(({ name }) => name);
+  // An actor takes its dependents down with it, and one that is down cannot be killed. So they go first.
+  const dependents = statuses.flatMap(({ dependents }) => dependents);
+  const killAll = async (): Promise<void> => {
+    for (const wave of [dependents, actors.filter((actor) => !dependents.includes(actor))])
+      await Promise.all(wave.map((actor) => admin.kill(actor, 'terminate')));
+  };
   const count = (kind: 'task' | 'fd'): number => readdirSync(`/proc/${network.node(1).pid}/${kind}`).length;
   const restartAll = async (): Promise<void> => {
-    await restartAfter(actors, () => Promise.all(actors.map((actor) => admin.kill(actor, 'terminate'))));
+    await restartAfter(actors, killAll);
     await advance(1);
   };
   await restartAll();
