@@ -23,6 +23,8 @@ export type ErrorKind = keyof typeof BACKEND_ERRORS | 'call' | 'invalid' | 'rang
 const MAX_MESSAGE_LENGTH = 300;
 const EXECUTION_FAILED = 3;
 export const METHOD_NOT_FOUND = -32_601;
+/** Bitcoin Core returns it for every call while it starts, with the current step as the message. */
+const IN_WARMUP = -28;
 const INVALID_CALL: ReadonlySet<unknown> = new Set([-32_700, -32_600, -32_602]);
 /** EIP-1474's "limit exceeded", and the HTTP statuses that providers use as codes. */
 const LIMIT_EXCEEDED: ReadonlySet<unknown> = new Set([-32_005, 402, 429]);
@@ -43,6 +45,7 @@ const WORDINGS: readonly (readonly [ErrorKind, RegExp])[] = [
 export function classifyError(method: string | null, error: unknown): ErrorKind {
   const { code, message, data } = isObject(error) ? error : { code: undefined, message: error, data: undefined };
   if (code === METHOD_NOT_FOUND) return 'unsupported';
+  if (code === IN_WARMUP) return 'syncing';
   if (code === EXECUTION_FAILED && describeError(data).startsWith('0x')) return 'call';
   const text = `${describeError(message)} ${describeError(data)}`.trim().toLowerCase();
   const isRange = findMethod(method)?.kind === 'range';

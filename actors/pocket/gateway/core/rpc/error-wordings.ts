@@ -62,6 +62,7 @@ export const RESULT_SIZE = /result|response|\blogs\b/;
 export const UNSUPPORTED = anyOf(
   /method\b.{0,80}(?:not (?:found|supported|available|allowed|enabled|implemented|whitelisted)|does not exist|disabled)/,
   /(?:unsupported|unknown) method|method unavailable|^unimplemented$|indexing is disabled/,
+  /not (?:authorized for|permitted to call) (?:this |any )?method/,
 );
 
 export const QUOTA = anyOf(
@@ -75,5 +76,5 @@ export const NEEDS_ARCHIVE = /archive/;
 export const SYNCING = anyOf(
   /not (?:yet |fully )?synced|syncing|out of sync|catching up|node is (?:behind|unhealthy|still)|indexing is in/,
   /healthy to serve traffic|backend offline|wait for first block|incorrect head block/,
-  /initial sync is still|transaction pool not enabled/,
+  /initial sync is still|transaction pool not enabled|is in initial sync|is downloading blocks/,
 );

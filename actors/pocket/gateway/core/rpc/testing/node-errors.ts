@@ -111,6 +111,13 @@ export const NODE_ERRORS: Readonly<Record<string, readonly Sample[]>> = {
     ['skipped', 'eth_getBlockByNumber', 12, 'requested epoch was a null round (5)'],
     ['syncing', 'eth_call', -32_002, 'timed out resolving epoch 5: node is still indexing chain heights'],
   ],
+  // Bitcoin Core's src/rpc/server.cpp, and btcd's rpcserver.go
+  bitcoin: [
+    ['syncing', 'sendrawtransaction', -28, 'Loading block index…'],
+    ['syncing', 'getblockcount', -28, 'Verifying blocks…'],
+    ['syncing', 'getblocktemplate', -10, 'Bitcoin is downloading blocks...'],
+    ['unsupported', 'getblockchaininfo', -32_603, 'limited user not authorized for this method'],
+  ],
   // rpc-client-api/src/custom_error.rs
   solana: [
     ['call', 'sendTransaction', -32_002, 'Transaction simulation failed: Blockhash not found'],
