@@ -113,7 +113,7 @@ export class BackendClient {
     const url = this.#socketUrl;
     // The HTTP login applies to a ws_url without one only on the same host.
     const isSameHost = new URL(url.origin).hostname === new URL(this.url.origin).hostname;
-    const socket = new WebSocket(url.origin + url.toTarget(path), subprotocolsOf(headers), {
+    const socket = new WebSocket(url.origin + url.toSocketTarget(path), subprotocolsOf(headers), {
       headers: {
         ...Object.fromEntries(forwarded.map(({ name, value }) => [name, value])),
         ...this.#configuredHeaders(url.authorization ?? (isSameHost ? this.url.authorization : null)),

@@ -4,6 +4,8 @@ import { IP_ADDRESS } from '../../../formats/url-text.ts';
 const PERCENT_ESCAPE = /%([0-9a-f]{2})/gi;
 /** Names that resolve only inside a private network. */
 const PRIVATE_NAME = /^[^.]+$|\.(?:local|localhost|localdomain|internal|intranet|lan|home|arpa|corp|svc|consul)$/;
+/** Where CometBFT and btcd serve their WebSockets. Their clients append it to the address that they are given. */
+const SOCKET_PATH = /\/(?:websocket|ws)$/;
 
 /** A backend's URL. It maps the paths of relays to the backend's, and the backend's links back. */
 export class BackendUrl {
@@ -39,6 +41,14 @@ export class BackendUrl {
     if (this.#query === '') return clientQuery === undefined ? target : `${target}?${clientQuery}`;
     const rest = this.#withoutConfigured(clientQuery ?? '');
     return `${target}?${this.#query}${rest === '' ? '' : `&${rest}`}`;
+  }
+
+  /** The same for a WebSocket. A URL that already names the node's WebSocket does not get that path twice. */
+  toSocketTarget(relayPath: string): string {
+    const target = this.toTarget(relayPath);
+    const [path] = splitAtQuery(relayPath);
+    const isRepeated = SOCKET_PATH.test(this.#prefix) && SOCKET_PATH.exec(path)?.index === 0;
+    return isRepeated ? this.#prefix + target.slice(this.#prefix.length + path.length) : target;
   }
 
   /**
