@@ -15,6 +15,12 @@ export interface OwnUrlObserver {
   isWithheld(service: string, servicer: string): boolean;
   /** If no URL gets calls, checks them all again, and resolves when that is done. */
   awaitRecovery(service: string): Promise<void> | undefined;
+  /** Call this before every send. Undefined means go ahead. Otherwise it resolves with whether the URL may get the call. */
+  awaitIdentity(service: string, servicer: string): Promise<boolean> | undefined;
+  /** The last open connection for calls has ended, or one was refused. The URL must show its chain again. */
+  noteDisconnected(service: string, servicer: string): void;
+  /** A client's call got status 429 or 503 with this `Retry-After`. */
+  noteRetryAfter(service: string, servicer: string, header: string): void;
   noteCall(service: string, servicer: string, isServed: boolean): void;
   noteHeight(service: string, servicer: string, height: bigint | undefined): void;
   noteFailure(service: string, servicer: string, code: string): void;

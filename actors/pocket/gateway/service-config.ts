@@ -99,7 +99,13 @@ export const serviceConfigSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe('If true, paid probes find servicers whose backend is behind the others, and those are avoided.'),
-  sync_allowance: z.int().min(0).default(5).describe('How many blocks a backend may be behind or ahead of the others.'),
+  sync_allowance: z
+    .int()
+    .min(0)
+    .default(5)
+    .describe(
+      'How many blocks a backend may be behind or ahead of the others. `gateway local` also judges the lag in time.',
+    ),
   height_method: z
     .string()
     .min(1)
@@ -110,7 +116,9 @@ export const serviceConfigSchema = z.strictObject({
     .min(100)
     .max(3_600_000)
     .default(5_000)
-    .describe('Time between height probes, while the service has traffic.'),
+    .describe(
+      'Time between height probes, while the service has traffic. Without traffic, `gateway local` checks its URLs a seventh as often.',
+    ),
   archival_check: z
     .boolean()
     .default(false)

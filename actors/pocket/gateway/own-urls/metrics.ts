@@ -1,6 +1,6 @@
 import type { Registry } from 'prom-client';
 import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
-import { formatChain } from './core/protocols.ts';
+import { formatChain } from './core/chain-name.ts';
 import type { UrlReport, UrlsReport } from './core/url-report.ts';
 
 /** `potoroo status` reads these. `/v1/ready` must not name the URLs, because the gateway's clients can read it. */

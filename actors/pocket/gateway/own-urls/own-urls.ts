@@ -6,25 +6,28 @@ import type { ServicerReport } from '../core/readiness-report.ts';
 import { isAllowed } from '../core/settings.ts';
 import type { CommonOptions, OwnUrlObserver } from '../options.ts';
 import type { RoutePicker } from '../route-picker.ts';
+import { BlockComparer } from './block-comparer.ts';
 import { listAdmitted } from './core/admitted.ts';
 import { type Assessment, assess, type Check, NOT_ASSESSED, type Rules, type Verdict } from './core/assessment.ts';
-import { type Chain, protocolsFor, toEthereumChain, toEthereumId } from './core/protocols.ts';
+import type { Landmarks } from './core/blocks.ts';
+import { type Chain, toEthereumChain, toEthereumId } from './core/chain-name.ts';
+import { confirmIdentity } from './core/identity.ts';
+import { protocolsFor } from './core/protocols.ts';
+import type { Failure } from './core/reply.ts';
+import { IDLE_INTERVALS, MIN_INTERVAL_MS, type Round } from './core/schedule.ts';
 import { listOwnUrls } from './core/url-list.ts';
 import { reportWithheld, type UrlReport, type UrlState, type UrlsReport } from './core/url-report.ts';
+import { IdentityGate } from './identity-gate.ts';
 import { ChainRecord } from './io/chain-record.ts';
+import { DirectUrlClient, type UrlClient } from './io/url-client.ts';
 import { Rounds } from './rounds.ts';
-import { WatchedUrl } from './watched-url.ts';
+import { type CheckResult, WatchedUrl } from './watched-url.ts';
 
-/** Checks spend a provider's quota, so they are this much rarer while no client calls and no URL is in doubt. */
-const IDLE_FACTOR = 2;
-/** While no URL gets calls, each call waits for another check. That must not flood a backend. */
-const MIN_INTERVAL_MS = 250;
-/** Enough for a new TLS connection and two calls to a distant provider. */
-const FIRST_ROUND_MS = 1_500;
+/** Enough for a new TLS connection and three calls to a distant provider. */
+const FIRST_ROUND_MS = 2_000;
 /** Enough for a failed check and its repetition, and less than `potoroo status` waits. */
 const CHECK_WAIT_MS = 3_000;
-/** No chain grows this much between two checks. A URL that jumps would attract all calls, so it is checked at once. */
-const JUMP_BLOCKS = 10_000n;
+const WITHHELD = Promise.resolve(false);
 
 export interface OwnUrlsOptions extends CommonOptions {
   readonly service: string;
@@ -42,6 +45,8 @@ export class OwnUrls implements OwnUrlObserver {
   chainChanges = 0;
   readonly #options: OwnUrlsOptions;
   readonly #rounds: Rounds;
+  readonly #comparer = new BlockComparer();
+  readonly #connect: (backend: BackendConfig) => UrlClient;
   #picker!: Picker;
   #urls: readonly WatchedUrl[] = [];
   #assessment = NOT_ASSESSED;
@@ -49,15 +54,20 @@ export class OwnUrls implements OwnUrlObserver {
   #firstRound: Promise<void> | undefined;
   /** The servicers that get calls. */
   #admitted: readonly string[] = [];
+  /** By servicer. */
+  #gates: ReadonlyMap<string, IdentityGate> = new Map();
+  // These two are about the next round.
   #hasTraffic = false;
+  #isThorough = false;
 
-  constructor(options: OwnUrlsOptions) {
+  constructor(options: OwnUrlsOptions, connect = (backend: BackendConfig): UrlClient => new DirectUrlClient(backend)) {
+    this.#connect = connect;
     this.#options = options;
     const { clock } = options;
     this.#rounds = new Rounds({
       clock,
       run: () => this.#runRound(),
-      intervalMs: () => this.#takeInterval(),
+      intervalMs: () => this.#intervalMs,
       minIntervalMs: MIN_INTERVAL_MS,
     });
     options.metrics.urls.watch(() => this.#report());
@@ -68,11 +78,14 @@ export class OwnUrls implements OwnUrlObserver {
     const { service, servicers, chainFile } = this.#options;
     const former = this.#urls;
     this.#picker = picker;
-    this.#urls = listOwnUrls(service, servicers, backends).map((own) => new WatchedUrl(own, former, this.#options));
-    for (const url of former) void url.close();
+    this.#urls = listOwnUrls(service, servicers, backends).map(
+      (own) => new WatchedUrl(own, this.#connect(own.backend), former, this.#options),
+    );
+    for (const url of former) void url.client.close();
+    this.#gates = new Map(this.#backends.map((url) => [url.own.servicer, this.#createGate(url)]));
     this.#record = new ChainRecord(chainFile, this.#listUrlTexts());
     this.#applyToSettings();
-    const round = this.#rounds.request();
+    const round = this.#requestThorough();
     if (this.#assessment === NOT_ASSESSED) this.#firstRound = round;
   }
 
@@ -80,12 +93,12 @@ export class OwnUrls implements OwnUrlObserver {
     const urls = this.#urls;
     this.#urls = [];
     this.#rounds.stop();
-    await Promise.all(urls.map((url) => url.close()));
+    await Promise.all(urls.map((url) => url.client.close()));
   }
 
   /** Resolves after a new round of checks, or when that is taking long. */
   checkNow(): Promise<void> {
-    return Promise.race([this.#rounds.request(), sleep(this.#options.clock, CHECK_WAIT_MS)]);
+    return Promise.race([this.#requestThorough(), sleep(this.#options.clock, CHECK_WAIT_MS)]);
   }
 
   nameOf(service: string, servicer: string): string | undefined {
@@ -98,29 +111,46 @@ export class OwnUrls implements OwnUrlObserver {
 
   awaitRecovery(service: string): Promise<void> | undefined {
     if (service !== this.#options.service || this.#admitted.length > 0) return undefined;
+    this.#hasTraffic = true;
     return this.#assessment === NOT_ASSESSED ? this.#firstRound : this.#rounds.request();
   }
 
-  noteHeight(service: string, servicer: string, height: bigint | undefined): void {
+  awaitIdentity(service: string, servicer: string): Promise<boolean> | undefined {
     const url = this.#find(service, servicer);
-    const checked = url && this.#verdictOf(url)?.heights[0];
-    if (height !== undefined && checked !== undefined && height > checked + JUMP_BLOCKS) void this.#rounds.request();
+    if (url === undefined) return undefined;
+    if (url.isPaused && this.#hasOther(url)) return WITHHELD;
+    return this.#gates.get(servicer)?.pass();
+  }
+
+  noteDisconnected(service: string, servicer: string): void {
+    if (service === this.#options.service) this.#gates.get(servicer)?.noteDisconnected();
+  }
+
+  noteRetryAfter(service: string, servicer: string, header: string): void {
+    this.#find(service, servicer)?.pause(header);
+  }
+
+  noteHeight(service: string, servicer: string, height: bigint | undefined): void {
+    // A URL that jumps ahead would attract all calls, so it is checked at once.
+    if (height !== undefined && this.#find(service, servicer)?.noteHeight(height)) void this.#rounds.request();
   }
 
   noteCall(service: string, servicer: string, isServed: boolean): void {
     const url = this.#find(service, servicer);
     if (url === undefined) return;
-    this.#hasTraffic = true;
     this.#options.metrics.urls.calls.inc({ url: url.own.name });
-    url.recentCalls++;
-    url.hasServed ||= isServed;
+    url.noteCall(isServed);
+    if (this.#hasTraffic) return;
+    this.#hasTraffic = true;
+    this.#rounds.reschedule();
   }
 
   noteFailure(service: string, servicer: string, code: string): void {
     const url = this.#find(service, servicer);
+    if (url === undefined) return;
+    this.#gates.get(servicer)?.noteFailure();
     // The checks have the more exact cause.
-    if (url === undefined || this.#verdictOf(url)?.cause) return;
-    url.noteError(code);
+    if (!this.#verdictOf(url)?.cause) url.noteError(code);
   }
 
   /** The servicers that get no calls, as `/v1/ready` shows them. */
@@ -132,53 +162,103 @@ export class OwnUrls implements OwnUrlObserver {
     });
   }
 
+  #requestThorough(): Promise<void> {
+    this.#isThorough = true;
+    return this.#rounds.request();
+  }
+
   async #runRound(): Promise<void> {
     const { clock, service } = this.#options;
-    const urls = this.#urls;
-    const checks = await this.#checkAll();
+    const [urls, rules, record] = [this.#urls, this.#rules, this.#record];
+    const round: Round = {
+      nowMs: clock.monotonicMs(),
+      intervalMs: rules.intervalMs,
+      isBusy: this.#hasTraffic,
+      isThorough: this.#isThorough,
+      isChainKnown: this.#chain !== undefined,
+    };
+    [this.#hasTraffic, this.#isThorough] = [false, false];
+    const results = await this.#checkAll(round);
+    const quorum = Math.min(2, this.#backends.length);
+    const comparison = rules.followsChain
+      ? undefined
+      : await this.#comparer.compare(results, { round, chain: rules.chain, record, quorum });
     // After a reload, the next round is already requested.
     if (urls !== this.#urls) return;
+    const checks = [...results].map(([{ key, own, memory }, result]): Check => {
+      memory.isForked = comparison?.forks.get(key) ?? (memory.isForked && !rules.followsChain);
+      return { ...result, key, isSocket: own.isSocket, hasServed: memory.hasServed, isForked: memory.isForked };
+    });
     const last = this.#assessment;
-    this.#assessment = assess(last, checks, this.#rules, clock.monotonicMs());
-    this.#recordChain(checks);
+    this.#assessment = assess(last, checks, rules, round.nowMs);
+    this.#recordChain(comparison?.landmarks);
     for (const url of urls) url.noteVerdict(this.#verdictOf(url), last.verdicts.get(url.key));
     const admitted = this.#listAdmitted();
     for (const servicer of admitted) if (this.isWithheld(service, servicer)) this.#picker.readmit(service, servicer);
     if (this.#assessment.chain !== last.chain || String(admitted) !== String(this.#admitted)) this.#applyToSettings();
-    this.#applyToTracker(last);
+    this.#applyToTracker(last, quorum > 1 && comparison?.hasRestarted === true);
   }
 
   /** Calls wait for the first round, so that one leaves out the URLs that are much slower than another. */
-  async #checkAll(): Promise<Check[]> {
+  async #checkAll(round: Round): Promise<Map<WatchedUrl, CheckResult>> {
     const { clock } = this.#options;
-    const done: Check[] = [];
+    const head = this.#assessment.heads[0]?.height;
+    const done = new Map<WatchedUrl, CheckResult>();
     const all = Promise.all(
       this.#urls.map(async (url) => {
-        const isHealthy = this.#verdictOf(url)?.state === 'healthy';
-        const protocols = protocolsFor(this.#rules.chain ?? (isHealthy ? this.#chain : undefined));
-        done.push(await url.check(protocols, isHealthy));
+        const verdict = this.#verdictOf(url);
+        const protocols = protocolsFor(this.#rules.chain ?? (verdict?.state === 'healthy' ? this.#chain : undefined));
+        const result = await url.check({ ...round, protocols, verdict, head });
+        done.set(url, result);
+        if (result.failure?.state !== 'down' || url.own.isSocket) return;
+        const gate = this.#gates.get(url.own.servicer);
+        gate?.noteFailure();
+        gate?.noteDisconnected();
       }),
     );
     if (this.#assessment === NOT_ASSESSED) await Promise.race([all, sleep(clock, FIRST_ROUND_MS)]);
-    if (this.#assessment !== NOT_ASSESSED || done.every(({ failure }) => failure !== undefined)) await all;
-    return [...done];
+    if (this.#assessment !== NOT_ASSESSED || [...done.values()].every(({ failure }) => failure)) await all;
+    return new Map(done);
   }
 
-  #takeInterval(): number {
-    const { settings, service } = this.#options;
-    const isBusy = this.#hasTraffic || this.#urls.some((url) => this.#verdictOf(url)?.isOutOfStep ?? true);
-    this.#hasTraffic = false;
-    return settings.service(service).check_interval_ms * (isBusy ? 1 : IDLE_FACTOR);
+  #createGate(url: WatchedUrl): IdentityGate {
+    const confirm = async (): Promise<boolean | Failure> => {
+      const { chain } = this.#rules;
+      if (chain === undefined) return true;
+      return confirmIdentity(url.ask, { chain, ...this.#record.landmarksOf(chain) }, url.memory.last?.finding.chain);
+    };
+    const onDoubt = (outcome: false | Failure): boolean => {
+      if (outcome === false) void this.#requestThorough();
+      else if (this.#verdictOf(url)?.cause === '') void this.#rounds.request();
+      // With nowhere else to go, a call may pass a rate limit, or get the node's own error.
+      return outcome !== false && outcome.state !== 'down' && !this.#hasOther(url);
+    };
+    return new IdentityGate({ clock: this.#options.clock, confirm, onDoubt });
+  }
+
+  /** True if a call could go to a sound URL instead. */
+  #hasOther(url: WatchedUrl): boolean {
+    const isUsable = (one: WatchedUrl): boolean =>
+      this.#verdictOf(one)?.getsCalls === true && this.#admitted.includes(one.own.servicer) && !this.#isExcluded(one);
+    return this.#backends.some((one) => one !== url && !one.isPaused && isUsable(one));
+  }
+
+  get #backends(): WatchedUrl[] {
+    return this.#urls.filter(({ own }) => !own.isSocket);
+  }
+
+  get #intervalMs(): number {
+    const isBusy = this.#hasTraffic || this.#urls.some((url) => this.#verdictOf(url) === undefined);
+    return this.#rules.intervalMs * (isBusy ? 1 : IDLE_INTERVALS);
   }
 
   get #rules(): Rules {
     const { settings, service } = this.#options;
     const configured = toEthereumChain(settings.config.services[service]?.chain_id);
-    const { track_chain, sync_allowance } = settings.service(service);
-    const hasOneBackend = this.#urls.filter(({ own }) => !own.isSocket).length === 1;
-    const followsChain = hasOneBackend && !track_chain && configured === undefined;
+    const { track_chain, sync_allowance, check_interval_ms } = settings.service(service);
+    const followsChain = this.#backends.length === 1 && !track_chain && configured === undefined;
     const chain = followsChain ? undefined : (configured ?? this.#record.chain);
-    return { chain, followsChain, allowance: BigInt(sync_allowance) };
+    return { chain, followsChain, allowance: BigInt(sync_allowance), intervalMs: check_interval_ms };
   }
 
   get #chain(): Chain | undefined {
@@ -205,15 +285,17 @@ export class OwnUrls implements OwnUrlObserver {
     });
   }
 
-  #applyToTracker(last: Assessment): void {
+  #applyToTracker(last: Assessment, hasRestarted: boolean): void {
     const { service } = this.#options;
     if (this.#rules.followsChain) return;
-    let hasLeft = last.chain !== undefined && last.chain !== this.#assessment.chain;
-    for (const url of this.#urls.filter(({ own }) => !own.isSocket)) {
+    let hasLeft = hasRestarted || (last.chain !== undefined && last.chain !== this.#assessment.chain);
+    for (const url of this.#backends) {
       const { chain, state } = this.#verdictOf(url) ?? {};
       const chainId = toEthereumId(chain);
       if (chainId !== undefined) this.#picker.noteChainId(service, url.own.servicer, chainId);
-      hasLeft ||= state === 'wrong_chain' && chain !== (last.verdicts.get(url.key)?.chain ?? chain);
+      const before = last.verdicts.get(url.key);
+      hasLeft ||=
+        state === 'wrong_chain' && before?.chain !== undefined && (before.chain !== chain || before.getsCalls);
     }
     if (!hasLeft) return;
     // Until this check, the tracker and the cache have taken the other chain's answers for those of the service.
@@ -221,24 +303,22 @@ export class OwnUrls implements OwnUrlObserver {
     this.chainChanges++;
   }
 
-  #recordChain(checks: readonly Check[]): void {
+  #recordChain(landmarks: Landmarks | undefined): void {
     const { chain } = this.#assessment;
     if (chain === undefined) return;
-    const witnesses = this.#urls.filter(({ key }) => checks.some((one) => one.key === key && one.chain === chain));
+    const witnesses = this.#urls.filter((url) => this.#verdictOf(url)?.chain === chain && !url.memory.isForked);
+    const urls = witnesses.map(({ own }) => own.url);
     try {
-      this.#record.add(
-        chain,
-        witnesses.map(({ own }) => own.url),
-      );
+      this.#record.add(chain, urls, landmarks);
     } catch (error) {
       this.#options.log.warn({ error: toErrorRecord(error) }, 'cannot store the chain of the URLs for the next start');
     }
   }
 
   #report(): UrlsReport {
-    const total = this.#urls.reduce((sum, { recentCalls }) => sum + recentCalls, 0);
+    const total = this.#urls.reduce((sum, { memory }) => sum + memory.recentCalls, 0);
     const urls = this.#urls.map((url): UrlReport => {
-      const { own, latencyMs, recentCalls, lastError } = url;
+      const [{ own }, { latencyMs }, { recentCalls, lastError }] = [url, url.client, url.memory];
       const { chain, heights = [] } = this.#verdictOf(url) ?? {};
       const share = own.isSocket ? undefined : recentCalls / (total || 1);
       const { name, entry } = own;
@@ -264,7 +344,10 @@ export class OwnUrls implements OwnUrlObserver {
   }
 
   #find(service: string, servicer: string): WatchedUrl | undefined {
-    return service === this.#options.service ? this.#urls.find(({ own }) => own.servicer === servicer) : undefined;
+    if (service !== this.#options.service) return undefined;
+    // Every call comes through here, so it makes no closure.
+    for (const url of this.#urls) if (url.own.servicer === servicer) return url;
+    return undefined;
   }
 
   #verdictOf({ key }: WatchedUrl): Verdict | undefined {

@@ -4,7 +4,7 @@ export interface RoundsOptions {
   readonly clock: Clock;
   /** It must not reject. */
   run(): Promise<void>;
-  /** From the start of one round to the start of the next. It is read when a round ends. */
+  /** From the start of one round to the start of the next. It is read when a round ends, and by `reschedule`. */
   intervalMs(): number;
   /** The least such time for a round that is requested. */
   readonly minIntervalMs: number;
@@ -18,6 +18,8 @@ export class Rounds {
   #beganMs = Number.NEGATIVE_INFINITY;
   #cancelTimer = (): void => undefined;
   #isStopped = false;
+  /** True between two rounds, while none is requested. */
+  #isWaiting = false;
 
   constructor(options: RoundsOptions) {
     this.#options = options;
@@ -25,9 +27,18 @@ export class Rounds {
 
   /** Resolves at the end of a round that begins after this call. The first call starts the repetition. */
   request(): Promise<void> {
+    this.#isWaiting = false;
     this.#requested ??= this.#running.then(() => this.#runNext());
     this.#running = this.#requested;
     return this.#requested;
+  }
+
+  /** The interval has changed. */
+  reschedule(): void {
+    if (!this.#isWaiting || this.#isStopped) return;
+    const { clock, intervalMs } = this.#options;
+    this.#cancelTimer();
+    this.#cancelTimer = clock.after(this.#leftMs(intervalMs()), () => void this.request());
   }
 
   stop(): void {
@@ -36,14 +47,18 @@ export class Rounds {
   }
 
   async #runNext(): Promise<void> {
-    const { clock, run, intervalMs, minIntervalMs } = this.#options;
-    const leftMs = (afterMs: number): number => Math.max(0, this.#beganMs + afterMs - clock.monotonicMs());
+    const { clock, run, minIntervalMs } = this.#options;
     this.#cancelTimer();
-    if (leftMs(minIntervalMs) > 0) await sleep(clock, leftMs(minIntervalMs));
+    if (this.#leftMs(minIntervalMs) > 0) await sleep(clock, this.#leftMs(minIntervalMs));
     this.#requested = undefined;
     if (this.#isStopped) return;
     this.#beganMs = clock.monotonicMs();
     await run();
-    if (!this.#isStopped) this.#cancelTimer = clock.after(leftMs(intervalMs()), () => void this.request());
+    this.#isWaiting = this.#requested === undefined;
+    this.reschedule();
+  }
+
+  #leftMs(afterMs: number): number {
+    return Math.max(0, this.#beganMs + afterMs - this.#options.clock.monotonicMs());
   }
 }

@@ -1,5 +1,5 @@
 import type { Verdict } from './assessment.ts';
-import type { Chain } from './protocols.ts';
+import type { Chain } from './chain-name.ts';
 
 export interface AssessedUrl {
   readonly servicer: string;

@@ -15,10 +15,16 @@ const at = (height: number, chain: Finding['chain'] = OURS): Finding => ({ chain
 
 /** Returns a function that runs a round, with one finding for each URL. */
 function createRounds(given: Partial<Rules> = {}, hasServed = false) {
-  const rules = { chain: OURS, followsChain: false, allowance: 5n, ...given };
+  const rules = { chain: OURS, followsChain: false, allowance: 5n, intervalMs: ROUND_MS, ...given };
   let [assessment, nowMs] = [NOT_ASSESSED, 0];
   return (...findings: Finding[]) => {
-    const checks = findings.map((finding, i) => ({ ...finding, key: String(i), isSocket: false, hasServed }));
+    const checks = findings.map((finding, i) => ({
+      ...finding,
+      key: String(i),
+      isSocket: false,
+      hasServed,
+      isForked: false,
+    }));
     nowMs += ROUND_MS;
     assessment = assess(assessment, checks, rules, nowMs);
     const urls = [...assessment.verdicts].map(([servicer, verdict]) => ({ servicer, isSocket: false, verdict }));
@@ -86,6 +92,48 @@ test('a URL that is stuck stays out while the one that outran it is down, until 
   assert.deepEqual(run(DOWN, at(2_000)).admitted, [1]);
 });
 
+test('two live URLs that agree overrule the height of one that is down', () => {
+  const run = createRounds();
+  for (let round = 0; round < 20; round++) run(at(50_000 + round), at(50_000 + round), at(50_000 + round));
+  for (let round = 0; round < 20; round++) assert.deepEqual(run(at(round), at(round + 2), DOWN).admitted, [0, 1]);
+  assert.deepEqual(run(at(30), DOWN, DOWN).states, ['healthy', 'down', 'down']);
+});
+
+test('a URL that lags but goes on is the last resort', () => {
+  const run = createRounds();
+  run(at(2_000), at(1_000));
+  assert.deepEqual(run(DOWN, at(1_001)), { states: ['down', 'behind'], admitted: [1] });
+});
+
+test('URLs that sync have no vote, and are tried only when no other is left', () => {
+  const run = createRounds();
+  const syncing = (height: number): Finding => ({ ...at(height), isSyncing: true });
+  assert.deepEqual(run(at(9_000), syncing(100), syncing(100)), {
+    states: ['healthy', 'behind', 'behind'],
+    admitted: [0],
+  });
+  assert.deepEqual(run(at(9_001), syncing(99_000), DOWN).admitted, [0]);
+  assert.deepEqual(run(DOWN, syncing(200), DOWN).admitted, [1]);
+});
+
+test('a lag is judged in time, from the first round on', () => {
+  const solana = createRounds({ chain: 'solana:x' });
+  const slot = (seconds: number): Finding => at(START + Math.floor(seconds / 0.4), 'solana:x');
+  for (let seconds = 0; seconds < 100; seconds += 5)
+    assert.deepEqual(solana(slot(seconds), slot(seconds - 3)).states, ['healthy', 'healthy']);
+  assert.deepEqual(solana(slot(100), slot(85)).states, ['healthy', 'behind']);
+
+  // It lacks one block that another URL has, or that its own headers announce.
+  const block = (height: number): Finding => at(height, 'bitcoin:main');
+  const rounds = [[block(8), block(7)], [block(8), block(7), block(7)], [{ ...block(7), headerHeight: 8n }]];
+  for (const findings of rounds) {
+    const run = createRounds({ chain: 'bitcoin:main' });
+    run(...findings.map(() => block(7)));
+    const states = Array.from({ length: 12 }, () => run(...findings).states.at(-1));
+    assert.deepEqual([states[9], states[10]], ['healthy', 'behind']);
+  }
+});
+
 test('a false height does not outlive the URL that has reported it', () => {
   const run = createRounds();
   run(at(9_000_000), at(100), at(100));
@@ -108,8 +156,8 @@ test('URLs that refuse their checks are tried when no other is left, unless they
 
 test('URLs that stand still for a minute lose against a single one that goes on', () => {
   const run = createRounds();
-  const rounds = Array.from({ length: 13 }, (_, round) => run(at(100 + 3 * round), at(100), at(100)));
-  assert.deepEqual(rounds.at(-2), { states: ['ahead', 'healthy', 'healthy'], admitted: [0, 1, 2] });
+  const rounds = Array.from({ length: 12 }, (_, round) => run(at(100 + 3 * round), at(100), at(100)));
+  assert.deepEqual(rounds.at(-3), { states: ['ahead', 'healthy', 'healthy'], admitted: [0, 1, 2] });
   assert.deepEqual(rounds.at(-1), { states: ['ahead', 'behind', 'behind'], admitted: [0] });
 });
 

@@ -1,12 +1,24 @@
 /** Decides which of the operator's URLs get calls, from rounds in which all of them are checked. */
-import { min } from '#chain/encoding/bigint.ts';
+import { max, min } from '#chain/encoding/bigint.ts';
+import { type Chain, isNamed, listDistinct, mayBeSame } from './chain-name.ts';
 import type { Finding } from './check.ts';
-import type { Chain } from './protocols.ts';
+import { addHead, estimateHeadAt, findHeadBy, type Head } from './heads.ts';
+import { protocolsFor } from './protocols.ts';
 
-/** A lag or a lead counts only if it also spans this many rounds, because a fast chain makes many blocks in a second. */
+/** A lag or a lead beyond the allowance must also span this time, because a fast chain makes many blocks in a second. */
+const LAG_MS = 10_000;
+/** With a short `check_interval_ms`, it must span only this many rounds. */
 const LAG_ROUNDS = 2;
-/** A height that stands still for this long loses against a single URL that goes on, even if it has the majority. */
-const STALL_MS = 60_000;
+/** Any block reaches a sound node in this time. With the interval of the checks, a stuck one is out within a minute. */
+const STALL_MS = 50_000;
+/** An operator who raises the allowance accepts more lag, so each block of it is worth this much time. */
+const STALL_PER_BLOCK_MS = 10_000;
+/** It bounds the history of heads. */
+const MAX_STALL_MS = 600_000;
+/** A node without a new block for this many of its protocol's shortest block times is stuck: 30 minutes for Bitcoin. */
+const STUCK_BLOCKS = 30;
+/** A height is remembered only if it has lasted for this many rounds. */
+const VOUCHING_ROUNDS = 3;
 
 /** `unchecked`: it accepts connections, and the service speaks no known protocol. */
 export type CheckState =
@@ -17,8 +29,9 @@ export interface Rules {
   readonly chain: Chain | undefined;
   /** True for a single development node, which may restart with another chain. */
   readonly followsChain: boolean;
-  /** The service's `sync_allowance`. */
+  /** The service's `sync_allowance` and `check_interval_ms`. */
   readonly allowance: bigint;
+  readonly intervalMs: number;
 }
 
 export interface Check extends Finding {
@@ -27,96 +40,157 @@ export interface Check extends Finding {
   readonly isSocket: boolean;
   /** True if it has answered a client's call. */
   readonly hasServed: boolean;
+  /** True if its blocks are not those of the service's chain. */
+  readonly isForked: boolean;
 }
 
-export interface Verdict {
+/** What the rounds have shown of a URL's height. */
+interface Progress {
+  /** Its heights on the service's chain in the latest rounds that it answered, newest first. */
+  readonly heights: readonly bigint[];
+  /** When its height was last seen to rise. */
+  readonly advancedMs: number;
+  /** As much of its height as has lasted and is credible. It still counts while the URL is down. */
+  readonly vouched: bigint | undefined;
+  /** Since when it has stood still at a height that another URL, or its own headers, have gone beyond. */
+  readonly overtakenMs: number | undefined;
+}
+
+export interface Verdict extends Progress {
   readonly state: CheckState;
   /** The code behind a state that needs attention. Otherwise it is empty. */
   readonly cause: string;
   readonly getsCalls: boolean;
-  /** True if it fails only some calls, for all that is known. It is then tried when no other URL is left. */
+  /** True if it may still answer some calls. It is then tried when no other URL is left. */
   readonly isLastResort: boolean;
   /** The chain that it has last shown. */
   readonly chain: Chain | undefined;
-  /** Its heights on the service's chain in the latest rounds that it answered, newest first. */
-  readonly heights: readonly bigint[];
-  readonly advancedMs: number;
-  /** As much of its height as has lasted and is credible. It still counts while the URL is down. */
-  readonly vouched: bigint | undefined;
-  /** True while it is beyond the allowance, also if that is too recent to count. */
-  readonly isOutOfStep: boolean;
 }
 
 export interface Assessment {
   /** Undefined until a URL has shown a chain, and while they disagree about it. */
   readonly chain: Chain | undefined;
   readonly verdicts: ReadonlyMap<string, Verdict>;
-  /** The chain's height in the latest rounds, newest first. */
-  readonly heads: readonly bigint[];
+  /** Newest first. */
+  readonly heads: readonly Head[];
 }
 
 export const NOT_ASSESSED: Assessment = { chain: undefined, verdicts: new Map(), heads: [] };
+const NO_PROGRESS: Progress = { heights: [], advancedMs: -Infinity, vouched: undefined, overtakenMs: undefined };
 
-export function assess(last: Assessment, checks: readonly Check[], rules: Rules, nowMs: number): Assessment {
-  const chain = chooseChain(last, checks, rules);
+interface Limits {
+  readonly allowance: bigint;
+  readonly lagMs: number;
+  readonly stallMs: number;
+  readonly blockMs: number;
+  readonly nowMs: number;
+}
+
+interface Track extends Progress {
+  readonly check: Check;
+  /** In this round, and on the service's chain. */
+  readonly height: bigint | undefined;
+  /** By its own word. It then has no vote on the chain's height. */
+  readonly isSyncing: boolean;
+}
+
+export function assess(last: Assessment, found: readonly Check[], rules: Rules, nowMs: number): Assessment {
+  const chain = chooseChain(last, found, rules);
+  const checks = found.map((one) => (chain && one.chain && mayBeSame(one.chain, chain) ? { ...one, chain } : one));
   const earlier = chain === last.chain ? last : NOT_ASSESSED;
-  const tracks = checks.map((check) => track(earlier.verdicts.get(check.key), check, chain, nowMs));
-  const head = findHead(tracks);
-  const heads = head === undefined ? earlier.heads : [head, ...earlier.heads.slice(0, LAG_ROUNDS)];
+  const limits = toLimits(rules, chain, nowMs);
+  const tracks = checks.map((check) => track(earlier.verdicts.get(check.key), check, chain, limits));
+  const head = findHead(tracks, limits);
+  const heads =
+    head === undefined
+      ? earlier.heads
+      : addHead(earlier.heads, { height: head, atMs: nowMs }, rules.allowance, limits.stallMs);
   const isServing = checks.some(({ hasServed }) => hasServed);
-  const verdicts = tracks.map((one): [string, Verdict] => {
-    const { check, height, heights, advancedMs } = one;
-    const classified =
-      classifyCheck(check, chain, isServing) ??
-      classifyHeight(one, { tracks, heads, allowance: rules.allowance, nowMs });
+  const verdicts = tracks.map((tracked): [string, Verdict] => {
+    const one = { ...tracked, overtakenMs: isOvertaken(tracked, tracks) ? (tracked.overtakenMs ?? nowMs) : undefined };
+    const { check, heights, advancedMs, overtakenMs } = one;
+    const classified = classifyCheck(check, chain, isServing) ?? classifyHeight(one, heads, limits);
     const shown = check.chain ?? last.verdicts.get(check.key)?.chain;
-    const vouched = height === undefined ? one.vouched : min(min(height, heights.at(-1)!), head!);
-    const isCurrent = shown === chain && heights[0] !== undefined && heights[0] + rules.allowance >= heads[0]!;
-    const isLastResort = isCurrent && ['down', 'refused'].includes(classified.state) && !check.failure?.isUnreachable;
-    return [check.key, { isOutOfStep: false, ...classified, isLastResort, chain: shown, heights, advancedMs, vouched }];
+    const isLastResort = (shown ?? chain) === chain && !check.isForked && mayAnswer(one, classified, heads, limits);
+    const progress = { heights, advancedMs, overtakenMs, vouched: vouch(one, head) };
+    return [check.key, { ...classified, ...progress, isLastResort, chain: shown }];
   });
   return { chain, verdicts: new Map(verdicts), heads };
 }
 
 /** Without a fixed chain, the URLs that answer must agree. A majority would only hide a mistake. */
 function chooseChain(last: Assessment, checks: readonly Check[], rules: Rules): Chain | undefined {
-  const [first, second] = new Set(checks.flatMap(({ chain }) => chain ?? []));
-  const shown = second === undefined ? first : undefined;
+  const fixed = rules.chain;
+  if (fixed !== undefined && isNamed(fixed)) return fixed;
+  const counts = ({ chain, isForked }: Check): boolean =>
+    fixed === undefined || (chain !== undefined && !isForked && mayBeSame(chain, fixed));
+  const [first, second] = listDistinct(checks.filter(counts).flatMap(({ chain }) => chain ?? []));
   const isFollowed = rules.followsChain && checks.some(({ key }) => last.verdicts.has(key));
-  return rules.chain ?? shown ?? (isFollowed ? last.chain : undefined);
+  return (second === undefined ? first : undefined) ?? fixed ?? (isFollowed ? last.chain : undefined);
 }
 
-interface Track extends Pick<Verdict, 'heights' | 'advancedMs' | 'vouched'> {
-  readonly check: Check;
-  /** In this round, and on the service's chain. */
-  readonly height: bigint | undefined;
+function toLimits({ allowance, intervalMs }: Rules, chain: Chain | undefined, nowMs: number): Limits {
+  return {
+    allowance,
+    lagMs: Math.min(LAG_MS, LAG_ROUNDS * intervalMs),
+    stallMs: Math.min(MAX_STALL_MS, Math.max(STALL_MS, Number(allowance) * STALL_PER_BLOCK_MS)),
+    blockMs: Math.min(...protocolsFor(chain).map(({ blockMs }) => blockMs)),
+    nowMs,
+  };
 }
 
-function track(last: Verdict | undefined, check: Check, chain: Chain | undefined, nowMs: number): Track {
-  const isForeign = check.chain !== undefined && check.chain !== chain;
-  const { heights = [], advancedMs = nowMs, vouched } = (isForeign ? undefined : last) ?? {};
+function track(last: Progress | undefined, check: Check, chain: Chain | undefined, limits: Limits): Track {
+  const isForeign = check.isForked || (check.chain !== undefined && check.chain !== chain);
+  const { heights, advancedMs, vouched, overtakenMs } = (isForeign ? undefined : last) ?? NO_PROGRESS;
   const height = isForeign ? undefined : check.height;
-  if (height === undefined) return { check, height, heights, advancedMs, vouched };
-  const recent = [height, ...heights.slice(0, LAG_ROUNDS)];
-  return { check, height, heights: recent, advancedMs: height === heights[0] ? advancedMs : nowMs, vouched };
+  const lacksBlocks = height !== undefined && height + limits.allowance < (check.headerHeight ?? 0n);
+  const isSyncing = check.isSyncing === true || lacksBlocks;
+  if (height === undefined) return { check, height, isSyncing, heights, advancedMs, vouched, overtakenMs };
+  return {
+    check,
+    height,
+    isSyncing,
+    vouched,
+    heights: [height, ...heights].slice(0, VOUCHING_ROUNDS),
+    advancedMs: height > (heights[0] ?? height) ? limits.nowMs : advancedMs,
+    overtakenMs: height === heights[0] ? overtakenMs : undefined,
+  };
 }
 
 /**
  * Of three or more URLs, the second highest counts, so that a single wrong one cannot push the others out. A URL that
- * is down keeps its word, or one that is stuck would get calls again as soon as it is alone.
+ * is down keeps its word, or one that is stuck would get calls again as soon as it is alone. Two that agree overrule it.
  */
-function findHead(tracks: readonly Track[]): bigint | undefined {
-  const descending = (a: bigint, b: bigint): number => Number(b - a);
-  const reported = tracks.flatMap(({ height }) => height ?? []).sort(descending);
-  const remembered = tracks.flatMap(({ height, vouched }) => (height === undefined ? (vouched ?? []) : []));
-  const credible = reported[reported.length >= 3 ? 1 : 0];
-  return credible === undefined ? undefined : [credible, ...remembered].sort(descending)[0];
+function findHead(tracks: readonly Track[], { allowance, lagMs, blockMs }: Limits): bigint | undefined {
+  const votes = tracks.flatMap(({ height, isSyncing }) => (isSyncing ? [] : (height ?? [])));
+  votes.sort((a, b) => Number(b - a));
+  const credible = votes[votes.length >= 3 ? 1 : 0];
+  const tolerance = max(allowance, BigInt(Math.ceil(lagMs / blockMs)));
+  if (credible === undefined || votes.some((vote, i) => i > 0 && votes[i - 1]! - vote <= tolerance)) return credible;
+  return tracks.flatMap(({ height, vouched }) => (height === undefined ? (vouched ?? []) : [])).reduce(max, credible);
 }
 
-type Classification = Pick<Verdict, 'state' | 'cause' | 'getsCalls'> & { readonly isOutOfStep?: boolean };
+function vouch({ height, heights, vouched, isSyncing }: Track, head: bigint | undefined): bigint | undefined {
+  if (height !== undefined) return isSyncing ? undefined : min(min(height, heights.at(-1)!), head!);
+  return vouched === undefined ? undefined : min(vouched, head ?? vouched);
+}
+
+/** A single URL that goes on is enough, even against a majority that stands still. */
+function isOvertaken({ check, height, advancedMs }: Track, tracks: readonly Track[]): boolean {
+  if (height === undefined) return false;
+  const hasPassed = (other: Track): boolean =>
+    !other.isSyncing && (other.height ?? 0n) > height && other.advancedMs >= Math.max(0, advancedMs);
+  return height < (check.headerHeight ?? 0n) || tracks.some(hasPassed);
+}
+
+type Classification = Pick<Verdict, 'state' | 'cause' | 'getsCalls'>;
 
 const HEALTHY: Classification = { state: 'healthy', cause: '', getsCalls: true };
 const UNCHECKED: Classification = { state: 'unchecked', cause: '', getsCalls: true };
+const BEHIND: Classification = { state: 'behind', cause: 'BEHIND', getsCalls: false };
+const SYNCING: Classification = { state: 'behind', cause: 'SYNCING', getsCalls: false };
+/** It may be the only one that is right, so the chain tracker decides about its answers. */
+const AHEAD: Classification = { state: 'ahead', cause: 'AHEAD', getsCalls: true };
 
 /** Undefined if the URL has answered, on the service's chain. @param isServing true once any URL has served a client */
 function classifyCheck(check: Check, chain: Chain | undefined, isServing: boolean): Classification | undefined {
@@ -124,35 +198,33 @@ function classifyCheck(check: Check, chain: Chain | undefined, isServing: boolea
   if (check.chain !== undefined && check.chain !== chain) {
     return { state: 'wrong_chain', cause: chain === undefined ? 'CHAINS_DIFFER' : 'OTHER_CHAIN', getsCalls: false };
   }
+  if (check.isForked && failure === undefined) return { state: 'wrong_chain', cause: 'OTHER_BLOCKS', getsCalls: false };
   // A WebSocket may serve nothing but subscriptions.
   if (failure === undefined) return check.chain === undefined ? UNCHECKED : undefined;
   const { state, cause, isUnreachable } = failure;
-  if (chain !== undefined || isUnreachable) return { state, cause, getsCalls: false };
+  if (chain !== undefined || isUnreachable || state === 'behind') return { state, cause, getsCalls: false };
   // A service that is no chain may reject the check in any way, and still serve its own paths.
   return state === 'wrong_protocol' || isServing || isSocket ? UNCHECKED : { state, cause, getsCalls: true };
 }
 
-interface Field {
-  readonly tracks: readonly Track[];
-  readonly heads: readonly bigint[];
-  readonly allowance: bigint;
-  readonly nowMs: number;
+function classifyHeight(one: Track, heads: readonly Head[], limits: Limits): Classification {
+  const { height, isSyncing, overtakenMs, check } = one;
+  const { allowance, lagMs, stallMs, blockMs, nowMs } = limits;
+  if (isSyncing) return SYNCING;
+  if (height === undefined) return HEALTHY;
+  const [head, earlierHead] = [heads[0]!.height, estimateHeadAt(heads, nowMs - lagMs, blockMs)];
+  if (height + allowance < head && height < earlierHead) return BEHIND;
+  if (height < (findHeadBy(heads, nowMs - stallMs) ?? 0n)) return BEHIND;
+  if (nowMs - (overtakenMs ?? nowMs) >= stallMs) return height < (check.headerHeight ?? 0n) ? SYNCING : BEHIND;
+  return height - head > max(allowance, head - earlierHead) ? AHEAD : HEALTHY;
 }
 
-function classifyHeight(
-  { height, heights, advancedMs }: Track,
-  { tracks, heads, allowance, nowMs }: Field,
-): Classification {
-  if (height === undefined) return HEALTHY;
-  const [head, earlierHead] = [heads[0]!, heads.at(-1)!];
-  const isMoving = (sinceMs: number): boolean => nowMs - sinceMs < STALL_MS;
-  const isOvertaken = tracks.some((other) => (other.height ?? 0n) > height + allowance && isMoving(other.advancedMs));
-  const lags = height + allowance < head;
-  if ((lags && height < earlierHead) || (isOvertaken && !isMoving(advancedMs))) {
-    return { state: 'behind', cause: 'BEHIND', getsCalls: false };
-  }
-  const leads = head + allowance < height;
-  // It may be the only one that is right, so the chain tracker decides about its answers.
-  if (leads && head < heights.at(-1)!) return { state: 'ahead', cause: 'AHEAD', getsCalls: true };
-  return { ...HEALTHY, isOutOfStep: lags || leads };
+/** A node that syncs or still makes progress has some answers. One that fails its check may fail only some calls. */
+function mayAnswer(one: Track, { state, cause }: Classification, heads: readonly Head[], limits: Limits): boolean {
+  const { allowance, stallMs, blockMs, nowMs } = limits;
+  if (cause === 'SYNCING') return true;
+  if (cause === 'BEHIND') return nowMs - one.advancedMs < Math.max(stallMs, STUCK_BLOCKS * blockMs);
+  const [height] = one.heights;
+  const isCurrent = height !== undefined && height + allowance >= (heads[0]?.height ?? 0n);
+  return isCurrent && (state === 'down' || state === 'refused') && !one.check.failure?.isUnreachable;
 }

@@ -1,79 +1,89 @@
-import { decodeText, isObject, parseJson } from '#actors/pocket/relay/wire/json-text.ts';
-import { classifyError } from '../../core/rpc/error-kind.ts';
-import { type Chain, type Protocol, readChain } from './protocols.ts';
+/** The calls of one check: it finds the URL's protocol, and then asks with the methods that the node allows. */
+import { type Chain, normalizeChain } from './chain-name.ts';
+import type { Facts, Protocol, Query, Topic } from './protocols.ts';
+import { type Ask, type Failure, NO_METHOD, type Reply, SYNCING } from './reply.ts';
 
-/** A wrong key, or a spent quota. */
-const REFUSAL_STATUSES: ReadonlySet<number> = new Set([401, 402, 403, 407, 429]);
-const NO_METHOD: Failure = { state: 'wrong_protocol', cause: 'METHOD_NOT_FOUND', isRpc: true };
+export const ALL_TOPICS: readonly Topic[] = ['name', 'height', 'sync'];
 const BAD_RESULT: Failure = { state: 'wrong_protocol', cause: 'UNEXPECTED_RESULT', isRpc: true };
 
-export interface Failure {
-  readonly state: 'down' | 'refused' | 'wrong_protocol' | 'behind';
-  /** A code. It never quotes the backend, whose text may contain the URL's key. */
-  readonly cause: string;
-  /** True if no connection was opened. That is a fault whatever the protocol. */
-  readonly isUnreachable?: boolean;
-  /** True if the reply was JSON-RPC, so that the methods of another protocol may work. */
-  readonly isRpc?: boolean;
-}
-
-export type Reply = { readonly result: unknown } | Failure;
-
 /** What a URL has shown in one check. */
-export interface Finding {
+export interface Finding extends Omit<Facts, 'name'> {
+  readonly protocol?: Protocol | undefined;
   readonly chain?: Chain | undefined;
-  readonly height?: bigint | undefined;
   readonly failure?: Failure | undefined;
+  /** The methods that it has denied. Later checks need not try them. */
+  readonly denied?: readonly string[];
 }
 
-/** Sends a call without params. Never rejects. */
-export type Ask = (method: string) => Promise<Reply>;
+type Outcome = { readonly facts: Facts } | Failure;
+type Run = (query: Query) => Promise<Outcome>;
 
-export function readReply(method: string, status: number, body: Uint8Array): Reply {
-  const failure = toStatusFailure(status);
-  if (failure.state === 'refused') return failure;
-  const json = parseJson(decodeText(body));
-  const { result, error } = isObject(json) && 'id' in json ? json : { result: undefined, error: undefined };
-  // Bitcoin Core and NEAR report an unknown method with an error status.
-  if (error && classifyError(method, error) === 'unsupported') return NO_METHOD;
-  if (failure.state === 'down') return failure;
-  if (error) return readError(method, error);
-  if (status >= 300) return failure;
-  return result === undefined ? { state: 'wrong_protocol', cause: 'NOT_JSON_RPC' } : { result };
+/** @param denied that of an earlier finding */
+export async function examine(
+  ask: Ask,
+  protocols: readonly Protocol[],
+  topics: readonly Topic[],
+  denied: readonly string[] = [],
+): Promise<Finding> {
+  const replies = new Map<string, Reply>(denied.map((method) => [method, NO_METHOD]));
+  const run: Run = async ({ method, params = [], read }) => {
+    const reply = replies.get(method) ?? (await ask(method, params));
+    replies.set(method, reply);
+    if (!('result' in reply)) return reply;
+    const facts = read(reply.result);
+    return facts === undefined ? BAD_RESULT : { facts };
+  };
+  const found = await findProtocol(run, protocols, topics);
+  const finding = 'queries' in found ? await askProtocol(run, found, topics) : { failure: found };
+  const isDenied = (reply: Reply): boolean => 'isDenied' in reply && reply.isDenied === true;
+  return { ...finding, denied: [...replies].flatMap(([method, reply]) => (isDenied(reply) ? [method] : [])) };
 }
 
-/** What the status of a response without a result says. With 501, a running server says that it lacks the route. */
-export function toStatusFailure(status: number): Failure {
-  const cause = `STATUS_${status}`;
-  if (REFUSAL_STATUSES.has(status)) return { state: 'refused', cause };
-  return { state: status >= 500 && status !== 501 ? 'down' : 'wrong_protocol', cause };
-}
-
-/** No call is simpler than those of a check, so any error is about the backend or the operator's account. */
-function readError(method: string, error: unknown): Failure {
-  const kind = classifyError(method, error);
-  if (kind === 'syncing') return { state: 'behind', cause: 'SYNCING' };
-  return { state: 'refused', cause: kind === 'quota' ? 'QUOTA_SPENT' : 'RPC_ERROR', isRpc: true };
-}
-
-/** Asks for the chain in each protocol until one works, and then for the height. */
-export async function findChain(ask: Ask, protocols: readonly Protocol[], wantsHeight: boolean): Promise<Finding> {
+/** Tries the usual method of every protocol before those for nodes that allow only some. */
+async function findProtocol(
+  run: Run,
+  protocols: readonly Protocol[],
+  topics: readonly Topic[],
+): Promise<Protocol | Failure> {
+  const isTelling = (query: Query): boolean => query.topics.some((one) => one !== 'sync' && topics.includes(one));
+  const tries = protocols
+    .flatMap((protocol) => protocol.queries.filter(isTelling).map((query, rank) => ({ protocol, query, rank })))
+    .sort((a, b) => a.rank - b.rank);
+  const ruledOut = new Set<Protocol>();
   let first: Failure | undefined;
-  for (const protocol of protocols) {
-    const reply = await ask(protocol.chainMethod);
-    const chain = 'result' in reply ? readChain(protocol, reply.result) : undefined;
-    if (chain !== undefined) return { chain, ...(wantsHeight && (await findHeight(ask, protocol, reply))) };
-    const failure = 'result' in reply ? BAD_RESULT : reply;
-    first ??= failure;
-    if (!failure.isRpc) break;
+  for (const { protocol, query } of tries) {
+    if (ruledOut.has(protocol)) continue;
+    const outcome = await run(query);
+    if ('facts' in outcome) return protocol;
+    if (!outcome.isRpc) return outcome;
+    if (!outcome.isDenied) ruledOut.add(protocol);
+    first ??= outcome;
   }
-  return { failure: first };
+  return first ?? NO_METHOD;
 }
 
-async function findHeight(ask: Ask, protocol: Protocol, chainReply: Reply): Promise<Finding> {
-  const reply = protocol.heightMethod === protocol.chainMethod ? chainReply : await ask(protocol.heightMethod);
-  // An endpoint for traces may serve no heights.
-  if (!('result' in reply)) return reply === NO_METHOD ? {} : { failure: reply };
-  const height = protocol.readHeight(reply.result);
-  return height === null ? { failure: BAD_RESULT } : { height };
+async function askProtocol(run: Run, protocol: Protocol, topics: readonly Topic[]): Promise<Finding> {
+  const open = new Set(topics);
+  let facts: Facts = {};
+  let failure: Failure | undefined;
+  for (const query of protocol.queries) {
+    if (!query.topics.some((topic) => open.has(topic))) continue;
+    const outcome = await run(query);
+    if ('facts' in outcome) {
+      facts = { ...facts, ...outcome.facts };
+      for (const topic of query.topics) open.delete(topic);
+      if (query.topics.includes('height')) failure = undefined;
+    } else if (query.topics[0] === 'sync') {
+      // The node has answered the other calls, so only its word that it syncs counts against it.
+      facts = { ...facts, isSyncing: outcome === SYNCING };
+    } else if (!outcome.isDenied) {
+      failure = outcome;
+      break;
+    } else if (outcome !== NO_METHOD && query.topics.includes('height')) {
+      // An endpoint for traces may lack these methods. But providers also tell the name for a key that they refuse.
+      failure = outcome;
+    }
+  }
+  const { name = '', ...rest } = facts;
+  return { ...rest, protocol, chain: normalizeChain(`${protocol.family}:${name}`), failure };
 }

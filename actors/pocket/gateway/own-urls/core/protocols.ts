@@ -1,77 +1,201 @@
+/** What a check asks the nodes of each protocol, and how it reads their results. */
 import { isObject, type JsonObject } from '#actors/pocket/relay/wire/json-text.ts';
-import { parseBlockNumber, parseHeight, parseQuantity } from '../../core/rpc/block-number.ts';
+import { formatBlockNumber, parseBlockNumber, parseHeight, parseQuantity } from '../../core/rpc/block-number.ts';
+import type { Chain } from './chain-name.ts';
 
-/** A family of chains whose nodes can tell which chain they are on, and how far. */
-export interface Protocol {
-  readonly name: string;
-  readonly chainMethod: string;
-  readonly heightMethod: string;
-  /** Both return null or undefined for a result that a node of this family would not give. */
-  readChainId(result: unknown): unknown;
-  readHeight(result: unknown): bigint | null;
+export type Topic = 'name' | 'height' | 'sync';
+
+/** What a node says about itself. */
+export interface Facts {
+  readonly name?: string;
+  readonly height?: bigint;
+  /** The highest block that it has heard of. */
+  readonly headerHeight?: bigint | undefined;
+  readonly isSyncing?: boolean;
 }
 
-/** A protocol's name and a chain ID, as in `ethereum:1` or `cometbft:cosmoshub-4`. */
-export type Chain = `${string}:${string}`;
+export interface Query {
+  readonly method: string;
+  readonly params?: unknown;
+  readonly topics: readonly Topic[];
+  /** Returns undefined for a result that a node of this protocol would not give. */
+  read(result: unknown): Facts | undefined;
+}
 
-/** A chain ID reaches logs and metrics. */
-const CHAIN_ID = /^[\w.-]{1,64}$/;
+/** How to get the hash of a block, where two chains can have one name. */
+export interface BlockQuery {
+  readonly method: string;
+  /** A block with this many after it is not replaced any more. */
+  readonly depth: bigint;
+  /** True if each coin has one genesis block for good, while their names are all alike. */
+  readonly isGenesisFixed?: boolean;
+  toParams(height: bigint): unknown;
+  readHash(result: unknown): unknown;
+}
+
+export interface Protocol {
+  /** The first part of a `Chain`. */
+  readonly family: string;
+  /** A later query for a topic is used only if the node does not allow the earlier ones. */
+  readonly queries: readonly Query[];
+  readonly blocks?: BlockQuery;
+  /** The block time of its fastest well-known chain. It stands in until the real one has been observed. */
+  readonly blockMs: number;
+  /** Where its nodes serve their WebSocket, below their URL. */
+  readonly socketPath?: string;
+}
+
+/** A chain's name reaches logs and metrics. */
+const NAME = /^[\w.-]{1,64}$/;
+const BITCOIN_HASH = /^[0-9a-f]{64}$/;
 
 const fieldsOf = (value: unknown): JsonObject => (isObject(value) ? value : {});
+const toName = (name: unknown): Facts | undefined =>
+  typeof name === 'string' && NAME.test(name) ? { name } : undefined;
+const toHeight = (height: bigint | null): Facts | undefined => (height === null ? undefined : { height });
+const readCount = (result: unknown): Facts | undefined =>
+  toHeight(typeof result === 'number' ? parseBlockNumber(result) : null);
 
-export const PROTOCOLS: readonly Protocol[] = [
-  {
-    name: 'ethereum',
-    chainMethod: 'eth_chainId',
-    heightMethod: 'eth_blockNumber',
-    readChainId: (result) => parseQuantity(result)?.toString(),
-    readHeight: parseQuantity,
-  },
-  {
-    // NEAR's `status` has almost the same form.
-    name: 'cometbft',
-    chainMethod: 'status',
-    heightMethod: 'status',
-    readChainId: (result) => fieldsOf(fieldsOf(result).node_info).network ?? fieldsOf(result).chain_id,
-    readHeight: parseHeight,
-  },
-  {
-    name: 'solana',
-    chainMethod: 'getGenesisHash',
-    heightMethod: 'getSlot',
-    readChainId: (result) => (typeof result === 'string' && result.length >= 32 ? result : undefined),
-    readHeight: parseBlockNumber,
-  },
-  {
-    name: 'bitcoin',
-    chainMethod: 'getblockchaininfo',
-    heightMethod: 'getblockchaininfo',
-    readChainId: (result) => fieldsOf(result).chain,
-    readHeight: (result) => parseBlockNumber(fieldsOf(result).blocks),
-  },
-];
-
-/** @param result that of the protocol's `chainMethod` */
-export function readChain(protocol: Protocol, result: unknown): Chain | undefined {
-  const id = protocol.readChainId(result);
-  return typeof id === 'string' && CHAIN_ID.test(id) ? `${protocol.name}:${id}` : undefined;
+function toStatus(name: unknown, height: bigint | null, isSyncing: unknown): Facts | undefined {
+  const named = toName(name);
+  return named && height !== null ? { ...named, height, isSyncing: isSyncing === true } : undefined;
 }
 
-/** The protocols to try: that of the chain, or all while it is unknown. */
+/** geth also reports progress while it only indexes old blocks, for hours. reth's two heights are always equal. */
+function isEthereumSyncing(progress: unknown): boolean {
+  if (!isObject(progress)) return progress === true;
+  const read = (field: string): bigint => parseBlockNumber(progress[field]) ?? 0n;
+  const isAtHead = read('currentBlock') > 0n && read('currentBlock') >= read('highestBlock');
+  return !(isAtHead && read('txIndexRemainingBlocks') + read('stateIndexRemaining') > 0n);
+}
+
+const ETHEREUM: Protocol = {
+  family: 'ethereum',
+  queries: [
+    { method: 'eth_chainId', topics: ['name'], read: (result) => toName(parseQuantity(result)?.toString()) },
+    { method: 'eth_blockNumber', topics: ['height'], read: (result) => toHeight(parseQuantity(result)) },
+    {
+      method: 'eth_getBlockByNumber',
+      params: ['latest', false],
+      topics: ['height'],
+      read: (result) => toHeight(parseQuantity(fieldsOf(result).number)),
+    },
+    { method: 'eth_syncing', topics: ['sync'], read: (result) => ({ isSyncing: isEthereumSyncing(result) }) },
+  ],
+  // Forks and development networks share their chain IDs. Providers may lack the genesis block.
+  blocks: {
+    method: 'eth_getBlockByNumber',
+    depth: 64n,
+    toParams: (height) => [formatBlockNumber(height), false],
+    readHash: (result) => fieldsOf(result).hash,
+  },
+  blockMs: 250,
+};
+
+const COMETBFT: Protocol = {
+  family: 'cometbft',
+  queries: [
+    {
+      method: 'status',
+      topics: ['name', 'height', 'sync'],
+      read(result) {
+        const { node_info, sync_info } = fieldsOf(result);
+        return toStatus(fieldsOf(node_info).network, parseHeight(result), fieldsOf(sync_info).catching_up);
+      },
+    },
+    {
+      method: 'abci_info',
+      topics: ['height'],
+      read: (result) => toHeight(parseBlockNumber(fieldsOf(fieldsOf(result).response).last_block_height)),
+    },
+  ],
+  blocks: {
+    method: 'blockchain',
+    depth: 1n,
+    toParams: (height) => ({ minHeight: String(height), maxHeight: String(height) }),
+    readHash(result) {
+      const { block_metas } = fieldsOf(result);
+      // A `maxHeight` of 0 means the latest blocks.
+      return Array.isArray(block_metas) && block_metas.length === 1 && fieldsOf(fieldsOf(block_metas[0]).block_id).hash;
+    },
+  },
+  blockMs: 400,
+  socketPath: '/websocket',
+};
+
+const NEAR: Protocol = {
+  // 1.0.0 has stored NEAR's chains under this name.
+  family: 'cometbft',
+  queries: [
+    {
+      method: 'status',
+      topics: ['name', 'height', 'sync'],
+      read(result) {
+        const { chain_id, sync_info } = fieldsOf(result);
+        return toStatus(chain_id, parseHeight(result), fieldsOf(sync_info).syncing);
+      },
+    },
+  ],
+  blocks: {
+    method: 'block',
+    depth: 10n,
+    toParams: (height) => ({ block_id: Number(height) }),
+    readHash: (result) => fieldsOf(fieldsOf(result).header).hash,
+  },
+  blockMs: 600,
+};
+
+const SOLANA: Protocol = {
+  family: 'solana',
+  queries: [
+    {
+      method: 'getGenesisHash',
+      topics: ['name'],
+      read: (result) => (typeof result === 'string' && result.length >= 32 ? toName(result) : undefined),
+    },
+    { method: 'getSlot', topics: ['height'], read: readCount },
+    // A node that is behind returns an error.
+    { method: 'getHealth', topics: ['sync'], read: () => ({ isSyncing: false }) },
+  ],
+  blockMs: 400,
+};
+
+const BITCOIN: Protocol = {
+  family: 'bitcoin',
+  queries: [
+    {
+      method: 'getblockchaininfo',
+      topics: ['name', 'height', 'sync'],
+      read(result) {
+        const { chain, blocks, headers, initialblockdownload } = fieldsOf(result);
+        const status = toStatus(chain, parseBlockNumber(blocks), initialblockdownload);
+        return status && { ...status, headerHeight: parseBlockNumber(headers) ?? undefined };
+      },
+    },
+    // btcd's limited user may call only these two.
+    { method: 'getblockcount', topics: ['height'], read: readCount },
+    {
+      method: 'getblockhash',
+      params: [0],
+      topics: ['height'],
+      read: (result) => (BITCOIN_HASH.test(String(result)) ? {} : undefined),
+    },
+  ],
+  // Litecoin and Bitcoin Cash are also called `main`, and the latter has Bitcoin's genesis block.
+  blocks: {
+    method: 'getblockhash',
+    depth: 6n,
+    isGenesisFixed: true,
+    toParams: (height) => [Number(height)],
+    readHash: (result) => result,
+  },
+  blockMs: 60_000,
+  socketPath: '/ws',
+};
+
+export const PROTOCOLS: readonly Protocol[] = [ETHEREUM, COMETBFT, NEAR, SOLANA, BITCOIN];
+
+/** The protocols to try: those of the chain, or all while it is unknown. */
 export function protocolsFor(chain: Chain | undefined): readonly Protocol[] {
-  return chain === undefined ? PROTOCOLS : PROTOCOLS.filter(({ name }) => chain.startsWith(`${name}:`));
-}
-
-/** @param chainId a service's `chain_id` */
-export function toEthereumChain(chainId: number | undefined): Chain | undefined {
-  return chainId === undefined ? undefined : `ethereum:${chainId}`;
-}
-
-export function toEthereumId(chain: Chain | undefined): bigint | undefined {
-  return chain?.startsWith('ethereum:') ? BigInt(chain.slice('ethereum:'.length)) : undefined;
-}
-
-/** For people, as in `1` or `cosmoshub-4`. */
-export function formatChain(chain: Chain): string {
-  return chain.slice(chain.indexOf(':') + 1);
+  return chain === undefined ? PROTOCOLS : PROTOCOLS.filter(({ family }) => chain.startsWith(`${family}:`));
 }

@@ -1,6 +1,6 @@
 import type { ServicerReport } from '../../core/readiness-report.ts';
 import type { CheckState, Verdict } from './assessment.ts';
-import { type Chain, toEthereumId } from './protocols.ts';
+import { type Chain, toEthereumId } from './chain-name.ts';
 
 /**
  * - `checking`: its first check has not ended;

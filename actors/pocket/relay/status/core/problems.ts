@@ -63,6 +63,13 @@ const URL_FIXES: Readonly<Record<string, string>> = {
   failing: 'read the log: the URL passes its checks, but fails calls',
 };
 
+/** By the cause that a check has found. */
+const URL_CAUSE_FIXES: Readonly<Record<string, string>> = {
+  SYNCING: 'wait until the node has started and caught up; until then it gets calls only if no other URL is left',
+  RETRY_AFTER: "wait for the time that the provider has asked for, or raise the plan's rate limit",
+  OTHER_BLOCKS: 'restart with URLs of one chain; another coin, a fork or a second test network can have the same name',
+};
+
 /** A suggested fix, and the section that explains it. */
 type Fix = readonly [todo: string, section: keyof typeof SECTIONS];
 
@@ -208,8 +215,9 @@ export function needsAttention({ state }: UrlStatus): boolean {
 
 export function findUrlProblems(urls: readonly UrlStatus[]): RelayProblem[] {
   return urls.filter(needsAttention).map((one) => {
+    const cause = one.last_error ?? '';
     // Raising a relay's timeout would not help a check.
-    const fix = one.last_error === 'HTTP_TIMEOUT' ? undefined : findBackendFix(one.last_error ?? '');
+    const fix = URL_CAUSE_FIXES[cause] ?? (cause === 'HTTP_TIMEOUT' ? undefined : findBackendFix(cause));
     return urlProblem(one.state, `${one.url}, ${explainUrlState(one, urls)}`, fix ?? URL_FIXES[one.state]!);
   });
 }
@@ -217,11 +225,13 @@ export function findUrlProblems(urls: readonly UrlStatus[]): RelayProblem[] {
 /** For example `ECONNREFUSED` or `1000 blocks behind`. */
 export function explainUrlState(url: UrlStatus, all: readonly UrlStatus[]): string {
   const { state, chain, service_chain, height, last_error } = url;
+  if (last_error === 'OTHER_BLOCKS') return 'its blocks differ from those of the other URLs';
+  if (last_error === 'SYNCING') return 'the node says that it is syncing or starting';
   if (state === 'wrong_chain') {
     const effect = url.url.startsWith('ws') ? ', so its HTTP URL gets no calls either' : '';
     return `on chain ${chain}${service_chain === null ? '' : `, not ${service_chain}`}${effect}`;
   }
-  const others = all.filter((one) => one !== url).flatMap((one) => one.height ?? []);
+  const others = all.filter((one) => one !== url && one.state !== 'wrong_chain').flatMap((one) => one.height ?? []);
   const lead = height === null || others.length === 0 ? 0 : height - Math.max(...others);
   if (last_error === 'BEHIND' && lead < 0) return `${-lead} blocks behind`;
   return last_error === 'AHEAD' && lead > 0 ? `${lead} blocks ahead` : (last_error ?? state);
