@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
+import { telemetryConfigSchema } from '#actors/telemetry/config.ts';
 import { sumMetric } from './exposition.ts';
 import { nodeUsage, toReading } from './node-usage.ts';
 import { checkMetricsUrl, Observer } from './observer.ts';
@@ -55,4 +56,15 @@ test('a wrong or huge response fails the check of its URL, and is left out of a 
     [usage.nodes.map(({ name }) => name), usage.block_fullness, usage.machine_busy],
     [['good'], null, null],
   );
+});
+
+test('a node that takes as long to collect its metrics as it may passes the check of its URL', async (t) => {
+  const server = createServer((_request, response) => {
+    t.mock.timers.tick(2 * telemetryConfigSchema.parse({}).collect_timeout_ms + 5_000);
+    response.end(metricsAt(1));
+  }).listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  await assert.doesNotReject(checkMetricsUrl(`http://127.0.0.1:${(server.address() as AddressInfo).port}`));
 });

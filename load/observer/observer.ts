@@ -9,10 +9,12 @@ import { sumOf } from '../verdict/step.ts';
 import { readFullness, readMaxBlockBytes } from './block-fullness.ts';
 import { nodeUsage, type Reading, toReading, totalCores } from './node-usage.ts';
 
-/** A node waits up to 2 s for the metrics of a busy actor. */
-const REQUEST = { timeoutMs: 3_000, retries: 0 };
-/** A node's metrics have about 100 kB. */
-const MAX_METRICS_BYTES = 2_000_000;
+const BLOCKS_REQUEST = { timeoutMs: 3_000, retries: 0 };
+/**
+ * A node's metrics have about 100 kB. It waits up to 4 s for its actors, and then for its main thread. On a machine
+ * that is overloaded, as in a benchmark, it also waits for a core between those steps.
+ */
+const METRICS_REQUEST = { timeoutMs: 15_000, retries: 0, maxBytes: 2_000_000 };
 /** A node serves the same metrics for this long, so an earlier reading could be that of the last step. */
 const CACHE_MS = 1_000;
 /** A killed actor takes its latest counts with it, so a step is read in parts. Each reading costs the node CPU time. */
@@ -50,7 +52,7 @@ export class Observer {
     await Promise.allSettled(options.metrics.map(({ url }) => readMetrics(url)));
     return new Observer(
       options,
-      await withClient(options.nodeUrls.join(), readMaxBlockBytes, REQUEST).catch(() => Infinity),
+      await withClient(options.nodeUrls.join(), readMaxBlockBytes, BLOCKS_REQUEST).catch(() => Infinity),
     );
   }
 
@@ -73,7 +75,7 @@ export class Observer {
     const busy = machineBusy(sumOf(nodes, ({ readings }) => totalCores(readings)));
     const read = (node: NodeClient): Promise<number> => readFullness(node, seconds, this.#maxBlockBytes);
     return {
-      block_fullness: await withClient(nodeUrls.join(), read, REQUEST).catch(() => null),
+      block_fullness: await withClient(nodeUrls.join(), read, BLOCKS_REQUEST).catch(() => null),
       machine_busy: isLocal ? busy : null,
       cores_by_part,
       nodes: nodes.flatMap(({ name, readings }) => (readings.length > 1 ? nodeUsage(name, readings) : [])),
@@ -82,8 +84,7 @@ export class Observer {
 }
 
 async function readMetrics(url: string): Promise<Reading> {
-  const options = { ...REQUEST, maxBytes: MAX_METRICS_BYTES };
-  const text = await withClient(url.replace(/\/metrics\/?$/, ''), (node) => node.get('/metrics'), options);
+  const text = await withClient(url.replace(/\/metrics\/?$/, ''), (node) => node.get('/metrics'), METRICS_REQUEST);
   if (text.includes('\npotoroo_protocol_version')) return toReading(text, performance.now());
   throw new CodedError('NODE_ANSWER', 'the response has no metrics of a node');
 }
