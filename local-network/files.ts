@@ -123,8 +123,6 @@ const statusSchema = z.strictObject({
   nodes: z.array(nodeSchema),
   /** Absent in networks that were created before relays existed. */
   relays: relaysSchema.optional(),
-  /** Only in a network of `gateway local`. */
-  local_gateway: z.literal(true).optional(),
   /** The key file and address of the owner of every parameter. Absent in networks that began at protocol version 1. */
   governance: z.strictObject({ owner: z.string(), address: z.string() }).optional(),
   /** Only in a rehearsal: the real network, and the names of the keys. The founders come first, in the order of their nodes. */

@@ -26,9 +26,9 @@ function needsOf({ gateway, servicer, rpc, utility, database }: NodeConfig): Nee
   };
   return [
     need('gateway', 'gateway.cache_bytes', gateway.cache_bytes, { heap: 1.25, usual: 1 }),
-    // These two keys limit three kinds of data separately.
+    // These two keys limit each kind of data separately. A servicer's fourth kind is what arrives from its backends.
     need('gateway', 'gateway.max_buffered_bytes', gateway.max_buffered_bytes, { external: 3 }),
-    need('servicer', 'servicer.max_buffered_bytes', servicer.max_buffered_bytes, { external: 3 }),
+    need('servicer', 'servicer.max_buffered_bytes', servicer.max_buffered_bytes, { external: 4 }),
     need('rpc', 'rpc.max_buffered_bytes', rpc.max_buffered_bytes, { heap: 2, external: 1 }),
     // A dropped copy may not be collected before the next one is made.
     need('rpc', 'the copy of the balances', BALANCE_COPY_BYTES, { external: 2 }),

@@ -36,7 +36,6 @@ export function createRoleReloader(
   roles: readonly Role[],
   options: RelayReloadOptions,
 ): (next: NodeConfig) => Promise<void> {
-  // A gateway checks the backends that its servicer has accepted, so each role sees what the earlier ones run with.
   let running = options.config;
   return async (next) => {
     for (const role of roles) running = await reloadRole(role, running, next, options);

@@ -1,7 +1,6 @@
 import type { FishermanStart } from '#actors/pocket/fisherman/config.ts';
 import { FISHERMAN_ERRORS } from '#actors/pocket/fisherman/errors.ts';
 import type { GatewayStart } from '#actors/pocket/gateway/config.ts';
-import { readLocalServicers } from '#actors/pocket/gateway/io/local-servicers.ts';
 import { gatewayProtocol } from '#actors/pocket/gateway/protocol.ts';
 import type { MinerStart } from '#actors/pocket/miner/config.ts';
 import type { ServicerStart } from '#actors/pocket/servicer/config.ts';
@@ -70,7 +69,8 @@ function withDrainTime(spec: ChildSpec, { drain_timeout_ms }: { readonly drain_t
   return { ...spec, shutdownMs: spec.shutdownMs + drain_timeout_ms };
 }
 
-function groupOf(role: RelayRole, isBesideNode: boolean, config: NodeConfig, layout: HomeLayout): GroupSpec {
+/** The supervision group of a role. */
+export function groupOf(role: RelayRole, isBesideNode: boolean, config: NodeConfig, layout: HomeLayout): GroupSpec {
   const { supervision, servicer, gateway } = config;
   const nodeAccess = { isBesideNode, nodeAddressFile: config.rpc.address_file || layout.rpcAddress };
   if (role === 'fisherman') {
@@ -99,7 +99,6 @@ function groupOf(role: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
     ...common,
     addressFile: layout.relaysAddress,
     outputAddresses: config.output_addresses,
-    isPrivate: isBesideNode && readLocalServicers(layout.localServicers).own !== undefined,
   };
   const servicerSpec = withDrainTime(childSpec(supervision, 'pocket/servicer', servicerStart), servicer);
   return backoffGroup(config, role, [

@@ -18,7 +18,7 @@ import { readPublishedUrl } from '../process/run-files.ts';
 import { parseHex32 } from '../terminal/arguments.ts';
 import { useHome } from '../terminal/home-owner.ts';
 import { noteOnce, usageError } from '../terminal/terminal.ts';
-import { runningStatus, servesAll } from './local-target.ts';
+import { isGatewayDirectory, requireNoGateway, runningStatus, servesAll } from './local-target.ts';
 import { type RememberedNetwork, readRememberedNetwork, usesRememberedNetwork } from './network/remembered.ts';
 
 /** The default RPC URL. */
@@ -118,6 +118,7 @@ export function resolveHome(flags: TargetFlags): HomeLayout {
 function directoryOf({ home, node, dir }: TargetFlags): string {
   if (home !== undefined && node !== undefined) throw usageError('--home and --node cannot be used together');
   if (home !== undefined) return home;
+  if (dir !== undefined && isGatewayDirectory(dir)) return localnetLayout(dir).home(1);
   if (node !== undefined)
     return isNumber(node) ? nodeInNetwork(node, dir).home : homeAt(splitUrls(checkedUrl(node))[0]!, dir);
   return dir === undefined ? defaultHome() : runningNode(dir).home;
@@ -225,6 +226,7 @@ export function isNumber(node: string | undefined): node is string {
 
 /** @throws LOCALNET_MISSING, NODE_NUMBER */
 function nodeInNetwork(number: string, dir = DEFAULT_LOCALNET): Pick<NodeStatus, 'home' | 'rpc_url'> {
+  requireNoGateway(dir);
   const layout = localnetLayout(dir);
   const { nodes } = readStatus(layout);
   const found = nodes.find((one) => one.number === Number(number));
@@ -235,6 +237,7 @@ function nodeInNetwork(number: string, dir = DEFAULT_LOCALNET): Pick<NodeStatus,
 
 /** @throws LOCALNET_MISSING, LOCALNET_NOT_RUNNING */
 function runningNode(dir: string): NodeStatus {
+  requireNoGateway(dir);
   const running = readStatus(localnetLayout(dir)).nodes.find(({ state }) => state === 'running');
   if (running !== undefined) return running;
   throw new CodedError(

@@ -1,7 +1,7 @@
 import { CodedError } from '#runtime/errors.ts';
 import { isSameUrl } from '#runtime/formats/url-text.ts';
 
-/** Each URL needs a servicer in the genesis file, and a seat in every session. */
+/** Each URL has a seat in every session, and a line in `potoroo status`. */
 export const MAX_BACKENDS = 16;
 /** A query may list URLs. */
 const SECOND_URL = /^[^?]*[,\s](?:http|ws)s?:\/\//i;

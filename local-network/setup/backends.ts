@@ -22,9 +22,18 @@ interface Assignment {
   readonly note?: ((text: string) => void) | undefined;
 }
 
+/** The servicers that can take the URLs of a service, and the homes whose configuration names those. */
+export interface Placement {
+  readonly servicers: readonly { readonly node: number; readonly address: string }[];
+  readonly gatewayNode: number;
+  /** True if all servicers serve a single URL, so that any of their nodes can be killed. */
+  readonly sharesSingleUrl: boolean;
+  home(node: number): string;
+}
+
 /** The servicers, each with its name in `servicer.services`. The first one of a node has the service's own entry. */
 export function listSeats(
-  { servicers }: LocalRelays,
+  { servicers }: Pick<Placement, 'servicers'>,
   service: string,
 ): { node: number; address: string; name: string }[] {
   return servicers.map(({ node, address }, index) => {
@@ -54,23 +63,31 @@ export function fitToServicers(
 
 /** Gives the n-th backend of each service to the n-th servicer. Services that are not given keep theirs. */
 export function assignBackends(status: LocalnetStatus, services: ServiceBackends, assignment: Assignment): void {
-  const { relays, nodes, local_gateway } = status;
+  const { relays, nodes } = status;
   if (relays === undefined) return;
+  const home = (node: number): string => nodes[node - 1]!.home;
+  const placement = { servicers: relays.servicers, gatewayNode: relays.gateway.node, sharesSingleUrl: true, home };
   const spare: LocalServicers['spare'] = {};
-  for (const service of Object.keys(relays.services)) {
-    const backends = services[service];
-    const servicers = readServicers(status, service);
-    const formerCount = servicers.former.length;
-    const count = backends?.length ?? formerCount;
-    if (backends !== undefined) configureServicers(status, service, servicers, backends, assignment);
+  for (const [service, firstUrl] of Object.entries(relays.services)) {
     // The built-in service's backends are the nodes themselves.
-    if (relays.services[service] === '') continue;
-    configureGateway(status, service, { formerCount, count }, assignment);
-    spare[service] = findSpareServicers(status, count);
+    if (firstUrl !== '') spare[service] = assignService(placement, service, services[service], assignment);
   }
-  const own = { service: Object.keys(relays.services)[0]!, servicers: relays.servicers.map(({ address }) => address) };
-  const { localServicers } = homeLayout(nodes[relays.gateway.node - 1]!.home);
-  writeLocalServicers(localServicers, local_gateway ? { version: 1, spare: {}, own } : { version: 1, spare });
+  writeLocalServicers(homeLayout(home(placement.gatewayNode)).localServicers, { version: 1, spare });
+}
+
+/** Does the same for one service, and returns the spare servicers. @param backends undefined keeps the stored ones */
+export function assignService(
+  placement: Placement,
+  service: string,
+  backends: readonly BackendUrls[] | undefined,
+  assignment: Assignment,
+): string[] {
+  const servicers = readServicers(placement, service);
+  const formerCount = servicers.former.length;
+  const count = backends?.length ?? formerCount;
+  if (backends !== undefined) configureServicers(placement, service, servicers, backends, assignment);
+  configureGateway(placement, service, { formerCount, count }, assignment);
+  return findSpareServicers(placement, count);
 }
 
 function find<T extends Backend>(list: readonly (T | undefined)[], { url }: Backend): T | undefined {
@@ -85,10 +102,10 @@ interface StoredServicers {
   readonly former: readonly Backend[];
 }
 
-function readServicers({ nodes, relays }: LocalnetStatus, service: string): StoredServicers {
-  const seats = listSeats(relays!, service);
+function readServicers(placement: Placement, service: string): StoredServicers {
+  const seats = listSeats(placement, service);
   const numbers = new Set(seats.map(({ node }) => node));
-  const configs = new Map([...numbers].map((node) => [node, readWrittenConfig(nodes[node - 1]!.home)]));
+  const configs = new Map([...numbers].map((node) => [node, readWrittenConfig(placement.home(node))]));
   const stored = seats.map(({ node, name }) => configs.get(node)!.servicer!.services![name]);
   const former = stored.filter((one): one is Backend => one !== undefined && find(stored, one) === one);
   return { configs, stored, former };
@@ -96,13 +113,13 @@ function readServicers({ nodes, relays }: LocalnetStatus, service: string): Stor
 
 /** Settings follow their URL to its new servicer. */
 function configureServicers(
-  { nodes, relays }: LocalnetStatus,
+  placement: Placement,
   service: string,
   { configs, stored, former }: StoredServicers,
   backends: readonly BackendUrls[],
   { note }: Assignment,
 ): void {
-  const seats = listSeats(relays!, service);
+  const seats = listSeats(placement, service);
   const entriesOf = (node: number) => configs.get(node)!.servicer!.services!;
   const removed = former.filter((one) => !find(backends, one));
   const added = backends.filter((one) => !find(former, one));
@@ -118,7 +135,7 @@ function configureServicers(
     const kept = find(candidates, backend) ?? (replaced && withoutUrlSettings(find(candidates, replaced)!));
     entriesOf(node)[name] = { ...kept, ...backend };
   }
-  for (const [node, config] of configs) writeConfig(homeLayout(nodes[node - 1]!.home), config);
+  for (const [node, config] of configs) writeConfig(homeLayout(placement.home(node)), config);
   for (const [index, backend] of removed.entries()) {
     const lost = Object.keys(backend).filter((key) =>
       index < added.length ? URL_SETTINGS.includes(key) : key !== 'url',
@@ -134,16 +151,16 @@ function withoutUrlSettings(backend: Backend): Partial<Backend> {
 }
 
 function configureGateway(
-  status: LocalnetStatus,
+  placement: Placement,
   service: string,
   { formerCount, count }: { formerCount: number; count: number },
   { isNew, note }: Assignment,
 ): void {
-  const { home } = status.nodes[status.relays!.gateway.node - 1]!;
+  const home = placement.home(placement.gatewayNode);
   const config = readWrittenConfig(home);
   const { denied_servicers = [], ...kept } = config.gateway?.services?.[service] ?? {};
   // Release 0.9.0 listed the spare servicers here.
-  const formerSpares = findSpareServicers(status, formerCount);
+  const formerSpares = findSpareServicers(placement, formerCount);
   const denied = denied_servicers.filter((address) => !formerSpares.includes(address));
   const settings: ServiceEntry<'gateway'> = { ...kept, ...(denied.length > 0 && { denied_servicers: denied }) };
   // One node is consistent by itself, and may be a development node whose chain goes back.
@@ -158,10 +175,7 @@ function configureGateway(
   writeConfig(homeLayout(home), { ...config, gateway: { ...config.gateway, services } });
 }
 
-/**
- * The servicers that the gateway must not use: a backend with two servicers would have two votes in the chain tracker.
- * The servicers of an ordinary local network share a single backend, so that any of their nodes can be killed.
- */
-function findSpareServicers({ relays, local_gateway }: LocalnetStatus, backends: number): string[] {
-  return backends === 1 && !local_gateway ? [] : relays!.servicers.slice(backends).map(({ address }) => address);
+/** The servicers that the gateway must not use: a backend with two servicers would have two votes in the chain tracker. */
+function findSpareServicers({ servicers, sharesSingleUrl }: Placement, backends: number): string[] {
+  return backends === 1 && sharesSingleUrl ? [] : servicers.slice(backends).map(({ address }) => address);
 }

@@ -30,12 +30,11 @@ import {
   writeStatus,
 } from '../files.ts';
 import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from '../ports.ts';
-import { MAX_BACKENDS, parseServices, type ServiceBackends, type ServiceUrls } from './backend-urls.ts';
+import { parseServices, type ServiceBackends, type ServiceUrls } from './backend-urls.ts';
 import { assignBackends, fitToServicers } from './backends.ts';
 import { scaledTimeouts, slowdownOf } from './crowding.ts';
 import { fishermanConfig, withSampled } from './fisherman.ts';
 import { type IbcSide, withIbc } from './ibc.ts';
-import { withFixedPort, withLastingConfig, withLastingStakes } from './local-gateway.ts';
 import { type LocalGenesis, type Rehearsal, writeRehearsal } from './rehearsal.ts';
 import {
   OWN_SERVICE,
@@ -72,8 +71,6 @@ export interface NetworkOptions {
   readonly protocolVersion?: number | undefined;
   /** Relay backends by service ID, in addition to the network's own API. */
   readonly services?: Readonly<Record<string, ServiceUrls>> | undefined;
-  /** Present for `gateway local`, which serves only `services`. Without a port, the existing one is kept. */
-  readonly localGateway?: { readonly port?: number | undefined } | undefined;
   /** False for a new network without servicers and gateway. */
   readonly relays?: boolean | undefined;
   /** False for a new network without a fisherman. */
@@ -100,7 +97,6 @@ export async function prepareNetwork(
   options: NetworkOptions,
   note?: (text: string) => void,
 ): Promise<LocalnetStatus> {
-  const { localGateway } = options;
   const stored = existsSync(layout.status) ? readStatus(layout) : undefined;
   const services = fitToServicers(parseServices(options.services), stored?.relays, note);
   const made = stored ? existing(layout, stored, options, services) : await create(layout, options, services);
@@ -116,9 +112,7 @@ export async function prepareNetwork(
     pid: null,
     control: null,
     nodes: made.nodes.map(atRest(ports)),
-    ...(relays && {
-      relays: await (localGateway ? withFixedPort(made, localGateway.port) : withGatewayPort(relays, ports)),
-    }),
+    ...(relays && { relays: await withGatewayPort(relays, ports) }),
   };
   const peers = await Promise.all(status.nodes.map(pinnedAddress));
   for (const node of status.nodes) updateConfig(status, node, peerConfig(status.nodes, node, peers), options.tree);
@@ -140,7 +134,6 @@ function existing(
   options: NetworkOptions,
   services: ServiceBackends,
 ): LocalnetStatus {
-  requireSameCommand(layout, status, options);
   requireSameRehearsal(layout, status, options);
   const { validators, databaseUrl, genesis } = options;
   const differs = (option: string, is: unknown): CodedError =>
@@ -199,17 +192,6 @@ function firstUrlsOf(services: ServiceBackends): Record<string, string> {
 }
 
 /** @throws LOCALNET_MISMATCH */
-function requireSameCommand(
-  { directory }: LocalnetLayout,
-  { local_gateway }: LocalnetStatus,
-  options: NetworkOptions,
-): void {
-  if (Boolean(local_gateway) === Boolean(options.localGateway)) return;
-  const message = `The network in ${directory} was created by \`potoroo ${local_gateway ? 'gateway local' : 'localnet'}\`. Use that command, or another --dir.`;
-  throw new CodedError('LOCALNET_MISMATCH', message, { option: '--dir' });
-}
-
-/** @throws LOCALNET_MISMATCH */
 function requireSameRehearsal(
   { directory }: LocalnetLayout,
   status: LocalnetStatus,
@@ -258,11 +240,7 @@ async function create(
   const networkId = `${rehearsal ? 'rehearsal' : 'localnet'}-${randomBytes(4).toString('hex')}`;
   const version = Number(entries.values.protocol_version ?? options.protocolVersion ?? LATEST_VERSION);
   const hasFisherman = options.fisherman !== false && hasRule(version, 'reports');
-  const isLocalGateway = options.localGateway !== undefined;
-  const serving =
-    options.relays === false
-      ? undefined
-      : await planServing(validators, ports, services, { hasFisherman, isLocalGateway });
+  const serving = options.relays === false ? undefined : await planServing(validators, ports, services, hasFisherman);
   const owner = hasRule(version, 'governance') && !rehearsal ? await createOwner(layout) : undefined;
   const status: LocalnetStatus = {
     version: 1,
@@ -278,7 +256,6 @@ async function create(
       return { ...node, ...(role && { role }), ...blank, ...endpointsOf(layout, index + 1) };
     }),
     ...(serving && { relays: serving.relays }),
-    ...(isLocalGateway && { local_gateway: true }),
     ...(owner && { governance: { owner: layout.ownerKey, address: owner } }),
     ...(rehearsal && {
       rehearsal: {
@@ -293,7 +270,7 @@ async function create(
     const { p2p } = ports[roles[index] === 'hidden-validator' ? roles.indexOf('sentry') : index]!;
     return { ...key, serviceUrl: `127.0.0.1:${p2p}` };
   });
-  const participants = { validators: founders, serving, version, owner, ibc: options.ibc, isLocalGateway };
+  const participants = { validators: founders, serving, version, owner, ibc: options.ibc };
   const files = rehearsal
     ? await writeRehearsal(layout, networkId, rehearsal, founders)
     : { text: await writeGenesis(layout, networkId, participants, entries), state: null };
@@ -313,8 +290,7 @@ async function createHomes(
 ): Promise<void> {
   const slowdown = slowdownOf(options.ibc ? 2 * keys.length : keys.length);
   for (const [index, key] of keys.entries()) {
-    const managed = nodeConfig(status, status.nodes[index]!);
-    const own: NodeConfigInput = status.local_gateway ? withLastingConfig(managed) : managed;
+    const own = nodeConfig(status, status.nodes[index]!);
     const database = { ...own.database, ...(options.sqlRows && index === 0 && { sql_rows: true }) };
     const output = outputs?.[index];
     const config = { ...own, database, ...scaledTimeouts(slowdown), ...(output && { output_addresses: [output] }) };
@@ -341,12 +317,11 @@ async function planServing(
   validators: number,
   taken: readonly NodePorts[],
   backends: ServiceBackends,
-  { hasFisherman, isLocalGateway }: { hasFisherman: boolean; isLocalGateway: boolean },
+  hasFisherman: boolean,
 ): Promise<Serving> {
-  // Spare servicers let a later start add URLs without a transaction.
-  const keys = relayKeys(isLocalGateway ? MAX_BACKENDS : countMostBackends(backends), hasFisherman);
+  const keys = relayKeys(countMostBackends(backends), hasFisherman);
   const ports = await chooseAdditionalPorts(taken, Math.min(validators, keys.servicers.length) + 1);
-  const services = { ...(!isLocalGateway && { [OWN_SERVICE]: '' }), ...firstUrlsOf(backends) };
+  const services = { [OWN_SERVICE]: '', ...firstUrlsOf(backends) };
   return { keys, relays: planRelays(keys, { validators, ports, services }) };
 }
 
@@ -386,13 +361,12 @@ interface Founders {
   /** Undefined in protocol version 1, which has no governance. */
   readonly owner: string | undefined;
   readonly ibc: IbcSide | undefined;
-  readonly isLocalGateway: boolean;
 }
 
 async function writeGenesis(
   layout: LocalnetLayout,
   networkId: string,
-  { validators, serving, version, owner, ibc, isLocalGateway }: Founders,
+  { validators, serving, version, owner, ibc }: Founders,
   entries: GenesisEntries,
 ): Promise<string> {
   const play = Array.from({ length: PLAY_ACCOUNTS }, newDevnetKey);
@@ -411,7 +385,6 @@ async function writeGenesis(
     version,
     entries: entries.values,
   };
-  if (isLocalGateway) return devnetGenesis(withLastingStakes(plan));
   return devnetGenesis(ibc ? withIbc(plan, ibc) : plan, entries.name);
 }
 

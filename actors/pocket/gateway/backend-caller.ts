@@ -1,4 +1,3 @@
-import { encodeHttpRequest } from '#chain/relays/relay.ts';
 import type { Accounts } from './accounts/accounts.ts';
 import { Latencies } from './core/latency.ts';
 import { priceWithin } from './core/price-limit.ts';
@@ -6,7 +5,6 @@ import { ANSWER, checkResponse, OUTAGES, type Verdict } from './core/response-ch
 import { findTransactionRefusal } from './core/rpc/refused-transaction.ts';
 import type { Delivery } from './delivery.ts';
 import { gatewayError } from './errors.ts';
-import type { BatchSender } from './io/batch-sender.ts';
 import { Decompressor } from './io/compression.ts';
 import type { Fallbacks } from './io/fallback.ts';
 import type { CommonOptions } from './options.ts';
@@ -15,7 +13,7 @@ import { Scorer } from './routing/scorer.ts';
 import type { Exchange } from './tracker/exchange.ts';
 import { hasChainResults, NO_PARTS, noteBatch, type ResponseParts, splitResponse } from './tracker/response-parts.ts';
 import { SESSION_CODES } from './transport/failures.ts';
-import type { RelayFailure, RelayOutcome, RelaySuccess } from './transport/types.ts';
+import type { RelayFailure, RelayOutcome, RelaySuccess, Sender } from './transport/types.ts';
 
 /** By default 24 s, which is two blocks of Ethereum. */
 const MIXED_BATCH_TIME_SHARE = 0.8;
@@ -23,7 +21,7 @@ const MIXED_BATCH_TIME_SHARE = 0.8;
 export interface BackendCallerOptions extends CommonOptions {
   readonly accounts: Pick<Accounts, 'own'>;
   readonly picker: RoutePicker;
-  readonly sender: Pick<BatchSender, 'send'>;
+  readonly sender: Pick<Sender, 'send'>;
   readonly fallbacks: Pick<Fallbacks, 'send'>;
 }
 
@@ -150,7 +148,7 @@ export class BackendCaller {
     payer.requireUnits(units);
     const options = { timeoutMs, signal, wantsRecord, payer, needsStream: delivery.withoutStreams !== undefined };
     reputation.begin(clock.monotonicMs());
-    const sent = await sender.send(route, encodeHttpRequest(request), units, options);
+    const sent = await sender.send(route, request, units, options);
     reputation.end();
     return await this.#decompressor.outcome(sent, settings.config.max_answer_bytes);
   }

@@ -197,9 +197,9 @@ export interface GatewayStart extends RoleStart {
   readonly usage: string;
   /** File to which the gateway writes its URL. */
   readonly addressFile: string;
-  /** Only a local network writes the first file, and only `gateway local` has the second. */
+  /** Only a local network and `gateway local` write the first file, and only the latter has the second. */
   readonly localServicersFile: string;
   readonly chainFile: string;
-  /** `servicer.services` of the same node. */
+  /** `servicer.services` of the same home, which has the URLs of `gateway local`. */
   readonly backends: Readonly<Record<string, BackendConfig>>;
 }

@@ -10,8 +10,9 @@ import type { RoutePicker, Seat } from './route-picker.ts';
 const PLAIN_METHOD = /^\w+(?: \(archival\))?$/;
 
 export interface ReadinessOptions extends CommonOptions {
-  readonly chain: Pick<ChainView, 'height' | 'ageMs' | 'isReachable'>;
-  readonly monitor: Pick<StakeMonitor, 'statuses'>;
+  /** Undefined for `gateway local`, which needs no node. */
+  readonly chain: Pick<ChainView, 'height' | 'ageMs' | 'isReachable'> | undefined;
+  readonly stakes: Pick<StakeMonitor, 'statuses'>;
   readonly picker: Pick<RoutePicker, 'seats'>;
   readonly ownUrls?: OwnUrls | undefined;
 }
@@ -31,13 +32,13 @@ export class Readiness {
 
   /** @param only a service ID. By default, all services that are configured or that an application is staked for. */
   async report(only?: string): Promise<ReadinessReport> {
-    const { chain, monitor, settings } = this.#options;
+    const { stakes, settings } = this.#options;
     const applications: ReadinessReport['applications'] = {};
     /** For each service, the first application that can pay for it. */
     const payers = new Map<string, string | undefined>(
       Object.keys(settings.config.services).map((id) => [id, undefined]),
     );
-    for (const [address, { state, services }] of monitor.statuses) {
+    for (const [address, { state, services }] of stakes.statuses) {
       applications[state] = (applications[state] ?? 0) + 1;
       for (const id of services) payers.set(id, payers.get(id) ?? (state === 'staked' ? address : undefined));
     }
@@ -45,21 +46,27 @@ export class Readiness {
     const services = await Promise.all(
       ids.map(async (id) => [id, await this.#reportService(id, payers.get(id))] as const),
     );
-    const isKnown = chain.height >= 0n;
     return {
       ready: services.length > 0 && services.every(([, { ready }]) => ready),
-      node: {
-        ready: isKnown && chain.isReachable,
-        height: Number(chain.height),
-        block_age_ms: isKnown ? Math.max(0, Math.round(chain.ageMs)) : null,
-      },
+      node: this.#reportNode(),
       services: Object.fromEntries(services),
       applications,
     };
   }
 
+  #reportNode(): ReadinessReport['node'] {
+    const { chain } = this.#options;
+    if (chain === undefined) return { ready: true, height: -1, block_age_ms: null };
+    const isKnown = chain.height >= 0n;
+    return {
+      ready: isKnown && chain.isReachable,
+      height: Number(chain.height),
+      block_age_ms: isKnown ? Math.max(0, Math.round(chain.ageMs)) : null,
+    };
+  }
+
   async #reportService(service: string, application: string | undefined): Promise<ServiceReport> {
-    const { settings, clock, ownUrls } = this.#options;
+    const { chain, settings, clock, ownUrls } = this.#options;
     const { seats, cause: sessionCause } = await this.#findSeats(service, application);
     const nowMs = clock.monotonicMs();
     const isUnusable = ({ isSpent, reputation, view }: Seat): boolean =>
@@ -86,7 +93,8 @@ export class Readiness {
       ready: cause === '' || hasFallback,
       cause,
       has_fallback: hasFallback,
-      session_height: seats[0] === undefined ? null : Number(seats[0].route.session.session_height),
+      session_height:
+        seats[0] === undefined || chain === undefined ? null : Number(seats[0].route.session.session_height),
       servicers: Object.fromEntries([
         ...servicers,
         ...((sessionCause === '' && ownUrls?.reportWithheld(service)) || []),
@@ -99,7 +107,7 @@ export class Readiness {
     application: string | undefined,
   ): Promise<{ seats: readonly Seat[]; cause: string }> {
     const { chain, picker } = this.#options;
-    if (!chain.isReachable) return { seats: [], cause: 'NODE_UNREACHABLE' };
+    if (chain?.isReachable === false) return { seats: [], cause: 'NODE_UNREACHABLE' };
     if (application === undefined) return { seats: [], cause: 'NO_APPLICATION' };
     try {
       return { seats: await picker.seats(application, service), cause: '' };

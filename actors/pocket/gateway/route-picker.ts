@@ -31,10 +31,14 @@ const WARNINGS: Readonly<Record<string, string>> = {
 const AVOIDED = 'a servicer failed; it is avoided until it recovers';
 /** A servicer below this score has failed repeatedly, and does not count towards a majority. */
 const MIN_VOTING_SCORE = 50;
+const NO_SIGNER: Route['signer'] = { publicKey: new Uint8Array(), seed: new Uint8Array() };
+
+export type Sessions = Pick<SessionCache, 'cached' | 'current' | 'hasEnded' | 'unansweredSinceMs'>;
 
 export interface RoutePickerOptions extends CommonOptions {
-  readonly sessions: Pick<SessionCache, 'cached' | 'current' | 'hasEnded' | 'unansweredSinceMs'>;
-  readonly keys: readonly LoadedKey[];
+  readonly sessions: Sessions;
+  /** Undefined if the backends are called directly, and nothing is signed. */
+  readonly keys: readonly LoadedKey[] | undefined;
 }
 
 /** Stands in for a servicer's address and owner for the fallback URL. */
@@ -299,6 +303,7 @@ export class RoutePicker {
   /** @throws GATEWAY_NO_SESSION */
   #findSigner({ application }: Session): Route['signer'] {
     const { keys } = this.#options;
+    if (keys === undefined) return NO_SIGNER;
     const allowed = [application.address, ...application.gateways].map(toHex);
     const key = keys.find(({ address }) => allowed.includes(address));
     if (key !== undefined) return { publicKey: fromHex(key.publicKey), seed: key.seed };

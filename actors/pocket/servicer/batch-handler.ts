@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import type { Backend } from '#actors/pocket/relay/backend/backend.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { countComputeUnits } from '#chain/pricing/price.ts';
 import { type SignedBatch, unverifiedBatch } from '#chain/relays/batch-signature.ts';
@@ -8,7 +9,6 @@ import { toErrorRecord } from '#runtime/errors.ts';
 import { SignatureBatcher } from '#wasm/ed25519/signature-batcher.ts';
 import type { ServedSession } from './core/served-session.ts';
 import { createServicerError, type ServicerErrorCode, toServicerHttpStatus } from './errors.ts';
-import type { Backend } from './io/backend.ts';
 import type { SessionCache } from './io/session-cache.ts';
 import type { ServicerMetrics } from './metrics.ts';
 import type { RelayStore } from './relay-store.ts';

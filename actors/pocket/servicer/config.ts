@@ -77,7 +77,7 @@ export const servicerConfigSchema = z.strictObject({
     .default(false)
     .describe('If true, claims are submitted even if their pay does not exceed their fees.'),
 });
-type ServicerConfig = z.infer<typeof servicerConfigSchema>;
+export type ServicerConfig = z.infer<typeof servicerConfigSchema>;
 
 /** The actor's start parameters. */
 export interface ServicerStart extends RoleStart {
@@ -86,6 +86,4 @@ export interface ServicerStart extends RoleStart {
   readonly servicer: ServicerConfig;
   /** File to which the servicer writes its URL. */
   readonly addressFile: string;
-  /** True for `gateway local`, where only the node's own gateway can send relays. */
-  readonly isPrivate?: boolean;
 }

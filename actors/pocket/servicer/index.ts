@@ -14,7 +14,7 @@ import { Valkey } from '#runtime/io/valkey/valkey.ts';
 import { AnswerSigner } from './answer-signer.ts';
 import { BatchHandler } from './batch-handler.ts';
 import type { ServicerStart } from './config.ts';
-import { Backends } from './io/backends.ts';
+import { openBackends } from './io/open-backends.ts';
 import { SessionCache } from './io/session-cache.ts';
 import { SharedRelayStore } from './io/shared-relay-store.ts';
 import { servicerMetrics } from './metrics.ts';
@@ -33,7 +33,7 @@ async function open(context: Context<ServicerProtocol, ServicerStart>) {
   const api = new NodeApi({ url: servicer.node_url, address_file: nodeAddressFile });
   const chain = new ChainView({ api, clock, log, onNetworkChanged: (error) => context.fail(error) });
   const miner = context.peer(minerProtocol);
-  const backends = new Backends(servicer.services, metrics, log, config.isPrivate);
+  const backends = openBackends(servicer, metrics, log);
   const valkey = servicer.valkey_url === '' ? undefined : await Valkey.open(servicer.valkey_url, log);
   const store = valkey ? new SharedRelayStore(valkey, log) : new LocalRelayStore(miner);
   const addresses = keys.map(({ address }) => address);

@@ -1,7 +1,7 @@
 import type { Registry } from 'prom-client';
+import type { Backend } from '#actors/pocket/relay/backend/backend.ts';
 import type { StakeStatus } from '#actors/pocket/relay/chain/stake-monitor.ts';
 import { plainMetricFactory } from '#runtime/metrics/metric-factory.ts';
-import type { Backend } from './io/backend.ts';
 import type { RelayStore } from './relay-store.ts';
 import type { StatusSources } from './status-routes.ts';
 

@@ -1,9 +1,9 @@
 import type { IncomingMessage } from 'node:http';
+import type { Backend } from '#actors/pocket/relay/backend/backend.ts';
 import type { BalanceMonitor } from '#actors/pocket/relay/chain/balance-monitor.ts';
 import type { ChainView } from '#actors/pocket/relay/chain/chain-view.ts';
 import type { StakeMonitor } from '#actors/pocket/relay/chain/stake-monitor.ts';
 import type { ServerReply } from '#runtime/io/http/server.ts';
-import type { Backend } from './io/backend.ts';
 import type { RelayStore } from './relay-store.ts';
 
 const ROUTE = /^\/v1\/(?:(health)|ready(?:\/([0-9A-Za-z]{4}))?)(?:\?|$)/;

@@ -5,10 +5,10 @@ import type { LocalFlags } from './run-local.ts';
 
 export function localCommand(): Command {
   return new Command('local')
-    .description('Run a gateway in front of your own URLs, on a local network of one node')
+    .description('Run a gateway in front of your own URLs, without a chain')
     .argument('[url...]', `up to ${MAX_BACKENDS} nodes or providers of one chain (default: those of the last start)`)
     .option('--port <n>', 'port to listen on (default: that of the last start, or 8800)', wholeNumber(1, 65_535))
-    .option('--dir <directory>', 'directory of the network, created on first use', 'local-gateway')
+    .option('--dir <directory>', 'directory of the settings, usage and log, created on first use', 'local-gateway')
     .option(
       '--allow-methods <list>',
       'methods that sign or administer to relay, separated by commas (default: those of the last start)',
@@ -30,7 +30,7 @@ The URLs replace those of the last start. Other settings in node-1/config.json o
     .action(async (urls: string[], flags: LocalFlags) => {
       // This overwrites the arguments, in which `ps` would show a provider's key to every user of the machine.
       process.title = 'potoroo gateway local';
-      // Imported lazily, because the other gateway commands need no local network.
+      // Imported lazily, because the other gateway commands need no actors.
       const { runLocalGateway } = await import('./run-local.ts');
       await runLocalGateway(urls, flags);
     });

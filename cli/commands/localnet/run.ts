@@ -12,6 +12,7 @@ import { brokenGuarantees, buildReport, type LocalnetReport, type RunResults } f
 import type { NetworkOptions } from '#local-network/setup/network.ts';
 import { formatTopology, withRole } from '#local-network/setup/topology.ts';
 import { CodedError } from '#runtime/errors.ts';
+import { requireNoGateway } from '../../client/local-target.ts';
 import { learnTokenOffline } from '../../client/network/token.ts';
 import { type InterruptSignal, watchInterrupt } from '../../process/signals.ts';
 import { EXIT_FAILED, EXIT_OK, printJson } from '../../terminal/terminal.ts';
@@ -37,6 +38,7 @@ const HURRIED_CHECK_MS = 30_000;
 
 /** Runs a local network until it is done or interrupted; resolves with the exit code. */
 export async function runLocalnet(options: LocalnetOptions): Promise<number> {
+  requireNoGateway(options.directory);
   const layout = localnetLayout(options.directory);
   const screen = new Screen(options.json ? process.stderr : process.stdout);
   const interrupt = watchInterrupt();

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
+import { isLocalGatewayHome } from '#actors/pocket/gateway/io/local-servicers.ts';
 import { getConsensusState, getHealth, getRetention, type Health } from '#api/routes/node.ts';
 import type { ResponseOf } from '#api/routes/route.ts';
 import type { HomeLayout } from '#config/home-layout.ts';
@@ -9,6 +10,7 @@ import { AdminClient } from '#nodes/admin.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { leaseHolder } from '#runtime/io/files/lease.ts';
 import type { ActorStatus, LastDeath } from '#runtime/supervision/child-spec.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 import { type NodeClient, withClient } from '#sdk/node/node-client.ts';
 import { readTakeoverCost, type TakeoverCost } from '../../client/takeover.ts';
 import { remoteHostName } from '../../process/lock.ts';
@@ -31,6 +33,8 @@ export interface ActorSummary extends Pick<ActorStatus, 'name' | 'restarts'> {
 export interface NodeProbe {
   /** False for a home that has only relay roles. */
   readonly hasNode: boolean;
+  /** True for the home of `gateway local`. Its process is probed like a node's, but has no HTTP API. */
+  readonly isLocalGateway?: boolean;
   /** The process that holds the home, or null if none is running. */
   readonly pid: number | null;
   /** The host name of that process, if it runs in another container or on another machine. */
@@ -56,12 +60,16 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
   const holder = await leaseHolder(layout.lock);
   const [pid, host] = holder === null ? [null, null] : [holder.pid, remoteHostName(holder)];
   const node = pid === null ? null : readNodeFile(layout);
+  const isLocalGateway = attempt(() => isLocalGatewayHome(layout)) === true;
   if (node === null) {
     const unknown = { startedMs: null, health: null, sync: null, retention: null, rssBytes: null };
-    const hasNode = pid !== null || [layout.genesis, layout.validatorKey, layout.signer].some(existsSync);
+    const hasNode =
+      isLocalGateway || pid !== null || [layout.genesis, layout.validatorKey, layout.signer].some(existsSync);
     const launchProblem =
-      hasNode && pid === null ? await (await import('#config/launch-check.ts')).findLaunchProblem(layout) : null;
-    return { ...unknown, launchProblem, hasNode, pid, host, silence: '', actors: [] };
+      hasNode && !isLocalGateway && pid === null
+        ? await (await import('#config/launch-check.ts')).findLaunchProblem(layout)
+        : null;
+    return { ...unknown, launchProblem, hasNode, isLocalGateway, pid, host, silence: '', actors: [] };
   }
   const [health, sync, retention, actors, metrics, takeover] = await Promise.all([
     request(node.rpc_url, (client) => client.call(getHealth)).catch(toErrorRecord),
@@ -73,6 +81,7 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
   ]);
   return {
     hasNode: true,
+    isLocalGateway,
     pid,
     host,
     startedMs: Date.parse(node.started),

@@ -19,20 +19,18 @@ const STATE_TEXTS: Readonly<Record<RoleState, string>> = {
 /** One line for each role of a home, followed by one for each of its services. */
 export function formatRelayRoles({ servicer, gateway, fisherman }: RelayStatus, nowMs: number): string[] {
   return [
-    ...(servicer ? servicerLines(servicer, gateway?.urls !== undefined) : []),
+    ...(servicer ? servicerLines(servicer) : []),
     ...(gateway ? gatewayLines(gateway) : []),
     ...formatUrls(gateway?.urls ?? [], nowMs),
     ...(fisherman ? [fishermanLine(fisherman)] : []),
   ];
 }
 
-/** @param hasUrls true if the gateway's lines show each backend */
-function servicerLines(servicer: ServicerStatus, hasUrls: boolean): string[] {
+function servicerLines(servicer: ServicerStatus): string[] {
   const { readiness, earnings } = servicer;
   const lines = [`servicer ${roleText(servicer)}`];
   if (readiness !== null) lines.push(`  keys   ${countStates(readiness.servicers)}`);
   for (const [id, { backend }] of Object.entries(readiness?.services ?? {})) {
-    if (hasUrls && id.includes('/')) continue;
     // Relays are counted for a whole service, and not for the backend of one key.
     const traffic = id.includes('/') ? '' : trafficText(servicer, id, 'relays');
     lines.push(`  ${id}   backend ${backend.state}${traffic}`);

@@ -90,6 +90,8 @@ export interface StatusReport extends RelayStatus {
   readonly warnings?: readonly string[];
 }
 
+const GATEWAY_NOT_RUNNING = { ...NOT_RUNNING, todo: 'run `potoroo gateway local`, with the --dir that it had' };
+
 const NO_ROLES: RelayStatus = { servicer: null, gateway: null, fisherman: null };
 
 export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_ROLES): StatusReport {
@@ -141,9 +143,10 @@ function launchOf({ health }: NodeProbe, nowMs: number): Pick<StatusReport, 'lau
   return leftMs > 0 ? { launch: { time: health.block_time, in_s: Math.ceil(leftMs / 1_000) } } : {};
 }
 
-function stateOf({ pid, startedMs, health }: NodeProbe): NodeState {
+function stateOf({ pid, startedMs, health, isLocalGateway, isSupervisorSilent }: NodeProbe): NodeState {
   if (pid === null) return 'stopped';
   if (startedMs === null) return 'starting';
+  if (isLocalGateway && !isSupervisorSilent) return 'no_node';
   if (health === null) return 'silent';
   const reasons = health.reasons.map(parseReason);
   if (reasons.some(({ part, code }) => STALLED_PARTS.includes(part) || STALLED_CODES.includes(code)))
@@ -153,8 +156,10 @@ function stateOf({ pid, startedMs, health }: NodeProbe): NodeState {
   return health.sync_state === 'synced' ? 'following' : 'voting';
 }
 
-function problemsOf({ health, silence, isSupervisorSilent, launchProblem }: NodeProbe, state: NodeState): Problem[] {
+function problemsOf(view: NodeProbe, state: NodeState): Problem[] {
+  const { health, silence, isSupervisorSilent, launchProblem } = view;
   if (launchProblem) return [{ reason: `it does not run: ${launchProblem}`, ...GENESIS_CHANGED }];
+  if (state === 'stopped' && view.isLocalGateway) return [{ reason: 'it does not run', ...GATEWAY_NOT_RUNNING }];
   if (state === 'stopped') return [{ reason: 'it does not run', ...NOT_RUNNING }];
   // The supervisor has a thread of its own, so no busy actor keeps it from answering.
   if (state === 'silent' && isSupervisorSilent)
@@ -191,9 +196,8 @@ export function formatStatusReport(report: StatusReport, isTerminal: boolean = p
   const problems = inTermsOfUrls(report.problems, report);
   const lines = [`state    ${stateText(report)}`];
   if (report.signer_role) lines.push(`role     ${roleText(report.signer_role)}`);
-  if (state !== 'stopped' && state !== 'no_node') {
-    lines.push(`peers    ${report.peers ?? 'unknown'}`, `process  ${processText(report)}`);
-  }
+  if (state !== 'stopped' && state !== 'no_node') lines.push(`peers    ${report.peers ?? 'unknown'}`);
+  if (report.pid !== null) lines.push(`process  ${processText(report)}`);
   if (report.validator_uptime) lines.push(uptimeLine(report.validator_uptime));
   if (report.blocks_from) {
     const cause =
@@ -215,6 +219,7 @@ function stateText(report: StatusReport): string {
   if (launch)
     return `waiting for the launch at ${launch.time.replace('.000', '')}, in ${formatDuration(launch.in_s * 1_000)}`;
   const at = height === null ? '' : ` at height ${height}${targetText(report)}`;
+  if (state === 'no_node' && report.pid !== null) return 'running, without a chain';
   return `${STATE_TEXTS[state]}${at}${agoText(report.block_age_s)}`;
 }
 

@@ -4,6 +4,7 @@ import { type Dispatcher, Pool } from 'undici';
 import { CodedError, toErrorRecord } from '../../errors.ts';
 import { BodyBuffer } from './body-buffer.ts';
 import { BodyStream } from './body-stream.ts';
+import { type ByteBudget, shareFor } from './byte-budget.ts';
 import type { CancelSignal } from './cancellation.ts';
 import { type ConnectOptions, createConnector } from './connector.ts';
 
@@ -45,12 +46,18 @@ export interface HttpCallResult {
 
 /** How often `becomesStream` is called. */
 const STREAM_CHECK_MS = 250;
+/** No server restarts in less time. One that closes each connection itself has shorter gaps under steady traffic. */
+const RESTART_MS = 1_000;
 const EMPTY = new Uint8Array();
 
 export interface HttpClientOptions extends ConnectOptions {
   readonly connections: number;
   /** The largest response body. */
   readonly maxBytes: number;
+  /** Limits the responses that are arriving. Several clients can share it. */
+  readonly budget?: ByteBudget | undefined;
+  /** How long an unused connection stays open, unless the server names a time. By default 4 s. */
+  readonly idleMs?: number;
 }
 
 /** A pooled HTTP client for one server. Responses are buffered within a size limit and a timeout. */
@@ -59,28 +66,57 @@ export class HttpClient {
   readonly #prefix: string;
   readonly #pool: Pool;
   readonly #maxBytes: number;
+  readonly #budget: ByteBudget | undefined;
+  #openConnections = 0;
+  #lastCloseMs = performance.now();
+  #isBroken = false;
 
   /** @param url its path is prepended to every call. The caller must reject untrusted paths with dot segments. */
-  constructor(url: string, { connections, maxBytes, guard, ca }: HttpClientOptions) {
+  constructor(url: string, { connections, maxBytes, budget, idleMs, guard, ca }: HttpClientOptions) {
     const parsed = new URL(url);
     this.#prefix = parsed.pathname.replace(/\/+$/, '');
     this.#maxBytes = maxBytes;
+    this.#budget = budget;
     // undici's timeouts are off, because `call` times the whole exchange.
-    const timeouts = { headersTimeout: 0, bodyTimeout: 0 };
+    const timeouts = { headersTimeout: 0, bodyTimeout: 0, ...(idleMs && { keepAliveTimeout: idleMs }) };
     const connect = createConnector(parsed, { guard, ca });
-    this.#pool = new Pool(parsed.origin, { connections, pipelining: 1, ...timeouts, connect });
+    this.#pool = new Pool(parsed.origin, { connections, pipelining: 1, ...timeouts, connect })
+      .on('connect', () => this.#openConnections++)
+      .on('connectionError', () => this.#noteEnd(true))
+      .on('disconnect', (_origin, _targets, { code }) => {
+        this.#openConnections--;
+        // undici has this code for a connection that it closes itself: idle, aborted, or after `connection: close`.
+        this.#noteEnd(code !== 'UND_ERR_INFO');
+      });
   }
 
   /**
-   * @throws HTTP_UNREACHABLE or HTTP_ADDRESS_BLOCKED if no part of the request was sent; HTTP_TIMEOUT, HTTP_TOO_LARGE
-   * or HTTP_BROKEN if it may have been; HTTP_ABORTED, whose `data.isSent` tells. `data.cause` is the code of the
+   * True if the server may have restarted since the last call of this method: all connections to it have broken, or none
+   * has been open for a while.
+   */
+  takeInterruption(): boolean {
+    if (!this.#isBroken && (this.#openConnections > 0 || performance.now() - this.#lastCloseMs < RESTART_MS))
+      return false;
+    this.#isBroken = false;
+    this.#lastCloseMs = performance.now();
+    return true;
+  }
+
+  #noteEnd(isFailure: boolean): void {
+    this.#lastCloseMs = performance.now();
+    this.#isBroken ||= isFailure && this.#openConnections === 0;
+  }
+
+  /**
+   * @throws HTTP_UNREACHABLE or HTTP_ADDRESS_BLOCKED if no part of the request was sent; HTTP_TIMEOUT, HTTP_TOO_LARGE,
+   * HTTP_NO_ROOM or HTTP_BROKEN if it may have been; HTTP_ABORTED, whose `data.isSent` tells. `data.cause` is the code of the
    * underlying error, such as ECONNREFUSED.
    */
   call(call: HttpCall): Promise<HttpCallResult> {
     const { method, path, headers, body, signal, maxBytes = this.#maxBytes } = call;
     if (signal?.aborted) return Promise.reject(aborted(false));
     return new Promise((resolve, reject) => {
-      const exchange = new Exchange(call, maxBytes, resolve, reject);
+      const exchange = new Exchange(call, maxBytes, this.#budget, resolve, reject);
       this.#pool.dispatch({ method: method as 'GET', path: this.#pathOf(path), headers, body }, exchange);
     });
   }
@@ -103,6 +139,7 @@ export class HttpClient {
 class Exchange implements Dispatcher.DispatchHandler {
   readonly #call: HttpCall;
   readonly #maxBytes: number;
+  readonly #budget: ByteBudget | undefined;
   readonly #resolve: (result: HttpCallResult) => void;
   readonly #reject: (error: Error) => void;
   #timer: NodeJS.Timeout;
@@ -111,6 +148,8 @@ class Exchange implements Dispatcher.DispatchHandler {
   #streamCheck: NodeJS.Timeout | undefined;
   #body = new BodyBuffer();
   #length = 0;
+  /** The part of the budget that the body holds. */
+  #reservedBytes = 0;
   #status = 0;
   #headers: IncomingHttpHeaders = {};
   #stream: BodyStream | undefined;
@@ -127,11 +166,13 @@ class Exchange implements Dispatcher.DispatchHandler {
   constructor(
     call: HttpCall,
     maxBytes: number,
+    budget: ByteBudget | undefined,
     resolve: (result: HttpCallResult) => void,
     reject: (error: Error) => void,
   ) {
     this.#call = call;
     this.#maxBytes = maxBytes;
+    this.#budget = budget;
     this.#resolve = resolve;
     this.#reject = reject;
     this.#timer = setTimeout(() => this.#timeOut(), call.timeoutMs);
@@ -169,8 +210,24 @@ class Exchange implements Dispatcher.DispatchHandler {
     }
     this.#length += chunk.length;
     this.#body.add(chunk);
-    if (this.#length > this.#maxBytes && !this.#tryStream(Number.POSITIVE_INFINITY))
+    if (this.#length <= this.#maxBytes) this.#reserve();
+    else if (!this.#tryStream(Number.POSITIVE_INFINITY))
       this.#fail(new CodedError('HTTP_TOO_LARGE', `The response exceeds ${this.#maxBytes} bytes.`));
+  }
+
+  /** A body of a known length reserves all of it at once, so that no response is dropped when it has nearly arrived. */
+  #reserve(): void {
+    if (this.#budget === undefined || this.#length <= this.#reservedBytes) return;
+    const statedBytes = Math.min(Number(this.#headers['content-length']) || 0, this.#maxBytes);
+    const bytes = Math.max(statedBytes, this.#length);
+    if (this.#budget.take(bytes - this.#reservedBytes, shareFor(bytes))) this.#reservedBytes = bytes;
+    else if (!this.#tryStream(Number.POSITIVE_INFINITY))
+      this.#fail(new CodedError('HTTP_NO_ROOM', 'Too many large responses are arriving.'));
+  }
+
+  #release(): void {
+    this.#budget?.release(this.#reservedBytes);
+    this.#reservedBytes = 0;
   }
 
   onResponseEnd(): void {
@@ -201,6 +258,7 @@ class Exchange implements Dispatcher.DispatchHandler {
 
   #startStream(): void {
     const controller = this.#controller!;
+    this.#release();
     clearTimeout(this.#timer);
     clearInterval(this.#streamCheck);
     this.#stream = new BodyStream({
@@ -242,6 +300,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   #finish(): boolean {
     if (this.#isOver) return false;
     this.#isOver = true;
+    this.#release();
     clearInterval(this.#streamCheck);
     clearTimeout(this.#timer);
     this.#call.signal?.removeEventListener('abort', this.#onAbort);

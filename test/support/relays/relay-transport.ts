@@ -13,7 +13,7 @@ import { decodeFrame, type Frame, RELAYS_PATH } from '#actors/pocket/relay/wire/
 import { parseLogName } from '#actors/pocket/relay/wire/log-name.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { signBatch } from '#chain/relays/batch-signature.ts';
-import { decodeRelayAnswers, encodeHttpRequest, encodeRelayBatch } from '#chain/relays/relay.ts';
+import { decodeRelayAnswers, encodeHttpRequest, encodeRelayBatch, type HttpRequest } from '#chain/relays/relay.ts';
 import { encodeMetas } from '#chain/relays/relay-leaves.ts';
 import { closeHttp } from '#runtime/io/http/listen.ts';
 import { systemRandom } from '#runtime/random.ts';
@@ -24,8 +24,8 @@ import type { GatewayInput, RelayWorld, TestServicer } from './relay-world.ts';
 
 export type SenderOptions = Partial<Omit<BatchSenderOptions, 'config'>> & { config?: GatewayInput };
 
-export function requestOf(path: string, method = 'GET', body: Uint8Array = new Uint8Array()): Uint8Array {
-  return encodeHttpRequest({ method, path, headers: [], body });
+export function requestOf(path: string, method = 'GET', body: Uint8Array = new Uint8Array()): HttpRequest {
+  return { method, path, headers: [], body };
 }
 
 /** The transport of a gateway, and its route to a servicer in the current session. */
@@ -61,7 +61,7 @@ export function signedBatchOf(
 
 /** Like `signedBatchOf`, with a GET request for each path. */
 export function batchOfPaths(world: RelayWorld, servicer: TestKey, paths: readonly string[]): Uint8Array {
-  const payloads = paths.map((path) => requestOf(path));
+  const payloads = paths.map((path) => encodeHttpRequest(requestOf(path)));
   return signedBatchOf(world, servicer, payloads);
 }
 

@@ -9,14 +9,22 @@ import type { GatewayConfig } from '../config.ts';
 import { readClientResponse } from '../core/client-response.ts';
 import { priceWithin } from '../core/price-limit.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
-import { BackendSocket } from '../transport/backend-socket.ts';
 import { INVALID_ANSWER } from '../transport/failures.ts';
 import type { TransportOptions } from '../transport/options.ts';
 import { PendingRelay, type ServedRelay } from '../transport/pending-relay.ts';
 import { RelaySigner } from '../transport/relay-signer.ts';
+import { RelayedSocket } from '../transport/relayed-socket.ts';
 import { ServicerLink } from '../transport/servicer-link.ts';
 import { toStreamedBody } from '../transport/streamed-body.ts';
-import type { RelayFailure, RelayOutcome, RelaySuccess, Route, SendOptions } from '../transport/types.ts';
+import type {
+  BackendSocket,
+  RelayFailure,
+  RelayOutcome,
+  RelaySuccess,
+  Route,
+  Sender,
+  SendOptions,
+} from '../transport/types.ts';
 import type { SessionCache } from './session-cache.ts';
 
 /** The most service URLs with connections. Beyond that, those of the least recently used URL are closed. */
@@ -33,8 +41,8 @@ export interface BatchSenderOptions {
   readonly sessions: Pick<SessionCache, 'current'>;
 }
 
-/** Sends signed relays to servicers, and returns their verified answers. No method rejects: failures are outcomes. */
-export class BatchSender {
+/** Sends signed relays to servicers, and returns their verified answers. */
+export class BatchSender implements Sender {
   readonly #options: TransportOptions;
   readonly #sessions: BatchSenderOptions['sessions'];
   readonly #links = new Map<string, ServicerLink>();
@@ -53,16 +61,14 @@ export class BatchSender {
     this.#sessions = sessions;
   }
 
-  /** The bytes that are on their way to or from servicers. */
   get bufferedBytes(): number {
     return this.#options.budget.usedBytes;
   }
 
-  /** @param payload an encoded HttpRequest */
-  async send(route: Route, payload: Uint8Array, units: bigint, options: SendOptions): Promise<RelayOutcome> {
+  async send(route: Route, request: HttpRequest, units: bigint, options: SendOptions): Promise<RelayOutcome> {
     const link = this.#linkTo(route);
     if (link === undefined) return UNREACHABLE;
-    const relay = new PendingRelay(route, payload, units, options);
+    const relay = new PendingRelay(route, encodeHttpRequest(request), units, options);
     if (options.needsStream) link.submitToSocket(relay);
     else link.submit(relay);
     const outcome = await relay.outcome;
@@ -73,7 +79,6 @@ export class BatchSender {
     return { ...served, ...(record && { record }), ...(stream && { stream: toStreamedBody(stream) }) };
   }
 
-  /** Opens a WebSocket to the servicer's backend. Opening is a relay at the service's default price. */
   async openSocket(
     route: Route,
     { path, headers }: Pick<HttpRequest, 'path' | 'headers'>,
@@ -96,7 +101,7 @@ export class BatchSender {
     if ('reason' in outcome) return outcome;
     const served = responseIn(outcome);
     if (served === null || outcome.stream === undefined) return INVALID_ANSWER;
-    return { socket: new BackendSocket(outcome.stream, served.response.headers, this.#options) };
+    return { socket: new RelayedSocket(outcome.stream, served.response.headers, this.#options) };
   }
 
   /** Ends all relays, streams and sockets at once. */

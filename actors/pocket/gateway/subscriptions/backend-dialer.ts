@@ -8,8 +8,8 @@ import { gatewayError } from '../errors.ts';
 import type { CallContext } from '../relay-call.ts';
 import type { Seat } from '../route-picker.ts';
 import { type Connect, RpcClient } from '../rpc-client.ts';
-import type { BackendSocket } from '../transport/backend-socket.ts';
 import { SESSION_CODES } from '../transport/failures.ts';
+import type { BackendSocket } from '../transport/types.ts';
 import type { HandshakeRefusals } from './core/handshake-refusals.ts';
 import type { SocketOptions } from './options.ts';
 

@@ -12,6 +12,7 @@ import { encodeFrame, FRAME, RELAYS_PATH, STREAM_METHOD, SUBPROTOCOL } from '#ac
 import { toHex } from '#chain/encoding/hex.ts';
 import { SIGNATURE_BYTES } from '#chain/encoding/sizes.ts';
 import { verifyRecord } from '#chain/relays/counted-relay.ts';
+import { encodeHttpRequest } from '#chain/relays/relay.ts';
 import { createCertificate } from '#test/support/certificate.ts';
 import { until } from '#test/support/command.ts';
 import { listenLocally } from '#test/support/http.ts';
@@ -238,7 +239,7 @@ test('a gateway that does not ask for close reasons gets none, and its invalid c
   const peer = new FramePeer(new WebSocket(servicer.url + RELAYS_PATH, SUBPROTOCOL));
   await once(peer.socket, 'open');
   const open = async (id: number): Promise<WebSocket> => {
-    const batch = signedBatchOf(world, servicer.key, [requestOf('/', STREAM_METHOD.SOCKET)]);
+    const batch = signedBatchOf(world, servicer.key, [encodeHttpRequest(requestOf('/', STREAM_METHOD.SOCKET))]);
     peer.socket.send(encodeFrame(FRAME.BATCH, id, 1, batch));
     const [[backend]] = await Promise.all([once(arrivals, 'socket'), peer.next(FRAME.ANSWERS)]);
     return backend;

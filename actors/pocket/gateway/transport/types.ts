@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream';
 import type { Session, SessionServicer } from '#actors/pocket/relay/chain/session-api.ts';
-import type { HttpResponse } from '#chain/relays/relay.ts';
+import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
+import type { HttpHeader, HttpRequest, HttpResponse } from '#chain/relays/relay.ts';
 
 /** The servicer that receives a relay, the session that pays for it, and the key that signs it. */
 export interface Route {
@@ -68,4 +69,38 @@ export interface SocketEnd {
   /** The WebSocket close code of the backend, if it closed the socket. */
   readonly closeCode?: number;
   readonly closeReason?: string;
+}
+
+/** A WebSocket to a backend. */
+export interface BackendSocket {
+  /** Of the backend's response to the handshake. */
+  readonly headers: readonly HttpHeader[];
+  /** Resolves after the last message. Never rejects. */
+  readonly closed: Promise<SocketEnd>;
+  /**
+   * Sends a message at the price of a relay. Resolves to null once it is written to the backend. A failure closes the
+   * socket, so the backend receives the messages in order and without gaps.
+   */
+  send(message: SocketMessage): Promise<RelayFailure | null>;
+  /** Sets the only listener. Messages wait until it is set. */
+  onMessage(listener: (message: SocketMessage) => void): void;
+  /** Stops the delivery of messages, and with it the reading from the backend. */
+  pause(): void;
+  resume(): void;
+  close(): void;
+  /** Closes the backend's socket as the client has closed its own. */
+  forwardClose(close: SocketClose): void;
+}
+
+/** Reaches the backends, through servicers or directly. No method rejects: failures are outcomes. */
+export interface Sender {
+  /** The bytes that are on their way to or from the backends. */
+  readonly bufferedBytes: number;
+  send(route: Route, request: HttpRequest, units: bigint, options: SendOptions): Promise<RelayOutcome>;
+  /** Opening is a relay at the service's default price. */
+  openSocket(
+    route: Route,
+    head: Pick<HttpRequest, 'path' | 'headers'>,
+    options: SendOptions,
+  ): Promise<{ socket: BackendSocket } | RelayFailure>;
 }

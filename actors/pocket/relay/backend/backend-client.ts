@@ -4,6 +4,7 @@ import type { Readable } from 'node:stream';
 import { WebSocket } from 'ws';
 import type { HttpHeader, HttpRequest } from '#chain/relays/relay.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
+import type { ByteBudget } from '#runtime/io/http/byte-budget.ts';
 import type { CancelSignal } from '#runtime/io/http/cancellation.ts';
 import { type HttpCall, type HttpCallResult, HttpClient } from '#runtime/io/http/client.ts';
 import { openSocket } from '#runtime/io/http/connector.ts';
@@ -23,6 +24,9 @@ export type SendOptions = Omit<HttpCall, keyof BackendRequest>;
 const HANDSHAKE_HEADER = /^(?:sec-websocket-|origin$)/i;
 const TOKENS = /[\w!#$%&'*+.^`|~-]+/g;
 
+/** Below Bitcoin Core's 30 s, the shortest limit of common nodes. Each new connection costs a gateway a check. */
+const IDLE_MS = 25_000;
+
 /** The connections to one backend, with its credentials and limits. Methods throw the errors of `HttpClient.call`. */
 export class BackendClient {
   readonly url: BackendUrl;
@@ -39,8 +43,8 @@ export class BackendClient {
   /** Streams beyond max_streams, which hold a request's connection. */
   #extraStreams = 0;
 
-  /** @throws BACKEND_CA_UNREADABLE */
-  constructor(config: BackendConfig) {
+  /** @param budget limits the responses that are arriving @throws BACKEND_CA_UNREADABLE */
+  constructor(config: BackendConfig, budget?: ByteBudget) {
     const { url, ws_url, ca_file, connections, max_streams, max_answer_bytes } = config;
     this.#config = config;
     this.timeoutMs = config.timeout_ms ?? DEFAULT_TIMEOUT_MS;
@@ -48,7 +52,7 @@ export class BackendClient {
     this.#socketUrl = new BackendUrl(ws_url || url);
     this.#ca = ca_file === '' ? undefined : readCertificates(ca_file);
     const limits = { connections: connections + max_streams, maxBytes: max_answer_bytes };
-    this.#http = new HttpClient(this.url.origin, { ...limits, ca: this.#ca });
+    this.#http = new HttpClient(this.url.origin, { ...limits, budget, idleMs: IDLE_MS, ca: this.#ca });
     this.#requests = new RequestSlots(connections);
     const headers = this.#configuredHeaders(this.url.authorization);
     this.#headers = Object.entries(headers).flat();
@@ -58,6 +62,11 @@ export class BackendClient {
   /** The number of open streams and WebSockets. */
   get streams(): number {
     return this.#streams;
+  }
+
+  /** As `HttpClient.takeInterruption`. */
+  takeInterruption(): boolean {
+    return this.#http.takeInterruption();
   }
 
   /** Maps the path, drops the headers that must not be forwarded, and adds the credentials. */

@@ -7,6 +7,7 @@ import type { RelayAnswer } from '../answer-signer.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import { createServicerError } from '../errors.ts';
 import { readAnswerLimit } from './answer-limit.ts';
+import { toResult } from './backend-result.ts';
 import type { TransportOptions } from './options.ts';
 
 /**
@@ -83,7 +84,7 @@ export class PostHandler implements Handler {
   /** Reserves the answer's bytes in the budget. */
   async #call(relay: AcceptedRelay, signal: AbortSignal): Promise<RelayAnswer> {
     if (relay.admission !== ANSWER.SERVED) return { relay, code: relay.admission, payload: NOTHING };
-    const { code, payload } = await relay.batch.backend.call(relay.request, { signal });
+    const { code, payload } = toResult(await relay.batch.backend.call(relay.request, { signal }));
     if (!this.#options.budget.take(payload.length)) return { relay, code: ANSWER.NO_ROOM, payload: NOTHING };
     return { relay, code, payload };
   }

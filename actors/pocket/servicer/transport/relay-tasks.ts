@@ -1,12 +1,13 @@
+import type { CallOptions } from '#actors/pocket/relay/backend/backend.ts';
 import { encodeFrame, FORM, FRAME, PART_BYTES, STREAM_METHOD } from '#actors/pocket/relay/wire/frames.ts';
 import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
 import { ANSWER } from '#chain/relays/relay.ts';
 import { Cancellation } from '#runtime/io/http/cancellation.ts';
 import type { FrameChannel } from '#runtime/io/http/frame-channel.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
-import type { CallOptions } from '../io/backend.ts';
 import { AnswerQueue } from './answer-queue.ts';
-import { BackendSocket, pipeBody } from './backend-streams.ts';
+import { type Result, toResult } from './backend-result.ts';
+import { pipeBody, RelayedSocket } from './backend-streams.ts';
 import { LargeAnswer } from './large-answer.ts';
 import type { TransportOptions } from './options.ts';
 import { OutboundStream, type StreamOptions } from './outbound-stream.ts';
@@ -18,18 +19,13 @@ class Task implements CallOptions {
   readonly canStream = true;
   /** The frames that follow the answer. */
   body: LargeAnswer | OutboundStream | undefined;
-  socket: BackendSocket | undefined;
+  socket: RelayedSocket | undefined;
   readonly signal = new Cancellation();
 
   cancel(): void {
     this.signal.abort();
     this.body?.cancel();
   }
-}
-
-interface Result {
-  readonly code: number;
-  readonly payload: Uint8Array;
 }
 
 /** Runs the relays of one connection independently of each other. */
@@ -139,19 +135,19 @@ export class RelayTasks {
       const { stream: body } = outcome;
       task.body = new OutboundStream(id, relay, this.#channel, this.#options, (stream) => pipeBody(body, stream));
     }
-    return outcome;
+    return toResult(outcome);
   }
 
   async #openSocket(id: number, task: Task, relay: AcceptedRelay): Promise<Result> {
-    const { code, payload, socket: webSocket } = await relay.batch.backend.dial(relay.request, task);
-    if (webSocket === undefined) return { code, payload };
+    const { socket: webSocket, ...outcome } = await relay.batch.backend.dial(relay.request, task);
+    if (webSocket === undefined) return toResult(outcome);
     const stream = new OutboundStream(id, relay, this.#channel, this.#options, (opened) => {
-      task.socket = new BackendSocket(webSocket, relay.batch.backend, opened);
+      task.socket = new RelayedSocket(webSocket, relay.batch.backend, opened);
       return task.socket;
     });
     task.body = stream;
     if (this.#isDraining) stream.end({ reason: 'RELAY_SERVICER_STOPPING' });
-    return { code, payload };
+    return toResult(outcome);
   }
 
   /** The stream that a relay with the path `/<id>` refers to. Only the application that opened it can use it. */

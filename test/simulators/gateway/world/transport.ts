@@ -1,7 +1,13 @@
-import type { BackendSocket } from '#actors/pocket/gateway/transport/backend-socket.ts';
-import type { Payer, RelayFailure, RelayOutcome, Route, SendOptions } from '#actors/pocket/gateway/transport/types.ts';
+import type {
+  BackendSocket,
+  Payer,
+  RelayFailure,
+  RelayOutcome,
+  Route,
+  SendOptions,
+} from '#actors/pocket/gateway/transport/types.ts';
 import { decodeText } from '#actors/pocket/relay/wire/json-text.ts';
-import { decodeHttpRequest, type HttpRequest } from '#chain/relays/relay.ts';
+import type { HttpRequest } from '#chain/relays/relay.ts';
 import { type Clock, sleep } from '#runtime/clock.ts';
 import type { Outcome } from '../oracle/history.ts';
 import type { Backend, RpcRequest } from './backend.ts';
@@ -38,8 +44,8 @@ export class Transport {
     this.#name = name;
   }
 
-  send(route: Route, payload: Uint8Array, _units: bigint, options: SendOptions): Promise<RelayOutcome> {
-    return this.call(this.#backendOf(route), decodeHttpRequest(payload), options, route);
+  send(route: Route, request: HttpRequest, _units: bigint, options: SendOptions): Promise<RelayOutcome> {
+    return this.call(this.#backendOf(route), request, options, route);
   }
 
   /** @param route undefined for the fallback URL */

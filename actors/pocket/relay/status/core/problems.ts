@@ -192,7 +192,7 @@ export function findLowStakeProblems(applications: readonly string[]): RelayProb
   return applications.map((address) => problem(reasonOf('gateway', 'APPLICATION_LOW_STAKE', address), FIXES.lowStake));
 }
 
-export function findBackendProblems(name: string, { state, cause }: { state: string; cause: string }): RelayProblem[] {
+function findBackendProblems(name: string, { state, cause }: { state: string; cause: string }): RelayProblem[] {
   if (state !== 'down' && state !== 'failing') return [];
   const reason = reasonOf('servicer', `BACKEND_${state.toUpperCase()}`, `${name}, ${cause}`);
   return [problem(reason, [findBackendFix(cause) ?? "read the backend's log", 'backend'])];

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
-import type { BackendClient } from '#actors/pocket/relay/backend/backend-client.ts';
-import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
-import { getBackendAdvice } from '#actors/pocket/relay/status/core/backend-advice.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
-import { BackendHealth } from '../core/backend-health.ts';
+import { getBackendAdvice } from '../status/core/backend-advice.ts';
+import type { BackendClient } from './backend-client.ts';
+import type { BackendConfig } from './config.ts';
+import { BackendHealth } from './core/backend-health.ts';
 import type { ResponseFilter } from './response-filter.ts';
 
 /** The interval between checks of a backend that is up, and of one that is not. */
@@ -59,8 +59,7 @@ export class BackendMonitor {
 
   onError(error: unknown, isCheck = false): void {
     const { code, message, data } = toErrorRecord(error);
-    const isCausedByClient =
-      code === 'HTTP_ABORTED' || code === 'RELAY_NO_ROOM' || (code === 'HTTP_TOO_LARGE' && !isCheck);
+    const isCausedByClient = code === 'HTTP_ABORTED' || isLackOfRoom(code) || (code === 'HTTP_TOO_LARGE' && !isCheck);
     if (this.#isStopped || isCausedByClient) return;
     const { filter, log, countFailure } = this.#options;
     const cause = String(data.cause ?? code);
@@ -127,6 +126,11 @@ export class BackendMonitor {
   #logRecovery(): void {
     this.#options.log.info('backend recovered');
   }
+}
+
+/** True for the errors that say that this process is full, and nothing about the backend. */
+export function isLackOfRoom(code: string): boolean {
+  return code === 'RELAY_NO_ROOM' || code === 'HTTP_NO_ROOM';
 }
 
 function statusError(status: number): CodedError {

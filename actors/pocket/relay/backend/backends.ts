@@ -1,28 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Logger } from 'pino';
-import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
-import type { ServicerMetrics } from '../metrics.ts';
-import { Backend } from './backend.ts';
+import type { Backend } from './backend.ts';
+import type { BackendConfig } from './config.ts';
 
 /** How often a replaced backend is checked for calls and streams that still use it. */
 const RETIRE_POLL_MS = 1_000;
 
 type Services = Readonly<Record<string, BackendConfig>>;
 
-/** The backends of all services. */
+/** The backends of a process, each under its key in `servicer.services`. */
 export class Backends {
   readonly #byService = new Map<string, Backend>();
   readonly #retiring = new Map<Backend, NodeJS.Timeout>();
-  readonly #metrics: ServicerMetrics;
-  readonly #log: Logger;
-  readonly #isPrivate: boolean;
+  readonly #open: (key: string, config: BackendConfig) => Backend;
 
-  /** @param isPrivate as for `Backend` @throws BACKEND_CA_UNREADABLE */
-  constructor(services: Services, metrics: ServicerMetrics, log: Logger, isPrivate = false) {
-    this.#isPrivate = isPrivate;
-    this.#metrics = metrics;
-    this.#log = log;
-    this.replace(services);
+  constructor(open: (key: string, config: BackendConfig) => Backend) {
+    this.#open = open;
   }
 
   /** A live view: it follows `replace`. */
@@ -32,20 +24,19 @@ export class Backends {
 
   /**
    * Switches to a new configuration. Calls and streams in progress finish on their old backends.
+   * @returns the new backends, whose health checks have not started
    * @throws BACKEND_CA_UNREADABLE, in which case nothing has changed
    */
-  replace(services: Services): void {
+  replace(services: Services): Backend[] {
     const next = new Map(Object.entries(services).map(([id, config]) => [id, this.#backendFor(id, config)]));
     for (const [service, backend] of this.#byService) {
       if (next.get(service) === backend) continue;
       this.#byService.delete(service);
       this.#retire(backend);
     }
-    for (const [service, backend] of next) {
-      if (this.#byService.has(service)) continue;
-      this.#byService.set(service, backend);
-      void backend.watch();
-    }
+    const added = [...next].filter(([service]) => !this.#byService.has(service));
+    for (const [service, backend] of added) this.#byService.set(service, backend);
+    return added.map(([, backend]) => backend);
   }
 
   async close(): Promise<void> {
@@ -57,15 +48,7 @@ export class Backends {
   #backendFor(service: string, config: BackendConfig): Backend {
     const current = this.#byService.get(service);
     if (current !== undefined && config.ca_file === '' && isDeepStrictEqual(current.config, config)) return current;
-    return new Backend(
-      config,
-      {
-        log: this.#log.child({ service }),
-        joined: { inc: (calls) => this.#metrics.joined.inc({ service }, calls) },
-        countFailure: (cause) => this.#metrics.backendFailures.inc({ service, cause }),
-      },
-      this.#isPrivate,
-    );
+    return this.#open(service, config);
   }
 
   #retire(backend: Backend): void {

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import type { BackendClient, BackendRequest } from '#actors/pocket/relay/backend/backend-client.ts';
-import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
 import type { HttpCallResult } from '#runtime/io/http/client.ts';
-import { type JoinableCall, joinCalls, splitResponses, toJoinableCall } from '../core/joined-calls.ts';
+import type { BackendClient, BackendRequest } from './backend-client.ts';
+import type { BackendConfig } from './config.ts';
+import { type JoinableCall, joinCalls, splitResponses, toJoinableCall } from './core/joined-calls.ts';
 
 /** Cheap reads take milliseconds. After this part of `timeout_ms`, one is delaying the rest, so all are sent singly. */
 const JOINED_TIMEOUT_PART = 1 / 20;
@@ -41,16 +41,20 @@ export class CallJoiner {
   readonly #options: CallJoinerOptions;
   /** Calls are joined only if their paths and headers are identical, so no client's headers apply to another's call. */
   #groups = new Map<string, { readonly request: BackendRequest; readonly waiting: Waiting[] }>();
+  readonly #timeoutMs: number;
   #pausedUntilMs: number;
   #hasLoggedRefusal = false;
 
   constructor(options: CallJoinerOptions) {
+    const { timeoutMs } = options.client;
     this.#options = options;
+    this.#timeoutMs = Math.min(Math.max(MIN_JOINED_TIMEOUT_MS, timeoutMs * JOINED_TIMEOUT_PART), timeoutMs / 2);
     this.#pausedUntilMs = options.config.backend_batch < 2 ? Number.POSITIVE_INFINITY : 0;
   }
 
   /** Returns null, or resolves with null, if the caller must send the request by itself. */
-  join(request: BackendRequest): Promise<HttpCallResult | null> | null {
+  join(request: BackendRequest, limitMs: number): Promise<HttpCallResult | null> | null {
+    if (limitMs < 2 * this.#timeoutMs) return null;
     if (request.method !== 'POST' || request.body === null || performance.now() < this.#pausedUntilMs) return null;
     const call = toJoinableCall(request.body);
     if (call === null) return null;
@@ -78,11 +82,10 @@ export class CallJoiner {
 
   async #send(request: BackendRequest, calls: readonly JoinableCall[]): Promise<(HttpCallResult | null)[]> {
     const { client, config, joined } = this.#options;
-    const joinedTimeoutMs = Math.max(MIN_JOINED_TIMEOUT_MS, client.timeoutMs * JOINED_TIMEOUT_PART);
     const { status, headers, body } = await client.send(
       { ...request, body: joinCalls(calls) },
       {
-        timeoutMs: Math.min(joinedTimeoutMs, client.timeoutMs / 2),
+        timeoutMs: this.#timeoutMs,
         maxBytes: Math.min(MAX_JOINED_BYTES, config.max_answer_bytes),
       },
     );

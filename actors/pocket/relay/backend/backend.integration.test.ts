@@ -9,17 +9,17 @@ import { type TestContext, test } from 'node:test';
 import { brotliCompressSync, createGzip, gzipSync } from 'node:zlib';
 import { Registry } from 'prom-client';
 import { WebSocketServer } from 'ws';
-import { DEFAULT_TIMEOUT_MS } from '#actors/pocket/relay/backend/config.ts';
-import { ANSWER, decodeHttpResponse, type HttpRequest } from '#chain/relays/relay.ts';
+import { servicerConfigSchema } from '#actors/pocket/servicer/config.ts';
+import { openBackends } from '#actors/pocket/servicer/io/open-backends.ts';
+import { servicerMetrics } from '#actors/pocket/servicer/metrics.ts';
+import { ANSWER, type HttpRequest } from '#chain/relays/relay.ts';
 import { closeHttp } from '#runtime/io/http/listen.ts';
 import { listenOnFreePort } from '#runtime/testing/free-port.ts';
 import { createCertificate } from '#test/support/certificate.ts';
 import { until } from '#test/support/command.ts';
 import { recordLog } from '#test/support/recorded-log.ts';
-import { servicerConfigSchema } from '../config.ts';
-import { servicerMetrics } from '../metrics.ts';
 import type { CallOptions } from './backend.ts';
-import { Backends } from './backends.ts';
+import { DEFAULT_TIMEOUT_MS } from './config.ts';
 
 const KEY = 'k3y0123456789abcdef';
 
@@ -47,14 +47,18 @@ function servicesOf(config: object) {
 
 function open(t: TestContext, config: object) {
   const { log, lines } = recordLog();
-  const backends = new Backends(servicesOf(config), servicerMetrics(new Registry()), log);
+  const backends = openBackends(
+    servicerConfigSchema.parse({ services: servicesOf(config) }),
+    servicerMetrics(new Registry()),
+    log,
+  );
   t.after(() => backends.close());
   const backend = backends.byService.get('0021')!;
   const call = async ({ headers = {}, body = '', ...fields }: RequestFields = {}, options?: CallOptions) => {
     const list = Object.entries(headers).map(([name, value]) => ({ name, value }));
     const request = { method: body ? 'POST' : 'GET', path: '/', ...fields, headers: list, body: Buffer.from(body) };
-    const { code, payload, stream } = await backend.call(request, options);
-    const response = code === ANSWER.SERVED ? decodeHttpResponse(payload) : { status: 0, headers: [], body: payload };
+    const { code, stream, ...outcome } = await backend.call(request, options);
+    const { response = { status: 0, headers: [], body: Buffer.alloc(0) } } = outcome;
     return {
       code,
       stream,

@@ -1,12 +1,4 @@
 import type { Readable } from 'node:stream';
-import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
-import {
-  BYTE_HEADER,
-  filterResponseHeaders,
-  LINK_HEADER,
-  rewriteLinks,
-} from '#actors/pocket/relay/wire/http-policy.ts';
-import { splitBatch } from '#actors/pocket/relay/wire/json-rpc.ts';
 import type { HttpHeader, HttpRequest, HttpResponse } from '#chain/relays/relay.ts';
 import { mapBody } from '#runtime/io/http/body-stream.ts';
 import type { HttpCallResult } from '#runtime/io/http/client.ts';
@@ -14,6 +6,9 @@ import { findSecrets } from '#runtime/io/http/upstream/backend-secrets.ts';
 import type { BackendUrl } from '#runtime/io/http/upstream/backend-url.ts';
 import { Redactor } from '#runtime/io/http/upstream/redactor.ts';
 import { ResponseMasks } from '#runtime/io/http/upstream/response-masks.ts';
+import { BYTE_HEADER, filterResponseHeaders, LINK_HEADER, rewriteLinks } from '../wire/http-policy.ts';
+import { splitBatch } from '../wire/json-rpc.ts';
+import type { BackendConfig } from './config.ts';
 
 const EMPTY = new Uint8Array();
 

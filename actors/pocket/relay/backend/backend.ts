@@ -1,31 +1,32 @@
 import type { Readable } from 'node:stream';
 import type { Logger } from 'pino';
 import type { WebSocket } from 'ws';
-import { BackendClient, type BackendRequest } from '#actors/pocket/relay/backend/backend-client.ts';
-import { type BackendConfig, DEFAULT_TIMEOUT_MS, MAX_TIMEOUT_MS } from '#actors/pocket/relay/backend/config.ts';
-import { findRequestProblem } from '#actors/pocket/relay/wire/http-policy.ts';
-import { parseRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
-import { MethodPolicy } from '#actors/pocket/relay/wire/method-policy.ts';
-import { findRestricted } from '#actors/pocket/relay/wire/restricted-requests.ts';
-import { streamPolicyFor } from '#actors/pocket/relay/wire/stream-policy.ts';
-import { ANSWER, encodeHttpResponse, type HttpRequest } from '#chain/relays/relay.ts';
+import { ANSWER, type HttpRequest, type HttpResponse } from '#chain/relays/relay.ts';
 import { toErrorRecord } from '#runtime/errors.ts';
 import { maskUrl } from '#runtime/formats/url-text.ts';
+import type { ByteBudget } from '#runtime/io/http/byte-budget.ts';
 import type { CancelSignal } from '#runtime/io/http/cancellation.ts';
 import type { HttpCallResult } from '#runtime/io/http/client.ts';
-import type { BackendHealth } from '../core/backend-health.ts';
-import { BackendMonitor } from './backend-monitor.ts';
+import { findRequestProblem } from '../wire/http-policy.ts';
+import { parseRequest } from '../wire/json-rpc.ts';
+import { MethodPolicy } from '../wire/method-policy.ts';
+import { findRestricted } from '../wire/restricted-requests.ts';
+import { streamPolicyFor } from '../wire/stream-policy.ts';
+import { BackendClient, type BackendRequest } from './backend-client.ts';
+import { BackendMonitor, isLackOfRoom } from './backend-monitor.ts';
 import { CallJoiner } from './call-joiner.ts';
+import { type BackendConfig, MAX_TIMEOUT_MS } from './config.ts';
+import type { BackendHealth } from './core/backend-health.ts';
 import { ResponseFilter } from './response-filter.ts';
 
 const NOTHING = new Uint8Array();
 
-/** The result of a relay: its code and, if it was served, the canonical response. */
+/** The result of a relay: its code and, if it was served, the filtered response. */
 export interface BackendOutcome {
   readonly code: number;
-  readonly payload: Uint8Array;
+  readonly response?: HttpResponse;
   /**
-   * The body of a streamed response, whose payload is then only the head. No timeout or size limit applies to it. The
+   * The body of a streamed response, which then has only its head. No timeout or size limit applies to it. The
    * caller must read it to its end or destroy it.
    */
   readonly stream?: Readable;
@@ -36,10 +37,15 @@ export interface CallOptions {
   readonly signal?: CancelSignal | undefined;
   /** True if the response may be a stream. */
   readonly canStream?: boolean;
+  /** How long the caller waits, if it knows. No timeout of the backend's settings outlasts that. */
+  readonly limitMs?: number;
 }
 
-/** Where a backend reports what happens. */
-export interface BackendObservers {
+export interface BackendOptions {
+  /** Limits the responses that are arriving. */
+  readonly budget: ByteBudget;
+  /** True if the operator's own gateway calls it directly. That gateway's settings then decide on restricted methods. */
+  readonly isPrivate: boolean;
   readonly log: Logger;
   readonly joined: { inc(calls: number): void };
   countFailure(cause: string): void;
@@ -58,12 +64,9 @@ export class Backend {
   /** Requests that have outlasted the default timeout. */
   readonly #extended = new Set<BackendRequest>();
 
-  /**
-   * @param isPrivate true if only the operator's own gateway sends relays. Its settings then decide on restricted methods.
-   * @throws BACKEND_CA_UNREADABLE
-   */
-  constructor(config: BackendConfig, observers: BackendObservers, isPrivate = false) {
-    const client = new BackendClient(config);
+  /** @throws BACKEND_CA_UNREADABLE */
+  constructor(config: BackendConfig, { budget, isPrivate, ...observers }: BackendOptions) {
+    const client = new BackendClient(config, budget);
     const log = observers.log.child({ backend: maskUrl(config.url) });
     this.config = config;
     this.#client = client;
@@ -88,6 +91,11 @@ export class Backend {
     return this.#monitor.health;
   }
 
+  /** As `HttpClient.takeInterruption`. */
+  takeInterruption(): boolean {
+    return this.#client.takeInterruption();
+  }
+
   /** Starts the health checks. Resolves after the first one, whatever its result. */
   watch(): Promise<void> {
     return this.#monitor.start();
@@ -95,18 +103,18 @@ export class Backend {
 
   /** Never rejects. */
   async call(request: HttpRequest, options: CallOptions = {}): Promise<BackendOutcome> {
-    if (!this.#canForward(request)) return { code: ANSWER.REQUEST_FORBIDDEN, payload: NOTHING };
-    if (this.#calls >= this.config.max_queue) return { code: ANSWER.BUSY, payload: NOTHING };
+    if (!this.#canForward(request)) return { code: ANSWER.REQUEST_FORBIDDEN };
+    if (this.#calls >= this.config.max_queue) return { code: ANSWER.BUSY };
     this.#calls++;
     try {
       const result = await this.#send(this.#client.prepare(request), options);
       this.#monitor.onResponse(result.status);
-      const payload = encodeHttpResponse(this.#filter.response(request, result));
-      if (result.stream === undefined) return { code: ANSWER.SERVED, payload };
-      return { code: ANSWER.SERVED, payload, stream: this.#filter.stream(result.stream) };
+      const response = this.#filter.response(request, result);
+      if (result.stream === undefined) return { code: ANSWER.SERVED, response };
+      return { code: ANSWER.SERVED, response, stream: this.#filter.stream(result.stream) };
     } catch (error) {
       this.#monitor.onError(error);
-      return { code: toAnswerCode(error), payload: NOTHING };
+      return { code: toAnswerCode(error) };
     } finally {
       this.#calls--;
     }
@@ -114,29 +122,28 @@ export class Backend {
 
   /**
    * Opens a WebSocket to the backend. Never rejects. The socket is paused until the caller has added its listeners and
-   * resumes it. The caller passes outgoing messages through `canSend` and incoming ones through `redact`, and closes
-   * the socket. The payload is the backend's response to the handshake, also if that is a refusal.
+   * resumes it. Use it through a `BackendSocket`. The response is that to the handshake, also if it is a refusal.
    */
   async dial(
     { path, headers }: Pick<HttpRequest, 'path' | 'headers'>,
     { signal }: Pick<CallOptions, 'signal'> = {},
   ): Promise<BackendOutcome & { readonly socket?: WebSocket }> {
     const request = { method: 'GET', path, headers, body: NOTHING };
-    if (!this.#canForward(request)) return { code: ANSWER.REQUEST_FORBIDDEN, payload: NOTHING };
-    if (this.streams >= this.config.max_streams) return { code: ANSWER.BUSY, payload: NOTHING };
+    if (!this.#canForward(request)) return { code: ANSWER.REQUEST_FORBIDDEN };
+    if (this.streams >= this.config.max_streams) return { code: ANSWER.BUSY };
     try {
-      const { socket, response } = await this.#client.dial(request, signal);
-      const payload = encodeHttpResponse(this.#filter.handshake(path, response, socket?.protocol));
+      const { socket, response: received } = await this.#client.dial(request, signal);
+      const response = this.#filter.handshake(path, received, socket?.protocol);
       if (socket === undefined) {
         this.#monitor.onSocketRefused(response.status);
         // A refusal is not paid, so it must not carry a result.
-        return { code: ANSWER.BACKEND_DOWN, payload: response.status < 300 ? NOTHING : payload };
+        return { code: ANSWER.BACKEND_DOWN, ...(response.status >= 300 && { response }) };
       }
       this.#monitor.onSocketOpen();
-      return { code: ANSWER.SERVED, payload, socket };
+      return { code: ANSWER.SERVED, response, socket };
     } catch (error) {
       this.#monitor.onSocketError(error);
-      return { code: ANSWER.BACKEND_DOWN, payload: NOTHING };
+      return { code: ANSWER.BACKEND_DOWN };
     }
   }
 
@@ -175,17 +182,18 @@ export class Backend {
   }
 
   async #send(request: BackendRequest, options: CallOptions): Promise<HttpCallResult> {
-    let timeoutMs = this.#client.timeoutMs;
-    const joining = this.#joiner.join(request);
+    const { signal, canStream, limitMs = MAX_TIMEOUT_MS } = options;
+    const ordinaryMs = Math.min(this.#client.timeoutMs, limitMs);
+    let timeoutMs = ordinaryMs;
+    const joining = this.#joiner.join(request, limitMs);
     if (joining !== null) {
       const startMs = performance.now();
       const result = await joining;
       if (result !== null) return result;
       timeoutMs = Math.max(1, timeoutMs - Math.round(performance.now() - startMs));
     }
-    const { signal, canStream } = options;
     const { isStream, becomesStream } = canStream ? streamPolicyFor(request) : {};
-    const extendTimeoutMs = (): number => this.#extendTimeoutMs(request);
+    const extendTimeoutMs = (): number => this.#extendTimeoutMs(request, limitMs - ordinaryMs);
     try {
       return await this.#client.send(request, { timeoutMs, signal, isStream, becomesStream, extendTimeoutMs });
     } finally {
@@ -197,11 +205,11 @@ export class Backend {
    * Traces, prompts and long polls take their time, and only the gateway knows how long its client will wait. They get
    * half of the connections, so that they cannot lock out other requests.
    */
-  #extendTimeoutMs(request: BackendRequest): number {
+  #extendTimeoutMs(request: BackendRequest, wantedMs: number): number {
     const { timeout_ms, connections } = this.config;
     if (timeout_ms !== undefined || 2 * this.#extended.size >= connections) return 0;
     this.#extended.add(request);
-    return MAX_TIMEOUT_MS - DEFAULT_TIMEOUT_MS;
+    return wantedMs;
   }
 }
 
@@ -209,6 +217,6 @@ export class Backend {
 function toAnswerCode(error: unknown): number {
   const { code, data } = toErrorRecord(error);
   if (code === 'HTTP_UNREACHABLE' || (code === 'HTTP_ABORTED' && !data.isSent)) return ANSWER.BACKEND_DOWN;
-  if (code === 'RELAY_NO_ROOM') return ANSWER.NO_ROOM;
+  if (isLackOfRoom(code)) return ANSWER.NO_ROOM;
   return code === 'HTTP_TOO_LARGE' ? ANSWER.ANSWER_TOO_LARGE : ANSWER.BACKEND_TIMEOUT;
 }

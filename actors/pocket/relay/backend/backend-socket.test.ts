@@ -3,8 +3,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { WebSocket, WebSocketServer } from 'ws';
-import { BackendSocket } from './backend-streams.ts';
-import type { OutboundStream } from './outbound-stream.ts';
+import { BackendSocket } from './backend-socket.ts';
 
 test('a backend WebSocket stays open while it answers pings, and ends when the backend freezes', async (t) => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
@@ -16,8 +15,8 @@ test('a backend WebSocket stays open while it answers pings, and ends when the b
     server.close();
   });
   const ends: unknown[] = [];
-  const stream = { end: (end: unknown) => ends.push(end) } as unknown as OutboundStream;
-  const socket = new BackendSocket(webSocket, { canSend: () => true, redact: (message) => message }, stream);
+  const listener = { onMessage: () => assert.fail(), onEnd: (end: unknown) => ends.push(end) };
+  const socket = new BackendSocket(webSocket, { redact: (message) => message }, listener);
   const pass = (seconds: number): void => {
     for (let i = 0; i < seconds; i++) socket.tick();
   };

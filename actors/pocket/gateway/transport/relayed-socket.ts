@@ -8,7 +8,7 @@ import { INVALID_ANSWER, SESSION_CODES } from './failures.ts';
 import type { TransportOptions } from './options.ts';
 import type { RelayStream } from './pending-relay.ts';
 import { canShareBatch } from './servicer-connection.ts';
-import type { RelayFailure, SocketEnd, SocketMessage } from './types.ts';
+import type { BackendSocket, RelayFailure, SocketEnd, SocketMessage } from './types.ts';
 
 /**
  * Messages that wait for the previous batch to be acknowledged. One more closes the socket with GATEWAY_FULL. A client
@@ -28,10 +28,8 @@ interface Outgoing {
 }
 
 /** A WebSocket to a backend. Incoming messages are the parts of a stream, and each outgoing message is a relay. */
-export class BackendSocket {
-  /** Of the backend's response to the handshake. */
+export class RelayedSocket implements BackendSocket {
   readonly headers: readonly HttpHeader[];
-  /** Resolves after the last message. Never rejects. */
   readonly closed: Promise<SocketEnd>;
   readonly #stream: RelayStream;
   readonly #transport: TransportOptions;
@@ -60,10 +58,6 @@ export class BackendSocket {
     });
   }
 
-  /**
-   * Sends a message as one paid relay. Resolves to null once the servicer has forwarded it. A failure closes the
-   * socket, so the backend receives the messages in order and without gaps.
-   */
   send({ data, isBinary }: SocketMessage): Promise<RelayFailure | null> {
     const { budget } = this.#transport;
     if (this.#endReason === undefined && (this.#outgoing.length >= MAX_QUEUED || !budget.take(data.length)))
@@ -75,13 +69,11 @@ export class BackendSocket {
     });
   }
 
-  /** Sets the only listener. Messages wait until it is set. */
   onMessage(listener: (message: SocketMessage) => void): void {
     this.#listener = listener;
     if (!this.#isPaused) this.#stream.resume();
   }
 
-  /** Stops the delivery of messages, and with it the reading from the backend. */
   pause(): void {
     this.#isPaused = true;
     this.#stream.pause();
@@ -96,7 +88,6 @@ export class BackendSocket {
     this.#stream.close();
   }
 
-  /** Closes the backend's socket as the client has closed its own. */
   forwardClose(close: SocketClose): void {
     this.#stream.close('RELAY_CANCELLED', close);
   }

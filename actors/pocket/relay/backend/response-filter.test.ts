@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { backendSchema } from '#actors/pocket/relay/backend/config.ts';
 import { maskUrl } from '#runtime/formats/url-text.ts';
 import { BackendUrl } from '#runtime/io/http/upstream/backend-url.ts';
+import { backendSchema } from './config.ts';
 import { ResponseFilter } from './response-filter.ts';
 
 const CALL = { method: 'POST', path: '/', body: Buffer.from('{"jsonrpc":"2.0","id":1,"method":"m"}') };
