@@ -19,6 +19,7 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
   actors: ['CPU time of a call to an actor, compared with piscina and comlink', () => import('./actors/main.ts')],
   endurance: ['growth of each actor, table and file in an hour of mixed load', () => import('./endurance/main.ts')],
   relays: ['CPU cost of a relay, compared with a plain HTTP proxy', () => import('./relays/main.ts')],
+  gateway: ['CPU time, memory and start of `gateway local`, compared with nginx', () => import('./gateway/main.ts')],
   overload: ['whether four starved validators survive three times their capacity', () => import('./overload/main.ts')],
   broadcast: ['bytes, copies and time of a broadcast to 4 to 1,000 validators', () => import('./broadcast.ts')],
   byron: ['validation speed of stored Byron blocks, compared with gouroboros', () => import('./byron/main.ts')],

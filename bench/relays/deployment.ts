@@ -1,22 +1,15 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { toHex } from '#chain/encoding/hex.ts';
 import { BASE_TARGET, encodeTarget } from '#chain/pricing/relay-mining.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { createKey } from '#keys/keystore.ts';
-import { MALLOC_SETTINGS } from '#nodes/malloc.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { BIN, until } from '#test/support/command.ts';
 import { StandInNode, testKey } from '#test/support/relays/relay-node.ts';
-import { RunningProcess } from '#test/support/running-command.ts';
+import { Processes, type Server } from './servers.ts';
 
 export type Role = 'backend' | 'proxy' | 'servicer' | 'gateway';
-
-interface Server {
-  readonly url: string;
-  readonly pid: number;
-}
 
 export interface Deployment extends Readonly<Record<Role, Server>> {
   readonly node: StandInNode;
@@ -27,7 +20,6 @@ export const SERVICER_KEY = testKey(1);
 export const MINED_SERVICE = '0010';
 /** A third one, for which the gateway has a cache. */
 export const CACHED_SERVICE = '0011';
-const PLAIN = fileURLToPath(new URL('./plain.js', import.meta.url));
 
 interface DeploymentOptions {
   /** If set, the servicer and the gateway leave CPU profiles in its subdirectories of those names when they exit. */
@@ -42,22 +34,11 @@ export async function withDeployment<T>(
   { profiles, bin = BIN }: DeploymentOptions = {},
 ): Promise<T> {
   const directory = temporaryDirectory();
-  const children: RunningProcess[] = [];
+  const processes = new Processes();
   const node = await StandInNode.start();
   // Keep the node's only block from becoming stale.
   node.ageMs = -3_600_000;
   node.services.set(MINED_SERVICE, { compute_units: 1, methods: [], target: toHex(encodeTarget(BASE_TARGET / 10n)) });
-  const run = (...parameters: string[]): RunningProcess => {
-    const env = { ...MALLOC_SETTINGS, ...process.env };
-    children.unshift(
-      new RunningProcess([process.execPath, ...parameters], { env, stdio: ['ignore', 'pipe', 'inherit'] }),
-    );
-    return children[0]!;
-  };
-  const startPlain = async (...parameters: string[]): Promise<Server> => {
-    const server = run(PLAIN, ...parameters);
-    return { url: (await server.waitForOutput(/^(\S+)\n/))[1]!, pid: server.pid };
-  };
   const start = async (role: 'servicer' | 'gateway', seed: Uint8Array, section: object): Promise<Server> => {
     const layout = homeLayout(join(directory, role));
     const [keys, addressFile] =
@@ -69,13 +50,13 @@ export async function withDeployment<T>(
       JSON.stringify({ log: { level: 'error' }, [role]: { port: 0, node_url: node.url, ...section } }),
     );
     const profiling = profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profiles, role)}`];
-    const { pid } = run(...profiling, bin, role, 'start', '--home', layout.home);
+    const { pid } = processes.run(process.execPath, ...profiling, bin, role, 'start', '--home', layout.home);
     const url = await until(addressFile, () => existsSync(addressFile) && readFileSync(addressFile, 'utf8').trim());
     return { url, pid };
   };
   try {
-    const backend = await startPlain();
-    const proxy = await startPlain(backend.url);
+    const backend = await processes.startPlain();
+    const proxy = await processes.startPlain(backend.url);
     const servicer = await start('servicer', SERVICER_KEY.seed, {
       services: Object.fromEntries(['0021', MINED_SERVICE, CACHED_SERVICE].map((id) => [id, { url: backend.url }])),
     });
@@ -86,7 +67,7 @@ export async function withDeployment<T>(
     });
     return await use({ node, backend, proxy, servicer, gateway });
   } finally {
-    for (const child of children) await child.end();
+    await processes.end();
     await node.stop();
   }
 }

@@ -2,7 +2,7 @@ import { percentile } from '#local-network/report.ts';
 import { ProcessTable } from '../support/processes.ts';
 import type { Deployment } from './deployment.ts';
 import { nowUs, type Period } from './profile.ts';
-import type { Workload } from './workloads.ts';
+import type { Load, Workload } from './workloads.ts';
 
 export interface Figures {
   readonly name: string;
@@ -19,20 +19,29 @@ export interface Figures {
 
 export const round = (value: number, digits: number): number => Number(value.toFixed(digits));
 
-export async function measure(
-  deployment: Deployment,
-  { name, roles, prepare }: Workload,
-  calls: number,
-): Promise<{ figures: Figures; period: Period }> {
-  const { relays, run } = prepare(deployment, calls);
+interface Measured {
+  readonly figures: Figures;
+  readonly period: Period;
+}
+
+export function measure(deployment: Deployment, { name, roles, prepare }: Workload, calls: number): Promise<Measured> {
+  const pids = Object.fromEntries(roles.map((role) => [role, deployment[role].pid]));
+  return measureLoad(name, prepare(deployment, calls), pids);
+}
+
+/** @param pids the processes whose CPU time counts, with that of their descendants */
+export async function measureLoad(
+  name: string,
+  { relays, run }: Load,
+  pids: Record<string, number>,
+): Promise<Measured> {
+  const roles = Object.keys(pids);
   const before = new ProcessTable();
   const startUs = nowUs();
   const latenciesMs = (await run()).sort((a, b) => a - b);
   const endUs = nowUs();
   const after = new ProcessTable();
-  const cpuUs = roles.map(
-    (role) => ((after.cpuOf(deployment[role].pid) - before.cpuOf(deployment[role].pid)) * 1e6) / relays,
-  );
+  const cpuUs = roles.map((role) => ((after.cpuOfTree(pids[role]!) - before.cpuOfTree(pids[role]!)) * 1e6) / relays);
   const totalUs = cpuUs.reduce((sum, one) => sum + one);
   const figures = {
     name,

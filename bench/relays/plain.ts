@@ -1,5 +1,5 @@
 /**
- * The baseline for relays, run as separate processes. Without a parameter it is a backend that returns fixed results,
+ * The baseline for relays, run as separate processes. Without a parameter it is a backend that answers at once,
  * and with a URL a proxy that only forwards calls. Each prints its URL once it is listening.
  */
 
@@ -27,6 +27,23 @@ const LOGS = JSON.stringify(
   })),
 );
 
+/** All backends follow one chain, because its height comes from the clock. */
+const BLOCK_MS = 2_000;
+const quantity = (number: number): string => `0x${number.toString(16)}`;
+
+function resultOf(method: string | undefined, [block]: unknown[] = []): string {
+  const head = Math.floor(Date.now() / BLOCK_MS);
+  if (method === 'eth_getLogs') return LOGS;
+  if (method === 'eth_blockNumber') return `"${quantity(head)}"`;
+  if (method === 'eth_syncing') return 'false';
+  if (!method?.startsWith('eth_getBlockBy')) return '"0x1b4f3c2"';
+  const number = Number.isNaN(Number(block)) ? head : Number(block);
+  const times = { number: quantity(number), timestamp: quantity((number * BLOCK_MS) / 1_000) };
+  return JSON.stringify(
+    number > head ? null : { ...times, hash: word(number), parentHash: word(Math.max(0, number - 1)) },
+  );
+}
+
 const [target] = process.argv.slice(2);
 const origin = target === undefined ? undefined : new HttpClient(target, { connections: 64, maxBytes: 2 ** 20 });
 
@@ -39,8 +56,8 @@ async function answer(body: Uint8Array): Promise<ServerReply> {
 
 function answerCalls(body: Uint8Array): Uint8Array {
   const json = JSON.parse(Buffer.from(body).toString() || '{}');
-  const answerOne = ({ id = null, method }: { id?: unknown; method?: string }): string =>
-    `{"jsonrpc":"2.0","id":${JSON.stringify(id)},"result":${method === 'eth_getLogs' ? LOGS : '"0x1b4f3c2"'}}`;
+  const answerOne = ({ id = null, method, params }: { id?: unknown; method?: string; params?: unknown[] }): string =>
+    `{"jsonrpc":"2.0","id":${JSON.stringify(id)},"result":${resultOf(method, params)}}`;
   return Buffer.from(Array.isArray(json) ? `[${json.map(answerOne).join()}]` : answerOne(json));
 }
 

@@ -22,7 +22,7 @@ const PARAMS = '["0x5e9c4ab5ae2e2d4f","latest"]';
 let addresses = 0;
 
 /** Requests that are signed in advance, so that the client takes little CPU time during the measurement. */
-interface Load {
+export interface Load {
   readonly relays: number;
   /** Returns the latency of each request in ms. @throws if a relay is not served */
   run(): Promise<number[]>;
@@ -38,6 +38,8 @@ export interface Workload {
 /** The same client calls, sent directly, through the plain proxy, and through the gateway and the servicer. */
 export interface Comparison extends Readonly<Record<'backend' | 'proxy' | 'gateway', Workload>> {
   readonly name: string;
+  /** The same calls for any other server. */
+  prepare(url: string, count: number): Load;
 }
 
 interface ClientLoad {
@@ -50,6 +52,12 @@ interface ClientLoad {
 
 export const CONCURRENT = compare(`${AT_ONCE} calls at a time`, { atOnce: AT_ONCE, share: 1, call: nextBalanceCall });
 export const SEQUENTIAL = compare('one call at a time', { atOnce: 1, share: 1 / 3, call: nextBalanceCall });
+/** No servicer or gateway joins these calls into batches. */
+export const UNJOINED = compare(`${AT_ONCE} calls of \`eth_call\` at a time`, {
+  atOnce: AT_ONCE,
+  share: 1,
+  call: nextContractCall,
+});
 export const LOGS = compare(`90 kB of logs, ${LOGS_AT_ONCE} calls at a time`, {
   atOnce: LOGS_AT_ONCE,
   share: 1 / 10,
@@ -93,25 +101,28 @@ function finalBalanceCall(index: number): Uint8Array {
   return callOf('eth_getBalance', `["0x${address}",{"blockHash":"0x${'5e'.repeat(32)}"}]`);
 }
 
+function nextContractCall(): Uint8Array {
+  return callOf('eth_call', `[{"to":${nextAddress()},"data":"0x18160ddd"},"latest"]`);
+}
+
 function nextLogsCall(): Uint8Array {
   return callOf('eth_getLogs', `[{"address":${nextAddress()},"fromBlock":"0x1000","toBlock":"0x1010"}]`);
 }
 
 function compare(name: string, { atOnce, share, service = '0021', call }: ClientLoad): Comparison {
   const check = (body: Uint8Array): boolean => Buffer.from(body.subarray(0, 64)).includes('"result"');
+  const prepare = (url: string, count: number): Load => {
+    const bodies = Array.from({ length: Math.ceil(count * share) }, (_, i) => call(i));
+    return { relays: bodies.length, run: () => post(url, `/v1/${service}`, bodies, check, atOnce) };
+  };
   const through = (server: Role, roles: readonly Role[]): Workload => ({
     name,
     roles,
-    prepare(deployment, count) {
-      const bodies = Array.from({ length: Math.ceil(count * share) }, (_, i) => call(i));
-      return {
-        relays: bodies.length,
-        run: () => post(deployment[server].url, `/v1/${service}`, bodies, check, atOnce),
-      };
-    },
+    prepare: (deployment, count) => prepare(deployment[server].url, count),
   });
   return {
     name,
+    prepare,
     backend: through('backend', ['backend']),
     proxy: through('proxy', ['proxy']),
     gateway: through('gateway', ['gateway', 'servicer']),

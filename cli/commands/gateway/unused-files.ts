@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { homeLayout } from '#config/home-layout.ts';
 import type { LocalnetLayout } from '#local-network/files.ts';
 import { findOwnLocation, isInside, recordOf } from '#runtime/io/postgres/embedded/location.ts';
@@ -12,7 +12,7 @@ export function formatUnusedFiles(layout: LocalnetLayout): string[] {
   const files = [
     ...[layout.accounts, layout.accountNames, layout.ownerKey, layout.loadSeed],
     ...[dirname(recordOf(home.home)), dirname(home.mempoolJournal), home.snapshots, home.trieCache, home.relays],
-    ...[home.genesis, home.launchHistory, home.keys, home.signer, home.testFundsKey],
+    ...[home.genesis, home.launchHistory, home.keys, home.signer, home.testFundsKey, join(home.home, 'consensus')],
   ].filter(existsSync);
   if (files.length === 0) return [];
   const location = attempt(() => findOwnLocation(home.home));

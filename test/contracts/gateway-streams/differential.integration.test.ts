@@ -13,7 +13,7 @@ const SEED = Number(process.env.SEED ?? 1);
 const RUNS = Number(process.env.RUNS ?? 1);
 
 const backend = new ScriptedBackend();
-const gateways = { servicers: '', 'the fallback URL': '' };
+const gateways = { servicers: '', 'the fallback URL': '', 'gateway local': '' };
 let world: RelayWorld;
 
 before(async () => {
@@ -25,6 +25,11 @@ before(async () => {
   const withoutServicers = { '0021': { fallback_url: url, allowed_servicers: ['0'.repeat(40)] } };
   gateways.servicers = await world.gateway(timeouts);
   gateways['the fallback URL'] = await world.gateway({ ...timeouts, services: withoutServicers });
+  const local = await world.localGateway([services['0021']], {
+    ...timeouts,
+    services: { '0021': { track_chain: false } },
+  });
+  gateways['gateway local'] = local.url;
 });
 after(() => world.stop());
 
@@ -47,4 +52,7 @@ describe('what works directly works through a gateway', { concurrency: 16 }, () 
   compare(refusalScripts, playRefusal, 8);
   compare(httpScripts, playHttp, 60);
   compare(httpScripts, playHttp, 16, 'the fallback URL');
+  compare(socketScripts, playSocket, 40, 'gateway local');
+  compare(refusalScripts, playRefusal, 8, 'gateway local');
+  compare(httpScripts, playHttp, 60, 'gateway local');
 });

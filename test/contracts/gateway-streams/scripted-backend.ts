@@ -17,7 +17,10 @@ export class ScriptedBackend {
 
   async start(fixture: Fixture): Promise<this> {
     const find = ({ headers }: IncomingMessage) => this.#scripts[Number(headers['x-script'])];
-    const server = createServer((request, response) => find(request)?.onRequest?.(request, response));
+    const server = createServer((request, response) =>
+      // The checks of `gateway local` belong to no script.
+      'x-script' in request.headers ? find(request)?.onRequest?.(request, response) : response.writeHead(404).end(),
+    );
     // A client could otherwise reuse a connection just as it expires.
     server.keepAliveTimeout = 0;
     server.on('upgrade', (request, socket, head) => {

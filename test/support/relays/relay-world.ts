@@ -6,7 +6,9 @@ import { Registry } from 'prom-client';
 import type * as z from 'zod';
 import { gatewayConfigSchema } from '#actors/pocket/gateway/config.ts';
 import gateway from '#actors/pocket/gateway/index.ts';
+import { writeLocalServicers } from '#actors/pocket/gateway/io/local-servicers.ts';
 import miner from '#actors/pocket/miner/index.ts';
+import { backendSchema } from '#actors/pocket/relay/backend/config.ts';
 import { servicerConfigSchema } from '#actors/pocket/servicer/config.ts';
 import servicer from '#actors/pocket/servicer/index.ts';
 import { toHex } from '#chain/encoding/hex.ts';
@@ -17,6 +19,8 @@ import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { startActor } from '../start-actor.ts';
 import { type Fixture, startBackend } from './fixture.ts';
 import { StandInNode, type TestKey, testKey } from './relay-node.ts';
+
+const OWN_SERVICERS = ['1', '2', '3'].map((digit) => digit.repeat(40));
 
 /** A running servicer with its miner. */
 export interface TestServicer {
@@ -29,13 +33,15 @@ export interface TestServicer {
 
 export type GatewayInput = z.input<typeof gatewayConfigSchema>;
 
+type BackendInput = z.input<typeof backendSchema>;
+
 export interface TestGateway {
   readonly url: string;
   readonly home: string;
   readonly metrics: Registry;
   stop(): Promise<void>;
   /** Replaces the configuration, as SIGHUP does. */
-  reload(config: GatewayInput): Promise<void>;
+  reload(config: GatewayInput, urls?: readonly BackendInput[]): Promise<void>;
 }
 
 /** A stub node, backends, servicers and gateways in this thread. All listen on loopback until `stop`. */
@@ -112,23 +118,35 @@ export class RelayWorld implements Fixture {
     return (await this.startGateway(config)).url;
   }
 
+  /** Starts the gateway of `gateway local` in front of these URLs. */
+  localGateway(urls: readonly BackendInput[], config: GatewayInput = {}): Promise<TestGateway> {
+    const home = mkdtempSync(join(this.directory, 'gateway-'));
+    writeLocalServicers(join(home, 'own'), {
+      version: 1,
+      spare: {},
+      own: { service: '0021', servicers: OWN_SERVICERS },
+    });
+    return this.startGateway(config, home, urls);
+  }
+
   /** @param home the home of a stopped gateway, to restart it */
   async startGateway(
     config: GatewayInput = {},
     home = mkdtempSync(join(this.directory, 'gateway-')),
+    ownUrls: readonly BackendInput[] = [],
   ): Promise<TestGateway> {
     const [keys, addressFile] = [join(home, 'keys'), join(home, 'url')];
     if (!existsSync(keys)) await createKey(keys, { seed: this.node.delegate.seed, unencrypted: true });
     const applications = [{ address: this.application }];
-    const toStart = (input: GatewayInput) => ({
+    const toStart = (input: GatewayInput, urls = ownUrls) => ({
       gateway: gatewayConfigSchema.parse({ port: 0, node_url: this.node.url, applications, ...input }),
       nodeAddressFile: '',
       keys,
       addressFile,
       usage: join(home, 'usage'),
-      localServicersFile: '',
-      chainFile: '',
-      backends: {},
+      localServicersFile: join(home, 'own'),
+      chainFile: join(home, 'chain'),
+      backends: Object.fromEntries(urls.map((one, i) => [`0021/${OWN_SERVICERS[i]}`, backendSchema.parse(one)])),
       isBesideNode: false,
     });
     const metrics = new Registry();
@@ -147,7 +165,7 @@ export class RelayWorld implements Fixture {
       metrics,
       stop,
       url: readFileSync(addressFile, 'utf8').trim(),
-      reload: async (next) => running.reconfigure?.(toStart(next)),
+      reload: async (next, urls) => running.reconfigure?.(toStart(next, urls)),
     };
   }
 
