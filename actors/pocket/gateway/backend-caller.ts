@@ -82,7 +82,7 @@ export class BackendCaller {
     const { response, stream } = outcome;
     const refusal = delivery.hasWrite && !stream ? findTransactionRefusal(request, response) : undefined;
     if (refusal !== undefined) return this.#takeRefusal(delivery, backend, outcome, refusal);
-    markExecuted(delivery);
+    delivery.onResponse();
     const parts = stream === undefined ? splitResponse(exchange, response) : NO_PARTS;
     if (noteBatch(exchange, parts, this.#options.clock.monotonicMs()) === 'refused') return 'again';
     const verdict = stream || parts.isAnswered ? ANSWER : checkResponse(request.rpc, response);
@@ -97,8 +97,8 @@ export class BackendCaller {
   #takeRefusal(delivery: Delivery, backend: Backend, outcome: RelaySuccess, reason: string): undefined {
     this.#countFallback(backend, false);
     this.scorer.suspect(delivery, backend, reason, `status ${outcome.response.status}`);
-    delivery.lastFailure = reason;
-    delivery.poorResult = { ...outcome, servicer: backend.address };
+    delivery.onFault(reason);
+    delivery.onPoorResult({ ...outcome, servicer: backend.address });
   }
 
   /** Returns the response if the client gets it although it counts against the backend. */
@@ -114,14 +114,14 @@ export class BackendCaller {
     const isRpc = request.rpc.form === 'json-rpc';
     // A refusal in JSON-RPC form is about the backend too.
     const wasNoticed = isAnswer && (delivery.hasWrite || !isRpc);
-    delivery.lastFailure = `${fault} (status ${status})`;
+    delivery.onFault(`${fault} (status ${status})`);
     if (isSeat(backend)) await this.scorer.scoreFault(delivery, backend, fault!, status, wasNoticed);
     // Client libraries repeat a call after a proxy's error, and a result needs its evidence.
     const isHarmless = delivery.hasWrite
       ? !(isRpc && OUTAGES.has(status))
       : exchange.isWhole && !hasChainResults(exchange, parts);
     if (isHarmless || wasNoticed || delivery.call.isClientsChoice)
-      delivery.poorResult = { ...outcome, servicer: backend.address };
+      delivery.onPoorResult({ ...outcome, servicer: backend.address });
     return wasNoticed ? received : undefined;
   }
 
@@ -156,16 +156,12 @@ export class BackendCaller {
   }
 
   async #fail(delivery: Delivery, backend: Backend, failure: RelayFailure): Promise<undefined> {
-    const { reason, mayBeDone } = failure;
-    if (mayBeDone) markExecuted(delivery);
-    // The servicer may serve the next session, or another of its owner may stream, so this does not count as a try.
-    if (reason === 'RELAY_STREAMS_UNSUPPORTED' || SESSION_CODES.has(reason))
-      delivery.tried = delivery.tried.filter((one) => one !== backend);
-    if (reason === 'RELAY_STREAMS_UNSUPPORTED') return void delivery.withoutStreams?.add(backend.address);
-    delivery.lastFailure = isSeat(backend) ? reason : `${delivery.lastFailure}, and ${reason} at the fallback URL`;
+    const { reason } = failure;
+    delivery.onFailure(backend, failure);
+    if (reason === 'RELAY_STREAMS_UNSUPPORTED') return undefined;
     this.#countFallback(backend, false);
     if (isSeat(backend)) {
-      if (SESSION_CODES.has(reason)) delivery.rejections.set(backend.address, backend.route.session.session_height);
+      if (SESSION_CODES.has(reason)) delivery.onSessionRejected(backend);
       await this.scorer.scoreFailure(delivery, backend, failure);
     }
     // Every backend would produce the same large answer.
@@ -179,10 +175,4 @@ function tryTimeoutMs({ hasWrite, calls, settings }: Delivery): number {
   if (!hasWrite) return settings.try_timeout_ms;
   if (calls.every(({ requirement }) => requirement.subject.kind === 'write')) return settings.timeout_ms;
   return Math.max(settings.try_timeout_ms, Math.floor(MIXED_BATCH_TIME_SHARE * settings.timeout_ms));
-}
-
-/** A backend may have executed the request. An earlier refusal would tell the client that none has. */
-function markExecuted(delivery: Delivery): void {
-  delivery.mayBeDone = true;
-  if (delivery.hasWrite) delivery.poorResult = undefined;
 }

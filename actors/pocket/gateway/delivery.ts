@@ -1,25 +1,66 @@
-import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
-import type { HttpResponse } from '#chain/relays/relay.ts';
-import { CodedError, hasCode } from '#runtime/errors.ts';
-import { toErrorResponse } from './core/error-response.ts';
+import type { ParsedRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
+import type { HttpHeader, HttpResponse } from '#chain/relays/relay.ts';
+import type { CodedError } from '#runtime/errors.ts';
 import { isRead } from './core/read-calls.ts';
 import { routeOf } from './core/route-name.ts';
 import { type ErrorKind, isBackendError } from './core/rpc/error-kind.ts';
 import { isBuiltInRead } from './core/rpc/methods.ts';
-import { type CallResponse, joinResponses } from './core/rpc/rpc-exchange.ts';
+import type { CallResponse } from './core/rpc/rpc-exchange.ts';
 import type { ServiceSettings } from './core/settings.ts';
-import { gatewayError, MAY_BE_EXECUTED } from './errors.ts';
-import type { Answer, RelayCall, RelayResult } from './relay-call.ts';
-import { type Backend, FALLBACK, type Seat } from './route-picker.ts';
-import { deliver } from './tracker/deliver.ts';
-import type { Heads } from './tracker/heads.ts';
-import type { Attempt, TrackedCall } from './tracker/tracked-call.ts';
+import type { RelayCall, RelayResult } from './relay-call.ts';
+import { type Backend, FALLBACK, isSeat, type Seat } from './route-picker.ts';
+import type { TrackedCall } from './tracker/tracked-call.ts';
+import type { RelayFailure } from './transport/types.ts';
 
 /** With a fallback URL, the part of a read's time that servicers get. */
 const SERVICERS_TIME_SHARE = 2 / 3;
 const STREAM_TYPE = /event-stream|ndjson/i;
+/** Most requests never fill their collections, so those are shared while empty, and replaced on a change. */
+const NONE: readonly never[] = [];
+const NO_REJECTIONS: ReadonlyMap<string, bigint> = new Map();
 
-/** One request on its way through its tries. */
+/**
+ * What the backends have done with a request. It only moves down this table.
+ *
+ * | Execution  | Meaning                                     | A try of a write carries  |
+ * | ---------- | ------------------------------------------- | ------------------------- |
+ * | `none`     | Every try so far is known not to have run   | The request               |
+ * | `possible` | A backend may have executed it              | Nothing: it is finished   |
+ * | `answered` | Its writes are settled, as answered or lost | The open reads of a batch |
+ */
+type Execution = 'none' | 'possible' | 'answered';
+
+/** The last step of the search for an answer. `next` in next-action.ts continues from it. */
+export type Stage =
+  | 'seated'
+  | 'no-servicer'
+  | 'fallback-tried'
+  /** A servicer was tried, or the request has waited for one. */
+  | 'tried'
+  | 'last-resort-tried'
+  | 'unconfirmed'
+  | 'ended';
+
+interface Suspect {
+  readonly backend: Backend;
+  readonly reason: string;
+}
+
+interface OpaqueError {
+  readonly backend: Backend;
+  readonly kind: ErrorKind;
+  readonly response: HttpResponse;
+}
+
+/**
+ * The state of one request on its way through its tries. It does no I/O, and changes only through the events `on…`.
+ *
+ * Invariant: a write that may have run is never sent again.
+ * 1. A try that is not known to have been refused reports `onResponse` or `onFailure`, and so leaves `none` for good.
+ * 2. In `possible`, a write `isFinished`. Then `next` returns `done`, and a try that is being prepared sends nothing.
+ * 3. Only `#settleWrites` enters `answered`. From then on, a try carries only `open` calls, and no write is open.
+ * 4. `next` hedges only reads, so a write has one try at a time.
+ */
 export class Delivery {
   readonly call: RelayCall;
   readonly settings: ServiceSettings;
@@ -30,37 +71,26 @@ export class Delivery {
   readonly isRead: boolean;
   /** Requests of one kind are expected to take about equally long. */
   readonly kind: string;
-  seats: readonly Seat[] = [];
-  /** The calls that expect a response, and the tracker's epoch if their requirements cover all of it. */
-  calls: TrackedCall[] = [];
-  epoch: number | undefined;
-  /** The backends that have been tried, and those that lacked the view to be. */
-  tried: Backend[] = [];
-  skipped: Backend[] = [];
-  /** The number of waits for a block so far, and how many of `tried` are from before the last. */
-  pass = 0;
-  earlierTries = 0;
-  sessionRetries = 0;
-  /** For each servicer that has rejected a session: the height of that session. */
-  readonly rejections = new Map<string, bigint>();
-  /** Failures that count against a whole servicer only if another one can answer. Otherwise the request is at fault. */
-  readonly suspects: { readonly backend: Backend; readonly reason: string }[] = [];
-  /** Set while a request for a stream looks for a servicer that can stream: the addresses of those that cannot. */
-  withoutStreams: Set<string> | undefined;
-  /** True once a backend may have executed the request, and once one has answered its calls. */
-  mayBeDone = false;
-  isAnswered = false;
-  /** An answer that cannot be taken apart, or the parts of a write's response that belong to no call. */
-  opaqueResult: RelayResult | undefined;
-  unmatched: readonly CallResponse[] = [];
-  /** The errors of a read that cannot be taken apart, if their backends may have caused them. */
-  readonly opaqueErrors: { readonly backend: Backend; readonly kind: ErrorKind; readonly response: HttpResponse }[] =
-    [];
-  /** The latest response that was not an answer. The client gets it if nobody does better. */
-  poorResult: RelayResult | undefined;
-  lastFailure = 'no servicer is available';
-  /** What has ended the tries early, such as a spent budget. */
-  error: unknown;
+  #execution: Execution = 'none';
+  #stage: Stage = 'seated';
+  #seats: readonly Seat[] = NONE;
+  #calls: readonly TrackedCall[] = NONE;
+  #epoch: number | undefined;
+  #tried: readonly Backend[] = NONE;
+  #skipped: readonly Backend[] = NONE;
+  #pass = 0;
+  #earlierTries = 0;
+  #fallbackCalls: readonly TrackedCall[] = NONE;
+  #sessionRetries = 0;
+  #rejections = NO_REJECTIONS;
+  #suspects: readonly Suspect[] = NONE;
+  #withoutStreams: Set<string> | undefined;
+  #opaqueResult: RelayResult | undefined;
+  #opaqueErrors: readonly OpaqueError[] = NONE;
+  #unmatched: readonly CallResponse[] = NONE;
+  #poorResult: RelayResult | undefined;
+  #lastFailure = 'no servicer is available';
+  #error: CodedError | undefined;
 
   constructor(call: RelayCall, settings: ServiceSettings, nowMs: number) {
     const { service, servicer, request } = call;
@@ -72,136 +102,296 @@ export class Delivery {
     this.servicersUntilMs =
       nowMs + (this.untilMs - nowMs) * (this.hasFallback && this.isRead ? SERVICERS_TIME_SHARE : 1);
     this.kind = `${service} ${kindOf(request)}`;
-    const acceptsStream = request.headers.some(({ name, value }) => name === 'accept' && STREAM_TYPE.test(value));
-    if (servicer === undefined && acceptsStream) this.withoutStreams = new Set();
+    if (servicer === undefined && request.headers.some(acceptsStream)) this.#withoutStreams = new Set();
   }
 
-  get open(): TrackedCall[] {
-    return this.calls.filter(({ isSettled }) => !isSettled);
+  /** True if there is nothing left to send. */
+  get isFinished(): boolean {
+    if (this.#opaqueResult !== undefined) return true;
+    if (this.#execution === 'answered') return this.#calls.every(isSettled);
+    return this.#execution === 'possible' && !this.isRead;
+  }
+
+  /** True if nothing more may be sent, because the request is finished or its client has left. */
+  get isOver(): boolean {
+    return this.isFinished || this.call.signal?.aborted === true;
   }
 
   /** True if the next try would carry a write. Once that is answered, the reads of its batch are repeated alone. */
   get hasWrite(): boolean {
-    return !this.isRead && !this.isAnswered;
+    return !this.isRead && this.#execution !== 'answered';
   }
 
-  /** True if nothing more may or need be sent. A request that may have written something is never sent again. */
-  get isOver(): boolean {
-    if (this.opaqueResult !== undefined || this.call.signal?.aborted) return true;
-    return this.isAnswered ? this.calls.every(({ isSettled }) => isSettled) : !this.isRead && this.mayBeDone;
+  /** True once a backend may have executed the request. */
+  get mayBeDone(): boolean {
+    return this.#execution !== 'none';
   }
 
-  /** An owner gets one try, unless its backend lacked old data or an index: it may also run an archive. */
-  hasTriedOwnerOf({ address, owner }: Backend): boolean {
-    return this.tried.some((one) => one.address === address || (one.owner === owner && !this.#hasLackedData(one)));
+  get isAnswered(): boolean {
+    return this.#execution === 'answered';
   }
 
-  #hasLackedData(backend: Backend): boolean {
-    const [call] = this.open;
-    const attempt = call?.attempts.findLast((one) => one.backend === backend);
-    // A null without evidence is not checked for pruning.
-    if (attempt?.rule === 'B5' && call?.seeksHistory) return true;
-    const outcome = attempt?.reply.summary.outcome ?? this.opaqueErrors.find((one) => one.backend === backend)?.kind;
-    return outcome === 'pruned' || outcome === 'unsupported' || attempt?.rule === 'Z3' || attempt?.rule === 'Z4';
+  get stage(): Stage {
+    return this.#stage;
   }
 
-  /** After a wait, the backends that lacked a block for these calls may be asked again. */
-  beginPass(calls: readonly TrackedCall[]): void {
-    const hasLacked = (backend: Backend): boolean =>
-      calls.some(({ attempts }) => attempts.findLast((one) => one.backend === backend)?.verdict === 'reject');
-    this.tried = this.tried.filter((backend) => !hasLacked(backend));
-    this.skipped = [];
-    this.earlierTries = this.tried.length;
-    this.pass++;
+  get seats(): readonly Seat[] {
+    return this.#seats;
+  }
+
+  /** The calls that expect a response. */
+  get calls(): readonly TrackedCall[] {
+    return this.#calls;
+  }
+
+  get open(): readonly TrackedCall[] {
+    if (!this.#calls.some(isSettled)) return this.#calls;
+    return this.#calls.every(isSettled) ? NONE : this.#calls.filter((one) => !one.isSettled);
+  }
+
+  /** The tracker's epoch, if the calls' requirements cover all of it. */
+  get epoch(): number | undefined {
+    return this.#epoch;
+  }
+
+  get tried(): readonly Backend[] {
+    return this.#tried;
+  }
+
+  /** The backends that lacked the view to be tried. */
+  get skipped(): readonly Backend[] {
+    return this.#skipped;
+  }
+
+  /** The number of waits for a block so far. */
+  get pass(): number {
+    return this.#pass;
+  }
+
+  get triesInPass(): number {
+    return this.#tried.length - this.#earlierTries;
+  }
+
+  /** The calls for which the fallback URL was last tried. */
+  get fallbackCalls(): readonly TrackedCall[] {
+    return this.#fallbackCalls;
+  }
+
+  get sessionRetries(): number {
+    return this.#sessionRetries;
+  }
+
+  /** For each servicer that has rejected a session: the height of that session. */
+  get rejections(): ReadonlyMap<string, bigint> {
+    return this.#rejections;
+  }
+
+  /** Failures that count against a whole servicer only if another one can answer. Otherwise the request is at fault. */
+  get suspects(): readonly Suspect[] {
+    return this.#suspects;
+  }
+
+  /** Set while a request for a stream looks for a servicer that can stream: the addresses of those that cannot. */
+  get withoutStreams(): ReadonlySet<string> | undefined {
+    return this.#withoutStreams;
+  }
+
+  /** An answer that cannot be taken apart. */
+  get opaqueResult(): RelayResult | undefined {
+    return this.#opaqueResult;
+  }
+
+  /** The errors of a read that cannot be taken apart, if their backends may have caused them. */
+  get opaqueErrors(): readonly OpaqueError[] {
+    return this.#opaqueErrors;
+  }
+
+  /** The parts of a write's response that belong to no call. */
+  get unmatched(): readonly CallResponse[] {
+    return this.#unmatched;
+  }
+
+  /** The latest response that was not an answer. The client gets it if nobody does better. */
+  get poorResult(): RelayResult | undefined {
+    return this.#poorResult;
+  }
+
+  get lastFailure(): string {
+    return this.#lastFailure;
+  }
+
+  /** What has ended the tries early, such as a spent budget. */
+  get error(): CodedError | undefined {
+    return this.#error;
+  }
+
+  // The events of one try.
+
+  onTry(backend: Backend): void {
+    if (!this.#tried.includes(backend)) this.#tried = [...this.#tried, backend];
   }
 
   /** The backend lacks the view for every call, so it has not been tried after all. */
-  skip(backend: Backend): void {
-    this.tried = this.tried.filter((one) => one !== backend);
-    this.skipped.push(backend);
+  onSkip(backend: Backend): void {
+    this.#forgetTry(backend);
+    this.#skipped = [...this.#skipped, backend];
   }
 
-  /** Takes a response that cannot be taken apart. An error must come twice, and one about its backend never stands. */
-  takeOpaque(result: RelayResult): void {
-    const error = this.opaqueErrors.find(({ response }) => response === result.response);
-    const telling = this.opaqueErrors.filter(({ kind }) => !isBackendError(kind));
-    if (error === undefined || telling.length > 1) this.opaqueResult = result;
-    else if ((telling[0] ?? error) === error) this.poorResult = result;
+  /** A backend has responded, and not with a refusal to take a transaction. */
+  onResponse(): void {
+    this.#markExecuted();
   }
 
-  /** A try has failed. That is final for a write that may have run, but the reads of its batch can be repeated. */
-  giveUpLostWrites(): void {
-    if (!this.hasWrite || !this.mayBeDone) return;
-    for (const one of this.calls) one.isSettled = one.requirement.subject.kind === 'write';
-    this.isAnswered = true;
+  /** A try has got no response. */
+  onFailure(backend: Backend, { reason, mayBeDone }: RelayFailure): void {
+    if (mayBeDone) this.#markExecuted();
+    if (reason === 'RELAY_STREAMS_UNSUPPORTED') {
+      // Another servicer of its owner may stream, so this does not count as a try.
+      this.#forgetTry(backend);
+      this.#withoutStreams?.add(backend.address);
+    } else this.#lastFailure = isSeat(backend) ? reason : `${this.#lastFailure}, and ${reason} at the fallback URL`;
   }
 
-  /** Puts the client's response together. Each call of a batch has its own outcome. @throws as `Dispatcher.relay` does */
-  conclude(heads: Heads): RelayResult {
-    const { call, calls, poorResult } = this;
-    if (this.opaqueResult !== undefined) return this.opaqueResult;
-    if (call.signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
-    const first = calls.find(({ best }) => best !== undefined)?.best;
-    const isLacking = calls.some((one) => one.isLacking);
-    if (first === undefined && !(call.request.rpc.isBatch && isLacking && this.isRead)) {
-      if (poorResult !== undefined && this.error === undefined && !isLacking) return poorResult;
-      throw this.#explain(this.isRead ? calls[0] : undefined);
+  /** The servicer may serve the next session, so its failure does not count as a try. */
+  onSessionRejected(seat: Seat): void {
+    this.#forgetTry(seat);
+    this.#rejections = new Map(this.#rejections).set(seat.address, seat.route.session.session_height);
+  }
+
+  /** The response is a refusal, or is wrong. */
+  onFault(description: string): void {
+    this.#lastFailure = description;
+  }
+
+  onPoorResult(result: RelayResult): void {
+    this.#poorResult = result;
+  }
+
+  onSuspect(backend: Backend, reason: string): void {
+    this.#suspects = [...this.#suspects, { backend, reason }];
+  }
+
+  onOpaqueError(error: OpaqueError): void {
+    this.#opaqueErrors = [...this.#opaqueErrors, error];
+  }
+
+  /** A backend has lacked old data. One that was skipped for lagging may have it. */
+  onHistoryLacked(): void {
+    this.#skipped = NONE;
+  }
+
+  /** The response has answered these calls. A write's other calls get no response, as from the backend. */
+  onAnswer(answered: readonly TrackedCall[], unmatched: readonly CallResponse[]): void {
+    if (this.hasWrite) {
+      this.#calls = answered;
+      this.#unmatched = unmatched;
     }
-    return this.#join(first, heads);
+    this.#settleWrites();
   }
 
-  /** @param first provides the headers, and the whole response if that has every answer as it is */
-  #join(first: Attempt | undefined, heads: Heads): RelayResult {
-    const { calls, unmatched } = this;
-    const answers = new Map<RpcCall, Answer>();
-    let isUnchanged = first?.reply.isInWhole === true;
-    for (const one of calls) {
-      const answer = one.best === undefined ? this.#fail(one) : deliver(one, heads, this.epoch);
-      answers.set(one.call, answer);
-      isUnchanged &&= one.best?.result === first?.result && answer.text === one.best?.reply.text;
-    }
-    const { response, servicer = '' } = first?.result ?? {};
-    const joined = isUnchanged
-      ? response!
-      : joinResponses(this.#findShape(), [...answers.values(), ...unmatched], response);
-    return unmatched.length > 0 ? { response: joined, servicer } : { response: joined, servicer, answers };
+  /** The response cannot be taken apart. An error must come twice, and one about its backend never stands. */
+  onOpaqueAnswer(result: RelayResult): void {
+    const error = this.#opaqueErrors.find(({ response }) => response === result.response);
+    const telling = error === undefined ? NONE : this.#opaqueErrors.filter(({ kind }) => !isBackendError(kind));
+    if (error === undefined || telling.length > 1) this.#opaqueResult = result;
+    else if ((telling[0] ?? error) === error) this.#poorResult = result;
   }
 
-  /** The request whose form the response has. CometBFT answers a batch of one call with an object. */
-  #findShape(): ParsedRequest {
-    const { request } = this.call;
-    const isUnwrapped = request.rpc.callCount === 1 && this.calls[0]?.attempts.some(({ reply }) => reply.isUnwrapped);
-    return isUnwrapped ? { ...request, rpc: { ...request.rpc, isBatch: false } } : request;
+  /** A try has ended without an answer. That is final for a write that may have run, but not for its batch's reads. */
+  onNoAnswer(): void {
+    if (this.hasWrite && this.#execution === 'possible') this.#settleWrites();
   }
 
-  #fail(one: TrackedCall): Answer {
-    const { text } = toErrorResponse(this.#explain(one), {
-      form: 'json-rpc',
-      isBatch: false,
-      calls: [one.call],
-      callCount: 1,
-    });
-    return { text, outcome: 'no-block', servicer: '' };
+  // The events of the search. Each but `onTracked` reports an action of `next`.
+
+  onTracked(calls: readonly TrackedCall[], epoch: number | undefined): void {
+    this.#calls = calls;
+    this.#epoch = epoch;
   }
 
-  #explain(one: TrackedCall | undefined): unknown {
-    const { error, lastFailure, mayBeDone } = this;
-    const isWrite = one === undefined ? !this.isRead : one.requirement.subject.kind === 'write';
-    if (isWrite && mayBeDone) {
-      if (!hasCode(error, 'GATEWAY_ANSWER_TOO_LARGE'))
-        return gatewayError('GATEWAY_NO_ANSWER', `Last failure: ${lastFailure}. ${MAY_BE_EXECUTED}`);
-      return new CodedError('GATEWAY_ANSWER_TOO_LARGE', `The response is too large. ${MAY_BE_EXECUTED}`);
-    }
-    if (error !== undefined) return error;
-    if (one?.isLacking)
-      return gatewayError('GATEWAY_BLOCK_UNAVAILABLE', `The call requires block ${one.requirement.height}.`);
-    if (lastFailure === 'RELAY_REQUEST_FORBIDDEN' && !mayBeDone)
-      return gatewayError(
-        'GATEWAY_METHOD_DENIED',
-        'The servicers do not serve it. A servicer decides that with allowed_methods and denied_methods in servicer.services.',
-      );
-    return gatewayError('GATEWAY_NO_ANSWER', `Last failure: ${lastFailure}.`);
+  onSeats(seats: readonly Seat[]): void {
+    this.#seats = seats;
+    this.#stage = 'seated';
   }
+
+  /** Only the fallback URL is left. */
+  onNoSession(): void {
+    this.onSeats(NONE);
+    this.#lastFailure = 'GATEWAY_NO_SESSION';
+  }
+
+  onServicerTried(): void {
+    this.#stage = 'tried';
+  }
+
+  /** The router has found no servicer to try. */
+  onNoServicer(): void {
+    this.#stage = 'no-servicer';
+  }
+
+  onLastResortTried(): void {
+    this.#stage = 'last-resort-tried';
+  }
+
+  onFallbackTried(calls: readonly TrackedCall[]): void {
+    this.#fallbackCalls = calls;
+    this.#stage = 'fallback-tried';
+  }
+
+  onStreamsGivenUp(): void {
+    this.#withoutStreams = undefined;
+    this.#stage = 'tried';
+  }
+
+  onSessionAwaited(): void {
+    this.#sessionRetries++;
+    this.#rejections = NO_REJECTIONS;
+    this.#stage = 'tried';
+  }
+
+  /** Begins a pass, in which the backends that lacked a block for these calls may be asked again. */
+  onBlockAwaited(calls: readonly TrackedCall[]): void {
+    const hasLacked = (backend: Backend): boolean =>
+      calls.some(({ attempts }) => attempts.findLast((one) => one.backend === backend)?.verdict === 'reject');
+    this.#tried = this.#tried.filter((backend) => !hasLacked(backend));
+    this.#skipped = NONE;
+    this.#earlierTries = this.#tried.length;
+    this.#pass++;
+    this.#stage = 'tried';
+  }
+
+  /** @param isConfirmed true if the caller has confirmed the first answer's error in its own way */
+  onSecondOpinion(isConfirmed: boolean): void {
+    this.#stage = isConfirmed ? 'ended' : 'unconfirmed';
+  }
+
+  onError(error: CodedError): void {
+    this.#error = error;
+    this.#stage = 'ended';
+  }
+
+  #markExecuted(): void {
+    if (this.#execution === 'none') this.#execution = 'possible';
+    // An earlier refusal would tell the client that no backend has executed its write.
+    if (this.hasWrite) this.#poorResult = undefined;
+  }
+
+  #settleWrites(): void {
+    for (const one of this.#calls) if (one.requirement.subject.kind === 'write') one.isSettled = true;
+    this.#execution = 'answered';
+  }
+
+  #forgetTry(backend: Backend): void {
+    this.#tried = this.#tried.filter((one) => one !== backend);
+  }
+}
+
+function isSettled(one: TrackedCall): boolean {
+  return one.isSettled;
+}
+
+function acceptsStream({ name, value }: HttpHeader): boolean {
+  return name === 'accept' && STREAM_TYPE.test(value);
 }
 
 /** Clients choose method names, so only known ones are kept apart. */

@@ -1,12 +1,14 @@
 import { sleep } from '#runtime/clock.ts';
 import { CodedError, hasCode } from '#runtime/errors.ts';
 import { BackendCaller, type BackendCallerOptions, type Received } from './backend-caller.ts';
+import { conclude } from './conclusion.ts';
 import { blame } from './core/scoreboard.ts';
 import { Delivery } from './delivery.ts';
 import { gatewayError } from './errors.ts';
+import { next, type Wait } from './next-action.ts';
 import type { RelayCall, RelayResult } from './relay-call.ts';
 import { type Backend, FALLBACK, type Seat } from './route-picker.ts';
-import { isErrorConfirmed, isMisspelt, mayFindHistory } from './routing/further-tries.ts';
+import { isErrorConfirmed } from './routing/further-tries.ts';
 import { Router, type RouterOptions } from './routing/router.ts';
 import { BoundsCheck } from './tracker/bounds/bounds-check.ts';
 import { RULES } from './tracker/core/rules.ts';
@@ -15,22 +17,15 @@ import { Heads } from './tracker/heads.ts';
 import { arePrepared, type Plans, prepare } from './tracker/prepare.ts';
 import { Probes } from './tracker/probes.ts';
 import { collectReplies, type Reply } from './tracker/replies.ts';
-import { mayFindArchive } from './tracker/suitability.ts';
 import { notePoll, trackCalls } from './tracker/track.ts';
 import type { TrackedCall } from './tracker/tracked-call.ts';
 import { isTracked, listUntrackedCalls } from './untracked-calls.ts';
 
-/** Tries per pass, including hedges. Each goes to another owner. As many backends may be probed in vain. */
-const MAX_TRIES = 3;
-/** The waits before further passes. If no backend has a block, one usually has it a moment later. */
-const PASS_WAITS_MS = [100, 250, 650];
-/** If every servicer rejects the session, the gateway's node or theirs may be about to catch up. */
-const SESSION_RETRY_MS = 200;
-const MAX_SESSION_RETRIES = 15;
 /** With a fallback URL, the wait for an unreachable node. It counts from the first lookup of the outage. */
 const SESSION_WAIT_BEFORE_FALLBACK_MS = 1_000;
+const NO_CALLS: readonly TrackedCall[] = [];
 
-/** Fixes each call's requirement, and then tries backends until an answer meets it. */
+/** Fixes each call's requirement, and then performs the actions of `next` until an answer meets it. */
 export class Dispatcher {
   readonly probes: Probes;
   readonly heads: Heads;
@@ -62,18 +57,18 @@ export class Dispatcher {
       throw gatewayError('GATEWAY_SERVICER_UNKNOWN');
     const backends = fallback === undefined ? delivery.seats : [...delivery.seats, fallback];
     if (isTracked(delivery)) await trackCalls(delivery, backends, this.heads, clock.monotonicMs());
-    else delivery.calls = listUntrackedCalls(delivery, backends[0]?.tracker);
+    else delivery.onTracked(listUntrackedCalls(delivery, backends[0]?.tracker), undefined);
     const router = new Router(this.#routing, delivery);
     if (router.affinity?.isAfterWrite) await router.awaitCatchUp();
     try {
       await this.#search(router, fallback);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      delivery.error = error;
+      delivery.onError(error);
     }
     this.#noteOutcome(delivery);
     router.affinity?.noteOutcome(clock.monotonicMs());
-    return delivery.conclude(this.heads);
+    return conclude(delivery, this.heads);
   }
 
   async #findSeats(delivery: Delivery): Promise<void> {
@@ -84,85 +79,54 @@ export class Dispatcher {
       hasFallback ? (picker.nodeSilentSinceMs ?? clock.monotonicMs()) + SESSION_WAIT_BEFORE_FALLBACK_MS : Infinity,
     );
     try {
-      delivery.seats = await picker.seats(call.application, call.service, { untilMs, signal: call.signal });
+      delivery.onSeats(await picker.seats(call.application, call.service, { untilMs, signal: call.signal }));
     } catch (error) {
       if (!hasFallback || !hasCode(error, 'GATEWAY_NO_SESSION')) throw error;
-      [delivery.seats, delivery.lastFailure] = [[], 'GATEWAY_NO_SESSION'];
+      delivery.onNoSession();
     }
   }
 
   async #search(router: Router, fallback: Backend | undefined): Promise<void> {
     const { delivery } = router;
+    const { signal } = delivery.call;
     for (;;) {
-      const seat = this.#hasTriesLeft(delivery) ? router.pick() : undefined;
-      if (seat !== undefined) await this.#trySeat(router, seat);
-      else if (!(await this.#recover(delivery, fallback))) return;
-      if (!delivery.isOver) await this.#tryLastResort(delivery);
-      if (delivery.isOver || (await isErrorConfirmed(delivery))) return;
-      if (delivery.seats.length > 0) await this.#findSeats(delivery);
+      const action = next(delivery, this.#options.clock.monotonicMs());
+      switch (action.type) {
+        case 'try':
+        case 'hedge': {
+          const seat = router.pick();
+          if (seat === undefined) {
+            delivery.onNoServicer();
+            break;
+          }
+          await (action.type === 'hedge' ? this.#tryWithHedge(router, seat) : this.#try(delivery, seat, signal));
+          delivery.onServicerTried();
+          break;
+        }
+        case 'wait':
+          await (action.until === 'seats' ? this.#findSeats(delivery) : this.#wait(delivery, action));
+          break;
+        case 'fallback':
+          if (action.to === 'post') delivery.onStreamsGivenUp();
+          else if (action.to === 'url') {
+            await this.#try(delivery, fallback!, signal);
+            delivery.onFallbackTried(action.calls);
+          } else {
+            await this.#try(delivery, action.backend, signal, action.calls);
+            delivery.onLastResortTried();
+          }
+          break;
+        case 'done':
+          return;
+      }
     }
   }
 
-  #hasTriesLeft(delivery: Delivery): boolean {
-    const { servicersUntilMs, tried, earlierTries, skipped, calls, seats } = delivery;
-    const nowMs = this.#options.clock.monotonicMs();
-    if (servicersUntilMs - nowMs < 1 || isMisspelt(delivery)) return false;
-    if (skipped.length >= MAX_TRIES && calls.some(({ isLacking }) => isLacking)) return false;
-    if (tried.length - earlierTries < MAX_TRIES) return true;
-    // One archive among many pruned backends must be found. Each refusal is remembered, so this is rare.
-    const untried = seats.filter((one) => !delivery.hasTriedOwnerOf(one));
-    return mayFindArchive(delivery.open, untried, nowMs) || mayFindHistory(delivery, untried, nowMs);
-  }
-
-  #trySeat(router: Router, seat: Seat): Promise<void> {
-    const { delivery } = router;
-    const { call, settings, tried, earlierTries } = delivery;
-    const canHedge = settings.hedge && delivery.isRead && call.servicer === undefined;
-    if (canHedge && tried.length - earlierTries + 1 < MAX_TRIES) return this.#tryWithHedge(router, seat);
-    return this.#try(delivery, seat, call.signal);
-  }
-
-  /** No servicer is left to try. Returns true once some may be tried again. */
-  async #recover(delivery: Delivery, fallback: Backend | undefined): Promise<boolean> {
-    const { clock } = this.#options;
-    if (delivery.withoutStreams?.size) {
-      // A stream that ends soon also works with POST.
-      delivery.withoutStreams = undefined;
-      return true;
-    }
-    const leftMs = delivery.servicersUntilMs - clock.monotonicMs();
-    const isSessionRejected = delivery.rejections.size > 0 && delivery.tried.length === 0;
-    if (isSessionRejected && leftMs >= 1 && ++delivery.sessionRetries <= MAX_SESSION_RETRIES) {
-      delivery.rejections.clear();
-      await sleep(clock, Math.min(SESSION_RETRY_MS, leftMs));
-      return true;
-    }
-    // An absence that has its evidence stands without the fallback URL, and without a wait.
-    const open = delivery.open.filter(({ best }) => best?.reply.summary.outcome !== 'absent');
-    const wantsFallback = !delivery.isAnswered || open.some(({ best }) => best?.verdict !== 'confirm');
-    if (fallback && wantsFallback && !delivery.tried.includes(fallback))
-      await this.#try(delivery, fallback, delivery.call.signal);
-    const waitMs = this.#findWaitMs(delivery, open);
-    if (waitMs === undefined) return false;
-    await sleep(clock, waitMs);
-    delivery.beginPass(open);
-    return true;
-  }
-
-  async #tryLastResort(delivery: Delivery): Promise<void> {
-    const calls = delivery.open.filter(({ lastResort }) => lastResort !== undefined);
-    if (calls.length === 0 || delivery.servicersUntilMs - this.#options.clock.monotonicMs() < 1) return;
-    await this.#try(delivery, calls[0]!.lastResort!, delivery.call.signal, calls);
-  }
-
-  /** The wait before another pass, if one may help these calls. With some answer, or for a future block, they wait once. */
-  #findWaitMs({ pass, isOver, untilMs }: Delivery, calls: readonly TrackedCall[]): number | undefined {
-    const waitMs = PASS_WAITS_MS[pass];
-    if (isOver || waitMs === undefined || this.#options.clock.monotonicMs() + 2 * waitMs > untilMs) return undefined;
-    const lacking = calls.filter(({ isSettled, isLacking }) => isLacking && !isSettled);
-    return lacking.some(({ best, requirement }) => pass === 0 || (best === undefined && !requirement.future))
-      ? waitMs
-      : undefined;
+  async #wait(delivery: Delivery, wait: Wait): Promise<void> {
+    if (wait.until === 'second-opinion') return delivery.onSecondOpinion(await isErrorConfirmed(delivery));
+    await sleep(this.#options.clock, wait.delayMs);
+    if (wait.until === 'session') delivery.onSessionAwaited();
+    else delivery.onBlockAwaited(wait.calls);
   }
 
   /** Asks a second servicer if the first is slower than 95 % of such requests. The first answer cancels the other. */
@@ -173,13 +137,17 @@ export class Dispatcher {
     const controller = new AbortController();
     const cancel = (): void => controller.abort();
     signal?.addEventListener('abort', cancel);
-    let cancelTimer = (): void => undefined;
-    const late = new Promise<'late'>((resolve) => {
-      cancelTimer = clock.after(delayMs, () => resolve('late'));
-    });
+    let cancelTimer: (() => void) | undefined;
+    let first!: Promise<void>;
+    let isLate = false;
     try {
-      const first = this.#try(delivery, seat, controller.signal);
-      const other = (await Promise.race([first, late])) === 'late' ? router.pick() : undefined;
+      const race = new Promise<unknown>((resolve, reject) => {
+        cancelTimer = clock.after(delayMs, () => resolve('late'));
+        first = this.#try(delivery, seat, controller.signal);
+        first.then(resolve, reject);
+      });
+      isLate = (await race) === 'late';
+      const other = isLate ? router.pick() : undefined;
       if (other === undefined) return await first;
       // A budget that covers only one relay must not fail the first.
       const second = this.#try(delivery, other, controller.signal).catch((error: unknown) => {
@@ -190,9 +158,10 @@ export class Dispatcher {
       if (hasWon) seat.reputation.recordLatency(delayMs, true);
       metrics.hedges.inc({ service, result: hasWon ? 'won' : 'lost' });
     } finally {
-      cancelTimer();
+      cancelTimer?.();
       signal?.removeEventListener('abort', cancel);
-      cancel();
+      // Otherwise no try is under way, and aborting would only build an error with its stack.
+      if (isLate) cancel();
     }
   }
 
@@ -204,15 +173,16 @@ export class Dispatcher {
     given = delivery.open,
   ): Promise<void> {
     const { call, settings } = delivery;
-    if (!delivery.tried.includes(backend)) delivery.tried.push(backend);
+    delivery.onTry(backend);
     const checksChain = call.servicer === undefined && settings.chain_id !== undefined;
-    if (checksChain && !(await this.probes.verifyChain(backend))) return delivery.skip(backend);
+    if (checksChain && !(await this.probes.verifyChain(backend))) return delivery.onSkip(backend);
     const nowMs = this.#options.clock.monotonicMs();
     const plans: Plans = new Map();
     for (const one of given) plans.set(one, one.plan(backend, delivery.hasWrite, nowMs));
     const probing = this.#prepare(delivery, backend, plans, nowMs);
     if (probing !== undefined) await probing;
-    if (plans.size === 0 && given.length > 0) return delivery.skip(backend);
+    if (plans.size === 0 && given.length > 0) return delivery.onSkip(backend);
+    // Every try passes this point, and nothing is awaited between it and the sending.
     if (delivery.isOver || signal?.aborted) return;
     const again = await this.#send(delivery, backend, plans, signal);
     if (again.length > 0) await this.#try(delivery, backend, signal, again);
@@ -224,23 +194,24 @@ export class Dispatcher {
     backend: Backend,
     plans: Plans,
     signal: AbortSignal | undefined,
-  ): Promise<TrackedCall[]> {
+  ): Promise<readonly TrackedCall[]> {
     const { clock } = this.#options;
     const asked = [...plans.keys()];
     const form = formOf(delivery, plans);
     const exchange = buildExchange(backend, delivery.call.request, [...plans.values()], form, clock.monotonicMs());
     const received = await this.#caller.call(delivery, backend, exchange, signal);
     if (received === 'again') return asked;
-    if (received === undefined) delivery.giveUpLostWrites();
+    if (received === undefined) delivery.onNoAnswer();
     // A hedge may have answered meanwhile.
     if (received === undefined || (!delivery.hasWrite && delivery.isOver)) {
       received?.outcome.stream?.destroy();
-      return [];
+      return NO_CALLS;
     }
     const replies = collectReplies(exchange, received.parts, clock.monotonicMs());
     const probing = this.#bounds.addEvidence(delivery, exchange, replies);
     if (probing !== undefined) await probing;
-    return this.#receive(delivery, backend, asked, replies, received).filter(({ repeatsWithTag }) => repeatsWithTag);
+    const answered = this.#receive(delivery, backend, asked, replies, received);
+    return answered.some(repeatsWithTag) ? answered.filter(repeatsWithTag) : NO_CALLS;
   }
 
   /** Returns undefined if there is no probe to wait for. */
@@ -269,8 +240,8 @@ export class Dispatcher {
     asked: readonly TrackedCall[],
     replies: readonly (Reply | undefined)[],
     { outcome, parts }: Received,
-  ): TrackedCall[] {
-    const { call, hasWrite } = delivery;
+  ): readonly TrackedCall[] {
+    const { call } = delivery;
     const result = { servicer: backend.address, ...outcome };
     const nowMs = this.#options.clock.monotonicMs();
     const answered: TrackedCall[] = [];
@@ -278,20 +249,18 @@ export class Dispatcher {
       if (replies[i] === undefined || one.isSettled) continue;
       const { seeksHistory } = one;
       one.add(backend, replies[i], result, nowMs);
-      // A backend that was skipped for lagging may have the old data.
-      if (one.seeksHistory && !seeksHistory) delivery.skipped = [];
+      if (one.seeksHistory && !seeksHistory) delivery.onHistoryLacked();
       answered.push(one);
       if (!call.isProbe) this.#reportDecision(one);
     }
     const isRefusal = delivery.poorResult?.response === outcome.response;
     if (!call.isClientsChoice && !isRefusal) this.#caller.scorer.scoreAnswer(delivery, backend, answered, outcome);
     if (call.isProbe || (answered.length === 0 && !delivery.isAnswered)) {
-      delivery.takeOpaque(result);
-      return [];
+      delivery.onOpaqueAnswer(result);
+      return NO_CALLS;
     }
     outcome.stream?.destroy();
-    if (hasWrite) [delivery.calls, delivery.unmatched] = [answered, parts.unmatched];
-    delivery.isAnswered = true;
+    delivery.onAnswer(answered, parts.unmatched);
     return answered;
   }
 
@@ -318,6 +287,10 @@ export class Dispatcher {
     // Some chains seal a block for each transaction at once.
     this.heads.show(backend, undefined);
   }
+}
+
+function repeatsWithTag(one: TrackedCall): boolean {
+  return one.repeatsWithTag;
 }
 
 function formOf({ hasWrite, call, isAnswered }: Delivery, plans: Plans): Form {

@@ -1,9 +1,8 @@
 import { AnswerCache } from '#actors/pocket/gateway/cache/answer-cache.ts';
 import { Assignments } from '#actors/pocket/gateway/core/affinity/assignments.ts';
 import { Settings } from '#actors/pocket/gateway/core/settings.ts';
-import { Delivery } from '#actors/pocket/gateway/delivery.ts';
 import { Dispatcher } from '#actors/pocket/gateway/dispatcher.ts';
-import { gatewayError } from '#actors/pocket/gateway/errors.ts';
+import { gatewayError, MAY_BE_EXECUTED } from '#actors/pocket/gateway/errors.ts';
 import { EventHistory } from '#actors/pocket/gateway/events/core/event-history.ts';
 import { type Backend, FALLBACK, RoutePicker } from '#actors/pocket/gateway/route-picker.ts';
 import { Router } from '#actors/pocket/gateway/routing/router.ts';
@@ -150,18 +149,24 @@ export const BROKEN_RULES = {
     'an error does not say that a write may have run',
     'writes',
     { faults: ['lost'], clients: ['wallet'] },
-    replace(Delivery, 'conclude', (real, delivery) => (...args) => {
-      delivery.mayBeDone = false;
-      return real(...args);
+    replace(Dispatcher, 'relay', (real) => async (call) => {
+      try {
+        return await real(call);
+      } catch (error) {
+        if (error instanceof Error) error.message = error.message.replace(MAY_BE_EXECUTED, '');
+        throw error;
+      }
     }),
   ),
   'discarded-write': rule(
     'a read without evidence fails its whole batch',
     'writes',
     { backends: 1, faults: ['stuck'], clients: ['batcher'] },
-    replace(Delivery, 'conclude', (real, { calls }) => (...args) => {
-      if (calls.some(({ best }) => best === undefined)) throw gatewayError('GATEWAY_BLOCK_UNAVAILABLE');
-      return real(...args);
+    replace(Dispatcher, 'relay', (real) => async (call) => {
+      const result = await real(call);
+      const answers = [...(result.answers?.values() ?? [])];
+      if (answers.some(({ servicer }) => servicer === '')) throw gatewayError('GATEWAY_BLOCK_UNAVAILABLE');
+      return result;
     }),
   ),
   'unchecked-split': rule(

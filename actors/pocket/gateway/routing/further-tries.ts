@@ -3,12 +3,27 @@ import { BACKEND_ERRORS, METHOD_NOT_FOUND } from '../core/rpc/error-kind.ts';
 import { isExactRead } from '../core/rpc/methods.ts';
 import { stateOf } from '../core/selection.ts';
 import type { Delivery } from '../delivery.ts';
-import type { Seat } from '../route-picker.ts';
+import type { Backend, Seat } from '../route-picker.ts';
 import { topicOf } from './topic.ts';
 
 /** The exceptions to the usual number of tries. */
 
 const MAX_SEARCH_TRIES = 12;
+
+/** An owner gets one try, unless its backend lacked old data or an index: it may also run an archive. */
+export function hasTriedOwnerOf(delivery: Delivery, { address, owner }: Backend): boolean {
+  for (const one of delivery.tried)
+    if (one.address === address || (one.owner === owner && !hasLackedData(delivery, one))) return true;
+  return false;
+}
+
+function hasLackedData({ open: [call], opaqueErrors }: Delivery, backend: Backend): boolean {
+  const attempt = call?.attempts.findLast((one) => one.backend === backend);
+  // A null without evidence is not checked for pruning.
+  if (attempt?.rule === 'B5' && call?.seeksHistory) return true;
+  const outcome = attempt?.reply.summary.outcome ?? opaqueErrors.find((one) => one.backend === backend)?.kind;
+  return outcome === 'pruned' || outcome === 'unsupported' || attempt?.rule === 'Z3' || attempt?.rule === 'Z4';
+}
 
 /** True if two backends lack methods that only a pattern of the table matches, such as `getSlott`. */
 export function isMisspelt(delivery: Delivery): boolean {

@@ -13,7 +13,7 @@ import { before, reaches } from '../tracker/core/height.ts';
 import type { Probes } from '../tracker/probes.ts';
 import { findArchives, preferReporters, testUnsuited } from '../tracker/suitability.ts';
 import { Affinity } from './affinity.ts';
-import { mayBeMisspeltAt } from './further-tries.ts';
+import { hasTriedOwnerOf, mayBeMisspeltAt } from './further-tries.ts';
 import { topicOf } from './topic.ts';
 
 /** The waits before each probe of a backend that has the client's transaction, but lacks a block. */
@@ -206,7 +206,7 @@ function isCandidate(delivery: Delivery, seat: Seat): boolean {
   const { address, view, route } = seat;
   return (
     (call.servicer === undefined ? !view.isForeign : address === call.servicer) &&
-    !(pass === 0 ? delivery.hasTriedOwnerOf(seat) : tried.some((one) => one.address === address)) &&
+    !(pass === 0 ? hasTriedOwnerOf(delivery, seat) : tried.some((one) => one.address === address)) &&
     !skipped.some((one) => one.address === address) &&
     !withoutStreams?.has(address) &&
     rejections.get(address) !== route.session.session_height

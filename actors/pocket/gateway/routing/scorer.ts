@@ -125,7 +125,7 @@ export class Scorer {
     const topic = topicOf(delivery, backend, calls[0]?.call);
     const kind = isRead && calls.length === 0 && !stream ? classifyResponse(call.request.path, response) : undefined;
     if (kind !== undefined) {
-      opaqueErrors.push({ backend, kind, response });
+      delivery.onOpaqueError({ backend, kind, response });
       if (isBackendError(kind)) this.#scoreBackendError(delivery, backend, topic, kind, `status ${response.status}`);
       return;
     }
@@ -148,11 +148,12 @@ export class Scorer {
     if (kind === 'quota' || kind === 'syncing') this.#addSuspect(delivery, backend, BACKEND_ERRORS[kind]);
   }
 
-  #addSuspect({ call, suspects }: Delivery, backend: Backend, reason: string): void {
+  #addSuspect(delivery: Delivery, backend: Backend, reason: string): void {
     const nowMs = this.#options.clock.monotonicMs();
-    suspects.push({ backend, reason });
+    delivery.onSuspect(backend, reason);
     // A copy is not retried, and the wait between trials must still grow.
-    if (call.isTrial && backend.reputation.state(nowMs) === 'failing') blame(backend.reputation, nowMs, reason);
+    if (delivery.call.isTrial && backend.reputation.state(nowMs) === 'failing')
+      blame(backend.reputation, nowMs, reason);
   }
 }
 

@@ -33,14 +33,15 @@ export async function trackCalls(
   if (!isProbe) await heads.refresh(backends, subjects, isPolling);
   const isTracked = isProbe || tracker.hasHeights;
   // A hint that has come during the refresh is part of the epoch, but not of the requirements.
-  delivery.epoch = heads.hasHints(tracker) ? undefined : tracker.epoch;
-  delivery.calls = subjects.map((one, i) => {
+  const epoch = heads.hasHints(tracker) ? undefined : tracker.epoch;
+  const tracked = subjects.map((one, i) => {
     const subject = isTracked || !(isOnChain(one) || one.isPending) ? one : OPAQUE;
     const isShown = typeof one.block === 'object' && heads.hasShown(tracker, one.block.hash);
     const poll = isShown ? undefined : tracker.polls.find(keys[i], nowMs);
     const requirement = toRequirement(subject, tracker, delivery.settings, { minBlock, poll, isShown });
     return new TrackedCall(calls[i]!, requirement, keys[i]);
   });
+  delivery.onTracked(tracked, epoch);
 }
 
 /** Remembers what a call has not found, so that N5 can decide about the next poll for it. */
