@@ -67,8 +67,9 @@ export class BackendCaller {
     if (!delivery.call.isProbe)
       ownUrls?.noteCall(backend.service, backend.address, !('reason' in outcome) && outcome.response.status < 400);
     if (!('reason' in outcome)) return this.#check(delivery, exchange, outcome, latencyMs);
-    if (latencyMs > this.latencies.slowAboveMs(delivery.kind) || outcome.reason === 'HTTP_TIMEOUT')
-      reputation.recordLatency(latencyMs, true);
+    const isSlow = latencyMs > this.latencies.slowAboveMs(delivery.kind) || outcome.reason === 'HTTP_TIMEOUT';
+    // A full gateway may have caused the delay too.
+    if (isSlow && outcome.reason !== 'GATEWAY_FULL') reputation.recordLatency(latencyMs, true);
     return this.#fail(delivery, backend, outcome);
   }
 
@@ -159,7 +160,7 @@ export class BackendCaller {
     const { reason } = failure;
     delivery.onFailure(backend, failure);
     if (reason === 'RELAY_STREAMS_UNSUPPORTED') return undefined;
-    this.#countFallback(backend, false);
+    if (reason !== 'GATEWAY_FULL') this.#countFallback(backend, false);
     if (isSeat(backend)) {
       if (SESSION_CODES.has(reason)) delivery.onSessionRejected(backend);
       await this.scorer.scoreFailure(delivery, backend, failure);

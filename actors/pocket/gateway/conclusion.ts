@@ -9,16 +9,20 @@ import { deliver } from './tracker/deliver.ts';
 import type { Heads } from './tracker/heads.ts';
 import type { Attempt, TrackedCall } from './tracker/tracked-call.ts';
 
+const GATEWAY_LIMIT = 'The gateway had no room for the request or its response: raise gateway.max_buffered_bytes.';
+const SERVICER_LIMIT =
+  'The servicer had no room for the response: its operator can raise servicer.max_buffered_bytes or max_streams.';
+
 /** Puts the client's response together. Each call of a batch has its own outcome. @throws as `Dispatcher.relay` does */
 export function conclude(delivery: Delivery, heads: Heads): RelayResult {
-  const { call, calls, isRead, opaqueResult, poorResult, error } = delivery;
+  const { call, calls, isRead, opaqueResult, poorResult, error, hasLackedRoom } = delivery;
   if (opaqueResult !== undefined) return opaqueResult;
   if (call.signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
   const first = calls.find(hasAnswer)?.best;
   if (first !== undefined) return join(delivery, first, heads);
   const isLacking = calls.some((one) => one.isLacking);
   if (call.request.rpc.isBatch && isLacking && isRead) return join(delivery, undefined, heads);
-  if (poorResult !== undefined && error === undefined && !isLacking) return poorResult;
+  if (poorResult !== undefined && error === undefined && !isLacking && !hasLackedRoom) return poorResult;
   throw explain(delivery, isRead ? calls[0] : undefined);
 }
 
@@ -62,12 +66,9 @@ function fail(delivery: Delivery, one: TrackedCall): Answer {
 function explain(delivery: Delivery, one: TrackedCall | undefined): CodedError {
   const { error, lastFailure, mayBeDone, isRead } = delivery;
   const isWrite = one === undefined ? !isRead : one.requirement.subject.kind === 'write';
-  if (isWrite && mayBeDone) {
-    if (!hasCode(error, 'GATEWAY_ANSWER_TOO_LARGE'))
-      return gatewayError('GATEWAY_NO_ANSWER', `Last failure: ${lastFailure}. ${MAY_BE_EXECUTED}`);
-    return new CodedError('GATEWAY_ANSWER_TOO_LARGE', `The response is too large. ${MAY_BE_EXECUTED}`);
-  }
+  if (isWrite && mayBeDone) return explainLostWrite(delivery);
   if (error !== undefined) return error;
+  if (delivery.hasLackedRoom) return gatewayError('GATEWAY_FULL', GATEWAY_LIMIT);
   if (one?.isLacking)
     return gatewayError('GATEWAY_BLOCK_UNAVAILABLE', `The call requires block ${one.requirement.height}.`);
   if (lastFailure === 'RELAY_REQUEST_FORBIDDEN' && !mayBeDone)
@@ -75,5 +76,16 @@ function explain(delivery: Delivery, one: TrackedCall | undefined): CodedError {
       'GATEWAY_METHOD_DENIED',
       'The servicers do not serve it. A servicer decides that with allowed_methods and denied_methods in servicer.services.',
     );
-  return gatewayError('GATEWAY_NO_ANSWER', `Last failure: ${lastFailure}.`);
+  const advice = lastFailure.startsWith('RELAY_NO_ROOM') ? ` ${SERVICER_LIMIT} Retry shortly.` : '';
+  return gatewayError('GATEWAY_NO_ANSWER', `Last failure: ${lastFailure}.${advice}`);
+}
+
+/** Never GATEWAY_FULL, whose status and Retry-After would make a client repeat the write. */
+function explainLostWrite({ error, lastFailure, hasLackedRoom }: Delivery): CodedError {
+  if (hasCode(error, 'GATEWAY_ANSWER_TOO_LARGE'))
+    return new CodedError('GATEWAY_ANSWER_TOO_LARGE', `The response is too large. ${MAY_BE_EXECUTED}`);
+  const sentences = [`Last failure: ${lastFailure}.`];
+  if (hasLackedRoom) sentences.push(GATEWAY_LIMIT);
+  if (lastFailure.startsWith('RELAY_NO_ROOM')) sentences.push(SERVICER_LIMIT);
+  return gatewayError('GATEWAY_NO_ANSWER', [...sentences, MAY_BE_EXECUTED].join(' '));
 }

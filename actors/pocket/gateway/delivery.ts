@@ -90,6 +90,7 @@ export class Delivery {
   #unmatched: readonly CallResponse[] = NONE;
   #poorResult: RelayResult | undefined;
   #lastFailure = 'no servicer is available';
+  #hasLackedRoom = false;
   #error: CodedError | undefined;
 
   constructor(call: RelayCall, settings: ServiceSettings, nowMs: number) {
@@ -220,6 +221,11 @@ export class Delivery {
     return this.#lastFailure;
   }
 
+  /** True if a try has failed because the gateway itself was full. */
+  get hasLackedRoom(): boolean {
+    return this.#hasLackedRoom;
+  }
+
   /** What has ended the tries early, such as a spent budget. */
   get error(): CodedError | undefined {
     return this.#error;
@@ -245,6 +251,7 @@ export class Delivery {
   /** A try has got no response. */
   onFailure(backend: Backend, { reason, mayBeDone }: RelayFailure): void {
     if (mayBeDone) this.#markExecuted();
+    if (reason === 'GATEWAY_FULL') this.#hasLackedRoom = true;
     if (reason === 'RELAY_STREAMS_UNSUPPORTED') {
       // Another servicer of its owner may stream, so this does not count as a try.
       this.#forgetTry(backend);

@@ -45,7 +45,7 @@ export class Dispatcher {
 
   /**
    * @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_ANSWER_TOO_LARGE, GATEWAY_SERVICER_UNKNOWN,
-   * GATEWAY_BLOCK_UNAVAILABLE, GATEWAY_CANCELLED
+   * GATEWAY_BLOCK_UNAVAILABLE, GATEWAY_FULL, GATEWAY_CANCELLED
    */
   async relay(call: RelayCall): Promise<RelayResult> {
     const { picker, settings, clock } = this.#options;

@@ -30,6 +30,7 @@ const OUTCOMES: Record<string, readonly [mayHaveRun: boolean, report: (one: Deli
   'budget spent': [false, (one) => one.onError(gatewayError('GATEWAY_BUDGET_SPENT'))],
   'transaction refused': [false, (one) => takeFault(one)],
   timeout: [true, (one, backend) => fail(one, backend, 'HTTP_TIMEOUT', true)],
+  'gateway full': [true, (one, backend) => fail(one, backend, 'GATEWAY_FULL', true)],
   'session rejected too late': [true, (one, backend) => fail(one, backend, 'RELAY_SESSION_OVER', true)],
   'batch refused': [true, (one) => one.onResponse()],
   'error page': [true, afterResponse(takeFault)],

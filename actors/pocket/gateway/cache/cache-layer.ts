@@ -21,6 +21,7 @@ const SHARED_ERRORS: ReadonlySet<string> = new Set([
   'GATEWAY_NO_ANSWER',
   'GATEWAY_ANSWER_TOO_LARGE',
   'GATEWAY_BLOCK_UNAVAILABLE',
+  'GATEWAY_FULL',
 ]);
 
 export interface CacheLayerOptions extends AnswerCacheOptions {
