@@ -1,4 +1,3 @@
-import { encodeHttpRequest } from '#chain/relays/relay.ts';
 import type { Accounts } from './accounts/accounts.ts';
 import { Latencies } from './core/latency.ts';
 import { priceWithin } from './core/price-limit.ts';
@@ -6,7 +5,6 @@ import { ANSWER, checkResponse, OUTAGES, type Verdict } from './core/response-ch
 import { findTransactionRefusal } from './core/rpc/refused-transaction.ts';
 import type { Delivery } from './delivery.ts';
 import { gatewayError } from './errors.ts';
-import type { BatchSender } from './io/batch-sender.ts';
 import { Decompressor } from './io/compression.ts';
 import type { Fallbacks } from './io/fallback.ts';
 import type { CommonOptions } from './options.ts';
@@ -15,7 +13,7 @@ import { Scorer } from './routing/scorer.ts';
 import type { Exchange } from './tracker/exchange.ts';
 import { hasChainResults, NO_PARTS, noteBatch, type ResponseParts, splitResponse } from './tracker/response-parts.ts';
 import { SESSION_CODES } from './transport/failures.ts';
-import type { RelayFailure, RelayOutcome, RelaySuccess } from './transport/types.ts';
+import type { RelayFailure, RelayOutcome, RelaySuccess, Sender } from './transport/types.ts';
 
 /** By default 24 s, which is two blocks of Ethereum. */
 const MIXED_BATCH_TIME_SHARE = 0.8;
@@ -23,7 +21,7 @@ const MIXED_BATCH_TIME_SHARE = 0.8;
 export interface BackendCallerOptions extends CommonOptions {
   readonly accounts: Pick<Accounts, 'own'>;
   readonly picker: RoutePicker;
-  readonly sender: Pick<BatchSender, 'send'>;
+  readonly sender: Pick<Sender, 'send'>;
   readonly fallbacks: Pick<Fallbacks, 'send'>;
 }
 
@@ -67,8 +65,9 @@ export class BackendCaller {
     if (!delivery.call.isProbe)
       ownUrls?.noteCall(backend.service, backend.address, !('reason' in outcome) && outcome.response.status < 400);
     if (!('reason' in outcome)) return this.#check(delivery, exchange, outcome, latencyMs);
-    if (latencyMs > this.latencies.slowAboveMs(delivery.kind) || outcome.reason === 'HTTP_TIMEOUT')
-      reputation.recordLatency(latencyMs, true);
+    const isSlow = latencyMs > this.latencies.slowAboveMs(delivery.kind) || outcome.reason === 'HTTP_TIMEOUT';
+    // A full gateway may have caused the delay too.
+    if (isSlow && outcome.reason !== 'GATEWAY_FULL') reputation.recordLatency(latencyMs, true);
     return this.#fail(delivery, backend, outcome);
   }
 
@@ -82,7 +81,7 @@ export class BackendCaller {
     const { response, stream } = outcome;
     const refusal = delivery.hasWrite && !stream ? findTransactionRefusal(request, response) : undefined;
     if (refusal !== undefined) return this.#takeRefusal(delivery, backend, outcome, refusal);
-    markExecuted(delivery);
+    delivery.onResponse();
     const parts = stream === undefined ? splitResponse(exchange, response) : NO_PARTS;
     if (noteBatch(exchange, parts, this.#options.clock.monotonicMs()) === 'refused') return 'again';
     const verdict = stream || parts.isAnswered ? ANSWER : checkResponse(request.rpc, response);
@@ -97,8 +96,8 @@ export class BackendCaller {
   #takeRefusal(delivery: Delivery, backend: Backend, outcome: RelaySuccess, reason: string): undefined {
     this.#countFallback(backend, false);
     this.scorer.suspect(delivery, backend, reason, `status ${outcome.response.status}`);
-    delivery.lastFailure = reason;
-    delivery.poorResult = { ...outcome, servicer: backend.address };
+    delivery.onFault(reason);
+    delivery.onPoorResult({ ...outcome, servicer: backend.address });
   }
 
   /** Returns the response if the client gets it although it counts against the backend. */
@@ -114,14 +113,14 @@ export class BackendCaller {
     const isRpc = request.rpc.form === 'json-rpc';
     // A refusal in JSON-RPC form is about the backend too.
     const wasNoticed = isAnswer && (delivery.hasWrite || !isRpc);
-    delivery.lastFailure = `${fault} (status ${status})`;
+    delivery.onFault(`${fault} (status ${status})`);
     if (isSeat(backend)) await this.scorer.scoreFault(delivery, backend, fault!, status, wasNoticed);
     // Client libraries repeat a call after a proxy's error, and a result needs its evidence.
     const isHarmless = delivery.hasWrite
       ? !(isRpc && OUTAGES.has(status))
       : exchange.isWhole && !hasChainResults(exchange, parts);
     if (isHarmless || wasNoticed || delivery.call.isClientsChoice)
-      delivery.poorResult = { ...outcome, servicer: backend.address };
+      delivery.onPoorResult({ ...outcome, servicer: backend.address });
     return wasNoticed ? received : undefined;
   }
 
@@ -150,22 +149,18 @@ export class BackendCaller {
     payer.requireUnits(units);
     const options = { timeoutMs, signal, wantsRecord, payer, needsStream: delivery.withoutStreams !== undefined };
     reputation.begin(clock.monotonicMs());
-    const sent = await sender.send(route, encodeHttpRequest(request), units, options);
+    const sent = await sender.send(route, request, units, options);
     reputation.end();
     return await this.#decompressor.outcome(sent, settings.config.max_answer_bytes);
   }
 
   async #fail(delivery: Delivery, backend: Backend, failure: RelayFailure): Promise<undefined> {
-    const { reason, mayBeDone } = failure;
-    if (mayBeDone) markExecuted(delivery);
-    // The servicer may serve the next session, or another of its owner may stream, so this does not count as a try.
-    if (reason === 'RELAY_STREAMS_UNSUPPORTED' || SESSION_CODES.has(reason))
-      delivery.tried = delivery.tried.filter((one) => one !== backend);
-    if (reason === 'RELAY_STREAMS_UNSUPPORTED') return void delivery.withoutStreams?.add(backend.address);
-    delivery.lastFailure = isSeat(backend) ? reason : `${delivery.lastFailure}, and ${reason} at the fallback URL`;
-    this.#countFallback(backend, false);
+    const { reason } = failure;
+    delivery.onFailure(backend, failure);
+    if (reason === 'RELAY_STREAMS_UNSUPPORTED') return undefined;
+    if (reason !== 'GATEWAY_FULL') this.#countFallback(backend, false);
     if (isSeat(backend)) {
-      if (SESSION_CODES.has(reason)) delivery.rejections.set(backend.address, backend.route.session.session_height);
+      if (SESSION_CODES.has(reason)) delivery.onSessionRejected(backend);
       await this.scorer.scoreFailure(delivery, backend, failure);
     }
     // Every backend would produce the same large answer.
@@ -179,10 +174,4 @@ function tryTimeoutMs({ hasWrite, calls, settings }: Delivery): number {
   if (!hasWrite) return settings.try_timeout_ms;
   if (calls.every(({ requirement }) => requirement.subject.kind === 'write')) return settings.timeout_ms;
   return Math.max(settings.try_timeout_ms, Math.floor(MIXED_BATCH_TIME_SHARE * settings.timeout_ms));
-}
-
-/** A backend may have executed the request. An earlier refusal would tell the client that none has. */
-function markExecuted(delivery: Delivery): void {
-  delivery.mayBeDone = true;
-  if (delivery.hasWrite) delivery.poorResult = undefined;
 }
