@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readSocketPath } from '#actors/pocket/gateway/own-urls/io/chain-record.ts';
 import { explainUrlState, needsAttention } from '#actors/pocket/relay/status/core/problems.ts';
 import { probeRelayRoles } from '#actors/pocket/relay/status/probe.ts';
 import { isRestrictedEntry } from '#actors/pocket/relay/wire/restricted-methods.ts';
@@ -26,7 +27,7 @@ export async function formatIntroduction(home: HomeLayout, config: NodeConfig): 
     ...(lifted.length > 0 ? [`allowed    ${lifted.join(', ')}`] : []),
     `settings   ${displayPath(home.config)}`,
     `health     ${programName()} status --home ${shellWord(displayPath(home.home))}`,
-    `Call ${url} or ${url.replace('http', 'ws')}. Press Ctrl-C to stop.`,
+    `Call ${url} or ${url.replace('http', 'ws')}${readSocketPath(home.urlChain)}. Press Ctrl-C to stop.`,
   ];
 }
 

@@ -1,7 +1,7 @@
 import { finished, type Readable } from 'node:stream';
 import type { Backend, BackendOutcome } from '#actors/pocket/relay/backend/backend.ts';
 import { DEFAULT_PRICES } from '#chain/pricing/price.ts';
-import { ANSWER, encodeHttpResponse, type HttpRequest } from '#chain/relays/relay.ts';
+import { ANSWER, encodeHttpResponse, type HttpRequest, type HttpResponse } from '#chain/relays/relay.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { BodyStream } from '#runtime/io/http/body-stream.ts';
 import type { ByteBudget } from '#runtime/io/http/byte-budget.ts';
@@ -43,7 +43,7 @@ export class DirectSender implements Sender {
     const { payer, signal, timeoutMs } = options;
     const untilMs = performance.now() + timeoutMs;
     payer?.reserve(units);
-    const found = this.#findBackend(route);
+    const found = this.#findBackend(route, timeoutMs);
     const backend = found instanceof Promise ? await found : found;
     const limitMs = Math.max(1, Math.ceil(untilMs - performance.now()));
     const result = await backend?.call(request, { signal, canStream: true, limitMs });
@@ -69,7 +69,7 @@ export class DirectSender implements Sender {
     payer?.reserve(PLAIN_UNITS);
     const timeout = AbortSignal.timeout(timeoutMs);
     const signal = cancellation === undefined ? timeout : AbortSignal.any([cancellation, timeout]);
-    const backend = await this.#findBackend(route);
+    const backend = await this.#findBackend(route, timeoutMs);
     const {
       code,
       response,
@@ -98,13 +98,35 @@ export class DirectSender implements Sender {
     for (const socket of this.#sockets) socket.close();
   }
 
-  #findBackend({ servicer: { service_url: servicer } }: Route): Backend | undefined | Promise<Backend | undefined> {
-    return this.#options.backendOf(servicer);
+  /** A URL whose node may have restarted must first show its chain. */
+  #findBackend(route: Route, timeoutMs: number): Backend | undefined | Promise<Backend | undefined> {
+    const { ownUrls, backendOf } = this.#options;
+    const {
+      service,
+      servicer: { service_url: servicer },
+    } = route;
+    const backend = backendOf(servicer);
+    if (backend?.takeInterruption()) ownUrls.noteDisconnected(service, servicer);
+    const identity = ownUrls.awaitIdentity(service, servicer);
+    if (identity === undefined) return backend;
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => resolve(undefined), timeoutMs);
+      void identity.then((isConfirmed) => {
+        clearTimeout(timer);
+        resolve(isConfirmed ? backendOf(servicer) : undefined);
+      });
+    });
+  }
+
+  #noteRetryAfter({ service, servicer }: Route, { headers }: HttpResponse): void {
+    const header = headers.find(({ name }) => name === 'retry-after');
+    if (header !== undefined) this.#options.ownUrls.noteRetryAfter(service, servicer.service_url, header.value);
   }
 
   #toOutcome(route: Route, result: BackendOutcome, { payer, signal }: SendOptions, untilMs: number): RelayOutcome {
     const { code, response: received, stream } = result;
     if (received === undefined) return toFailure(code, signal?.aborted === true, untilMs);
+    if (received.status === 429 || received.status === 503) this.#noteRetryAfter(route, received);
     if (received.body.length > this.#options.settings.config.max_answer_bytes) return TOO_LARGE;
     const response = toClientResponse(received);
     if (response === null) {

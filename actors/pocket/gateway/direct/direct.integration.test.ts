@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
@@ -138,4 +139,44 @@ test('a reload moves calls to the new URL, lets the old one finish, and changes 
   assert.equal(await read(), '0x2');
   response.end('{"jsonrpc":"2.0","id":1,"result":"late"}');
   assert.equal((await (await fetching).json()).result, 'late');
+});
+
+test('a URL that restarts on another chain, or asks for a pause, gets no calls', async (t) => {
+  const world = await RelayWorld.start(t);
+  const startCounted = async () => {
+    const node = { chainId: '0x1', isLimited: false, calls: 0, sockets: new Set<Socket>() };
+    const url = await startSocketServer(
+      world,
+      (socket) => socket.close(),
+      async (request, response) => {
+        node.sockets.add(request.socket);
+        const { id, method } = JSON.parse(await text(request));
+        if (method === 'eth_gasPrice') node.calls++;
+        if (node.isLimited) return void response.writeHead(429, { 'retry-after': '600' }).end();
+        response.end(JSON.stringify({ jsonrpc: '2.0', id, result: method === 'eth_chainId' ? node.chainId : '0x1' }));
+      },
+    );
+    return Object.assign(node, { url });
+  };
+  const [sound, restarted, limited] = [await startCounted(), await startCounted(), await startCounted()];
+  const services = { '0021': { track_chain: false, check_interval_ms: 3_600_000 } };
+  const urls = [sound, restarted, limited].map(({ url }) => ({ url }));
+  const gateway = await world.localGateway(urls, { ...UNTRACKED, services });
+  let clients = 0;
+  const call = async (): Promise<void> => {
+    const request = { method: 'POST', headers: { 'relay-client': String(clients++) } };
+    const response = await fetch(`${gateway.url}/v1/0021`, {
+      ...request,
+      body: JSON.stringify(callOf('eth_gasPrice')),
+    });
+    assert.equal((await response.json()).result, '0x1');
+  };
+  await until('a call at each URL', () => call().then(() => restarted.calls > 0 && limited.calls > 0));
+  Object.assign(restarted, { chainId: '0x5', calls: 0 });
+  await Promise.all([...restarted.sockets].map((socket) => socket.closed || once(socket.end(), 'close')));
+  Object.assign(limited, { isLimited: true, calls: 0 });
+  await until('a refusal', () => call().then(() => limited.calls > 0));
+  for (let i = 0; i < 30; i++) await call();
+  assert.deepEqual([restarted.calls, limited.calls], [0, 1]);
+  await until('its state', async () => /url_state\{.*wrong_chain/.test(await gateway.metrics.metrics()));
 });

@@ -77,15 +77,14 @@ test('a lost connection costs one shared call, and only when a client needs the 
   }
 });
 
-test('a server that closes every connection is asked only now and then, but at once after a failure', async () => {
-  const world = await start({ kind: 'bitcoin' }, { kind: 'bitcoin' });
-  const calls = await world.count(async () => {
-    for (let i = 0; i < 100; i++, disconnect(world, 0)) assert.notEqual(await awaitIdentity(world, 0), false);
-  });
-  assert.deepEqual(calls, [5, 0]);
-  world.nodes[0]!.forkHeight = 0;
-  world.urls.noteFailure(SERVICE, world.servicers[0]!, 'HTTP_UNREACHABLE');
+test('a URL whose check has found it down shows its chain before its next call', async () => {
+  const world = await start({ kind: 'ethereum' });
+  await awaitIdentity(world, 0);
+  world.nodes[0]!.isDown = true;
+  await world.advance(40_000);
   assert.equal(await awaitIdentity(world, 0), false);
+  world.nodes[0]!.isDown = false;
+  assert.equal(await awaitIdentity(world, 0), true);
 });
 
 test('a URL that restarts on another chain gets no call, until it is back', async () => {
@@ -108,6 +107,19 @@ test('a URL that restarts on another chain gets no call, until it is back', asyn
     world.nodes[1] = { kind };
     await world.serve(70);
     assert.deepEqual([world.admitted, await awaitIdentity(world, 1)], [[0, 1], true]);
+  }
+});
+
+test('a provider that changes its chain behind an open connection never outvotes a sound URL', async () => {
+  for (const lead of [0, 20, 1_000_000]) {
+    const world = await start({ kind: 'ethereum' }, { kind: 'ethereum' });
+    await world.serve(31);
+    world.nodes[1] = { kind: 'ethereum', name: '0x5', height: 900_000 + lead };
+    for (let second = 0; second < (lead === 0 ? 30 : 5); second++) {
+      await world.serve(1);
+      assert.ok(world.admitted.includes(0));
+    }
+    assert.deepEqual(world.admitted, [0]);
   }
 });
 

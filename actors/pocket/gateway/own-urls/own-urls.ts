@@ -147,10 +147,9 @@ export class OwnUrls implements OwnUrlObserver {
 
   noteFailure(service: string, servicer: string, code: string): void {
     const url = this.#find(service, servicer);
-    if (url === undefined) return;
-    this.#gates.get(servicer)?.noteFailure();
     // The checks have the more exact cause.
-    if (!this.#verdictOf(url)?.cause) url.noteError(code);
+    if (url === undefined || this.#verdictOf(url)?.cause) return;
+    url.noteError(code);
   }
 
   /** The servicers that get no calls, as `/v1/ready` shows them. */
@@ -210,10 +209,8 @@ export class OwnUrls implements OwnUrlObserver {
         const protocols = protocolsFor(this.#rules.chain ?? (verdict?.state === 'healthy' ? this.#chain : undefined));
         const result = await url.check({ ...round, protocols, verdict, head });
         done.set(url, result);
-        if (result.failure?.state !== 'down' || url.own.isSocket) return;
-        const gate = this.#gates.get(url.own.servicer);
-        gate?.noteFailure();
-        gate?.noteDisconnected();
+        if (result.failure?.state === 'down' && !url.own.isSocket)
+          this.#gates.get(url.own.servicer)?.noteDisconnected();
       }),
     );
     if (this.#assessment === NOT_ASSESSED) await Promise.race([all, sleep(clock, FIRST_ROUND_MS)]);

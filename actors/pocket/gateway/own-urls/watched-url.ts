@@ -6,7 +6,15 @@ import { isNamed } from './core/chain-name.ts';
 import { ALL_TOPICS, examine, type Finding } from './core/check.ts';
 import type { Protocol } from './core/protocols.ts';
 import { type Ask, type Failure, readRetryAfterMs } from './core/reply.ts';
-import { isJump, type LastCheck, planCheck, type Round } from './core/schedule.ts';
+import {
+  JUMP_BLOCKS,
+  type LastCheck,
+  measureSpeed,
+  measureSurprise,
+  ODD_BLOCKS,
+  planCheck,
+  type Round,
+} from './core/schedule.ts';
 import type { OwnUrl } from './core/url-list.ts';
 import type { UrlReport } from './core/url-report.ts';
 import type { UrlClient } from './io/url-client.ts';
@@ -110,18 +118,19 @@ export class WatchedUrl {
     }
     this.#calls = 0;
     const brief = plan === 'height' ? await this.#askHeight(last!.finding) : undefined;
-    const hasJumped = ({ height }: Finding): boolean => height !== undefined && !!last && isJump(last, height, nowMs);
-    const isFull = brief === undefined || hasJumped(brief);
+    const isFull = brief === undefined || measureSurprise(last, brief.height, nowMs) > ODD_BLOCKS;
     let finding = isFull ? await this.#askAll(context) : brief;
     if (finding.failure !== undefined && verdict?.state === 'healthy' && !this.isPaused) {
       await sleep(this.#options.clock, REPEAT_MS);
       finding = await this.#askAll(context, []);
     }
     const faults = finding.failure !== undefined || verdict?.cause || !finding.protocol ? (last?.faults ?? 0) + 1 : 0;
-    this.memory.last = { finding, faults, calls: this.#calls, atMs: nowMs, fullMs: isFull ? nowMs : last!.fullMs };
+    const [blocksPerMs, fullMs] = [measureSpeed(last, finding.height, nowMs), isFull ? nowMs : last!.fullMs];
+    this.memory.last = { finding, faults, blocksPerMs, fullMs, calls: this.#calls, atMs: nowMs };
+    const hasJumped = measureSurprise(last, finding.height, nowMs) > JUMP_BLOCKS;
     const isBack = last?.finding.failure !== undefined || (last?.finding.isSyncing === true && !finding.isSyncing);
     const isNew = last?.finding.chain !== finding.chain;
-    return { ...finding, mayHaveChanged: finding.protocol !== undefined && (isBack || isNew || hasJumped(finding)) };
+    return { ...finding, mayHaveChanged: finding.protocol !== undefined && (isBack || isNew || hasJumped) };
   }
 
   noteCall(isServed: boolean): void {
@@ -137,7 +146,7 @@ export class WatchedUrl {
     this.#learnedMs = height > this.#learnedHeight ? nowMs : Number.NEGATIVE_INFINITY;
     this.#learnedHeight = height;
     const { last } = this.memory;
-    return last !== undefined && height > (last.finding.height ?? height) && isJump(last, height, nowMs);
+    return height > (last?.finding.height ?? height) && measureSurprise(last, height, nowMs) > JUMP_BLOCKS;
   }
 
   noteError(code: string): void {
@@ -160,8 +169,8 @@ export class WatchedUrl {
   #isProven({ head, nowMs, verdict }: CheckContext): boolean {
     const { last } = this.memory;
     const isFresh = this.#traffic === 'served' && nowMs - this.#learnedMs < LEARNED_HEIGHT_MS;
-    if (!isFresh || verdict?.state !== 'healthy' || head === undefined || last === undefined) return false;
-    return this.#learnedHeight >= head && !isJump(last, this.#learnedHeight, nowMs);
+    if (!isFresh || verdict?.state !== 'healthy' || head === undefined) return false;
+    return this.#learnedHeight >= head && measureSurprise(last, this.#learnedHeight, nowMs) <= ODD_BLOCKS;
   }
 
   /** The finding of a round that makes no call. */

@@ -1,4 +1,5 @@
 /** Decides what a round asks of each URL. Every call spends a provider's quota. */
+import { max } from '#chain/encoding/bigint.ts';
 import { exponentialDelayMs } from '#runtime/util/backoff.ts';
 import type { Verdict } from './assessment.ts';
 import type { Finding } from './check.ts';
@@ -23,10 +24,12 @@ const UNKNOWN_FIRST_MS = 300_000;
 const UNKNOWN_MAX_MS = 86_400_000;
 /** A timer may fire a little early, which must not put a check off for a whole round. */
 const EARLY_SHARE = 0.9;
-/** A chain may be this much faster than the fastest one that its protocol's row names. */
-const SPEED_MARGIN = 10;
-/** The nodes behind a load balancer differ by a few blocks. */
-const JITTER_BLOCKS = 64n;
+/** A chain may grow this much faster than it did before the last check. */
+const SPEED_MARGIN = 2;
+/** A height that is off by more is reason to ask for the chain's name. Blocks come unevenly, so a few mean nothing. */
+export const ODD_BLOCKS = 5n;
+/** One that is off by more is reason to compare blocks, which costs calls of every URL. */
+export const JUMP_BLOCKS = 64n;
 
 /**
  * - `skip`: the last finding stands;
@@ -45,6 +48,8 @@ export interface LastCheck {
   readonly fullMs: number;
   /** How many checks in a row have found a fault. */
   readonly faults: number;
+  /** Since the check before it. */
+  readonly blocksPerMs: number;
 }
 
 export interface Round {
@@ -97,9 +102,17 @@ function findUnknownPauseMs({ finding, faults }: LastCheck, intervalMs: number):
   return state === 'refused' ? exponentialDelayMs(faults - 1, intervalMs, IDLE_FULL_INTERVALS * intervalMs) : undefined;
 }
 
-/** True if a node of the same chain could hardly have this height now. */
-export function isJump({ finding, atMs }: LastCheck, height: bigint, nowMs: number): boolean {
-  if (finding.height === undefined || finding.protocol === undefined) return false;
-  const growth = BigInt(Math.ceil((SPEED_MARGIN * (nowMs - atMs)) / finding.protocol.blockMs));
-  return height + JITTER_BLOCKS < finding.height || height > finding.height + JITTER_BLOCKS + growth;
+/** By how many blocks a height is outside of what the last check lets one expect. A node of another chain is far off. */
+export function measureSurprise(last: LastCheck | undefined, height: bigint | undefined, nowMs: number): bigint {
+  const before = last?.finding.height;
+  if (last === undefined || before === undefined || height === undefined) return 0n;
+  const growth = BigInt(Math.ceil(SPEED_MARGIN * last.blocksPerMs * (nowMs - last.atMs)));
+  return max(0n, max(before - height, height - before - growth));
+}
+
+/** How fast a URL's height has risen since its last check. */
+export function measureSpeed(last: LastCheck | undefined, height: bigint | undefined, nowMs: number): number {
+  const before = last?.finding.height;
+  if (last === undefined || before === undefined || height === undefined || nowMs <= last.atMs) return 0;
+  return Math.max(0, Number(height - before) / (nowMs - last.atMs));
 }
