@@ -21,7 +21,7 @@ const ACCOUNT = `0x${'44'.repeat(20)}`;
 const KEY = 'swordfish';
 const CLIENTS = 6;
 const FOREIGN_FACTOR = 1_000;
-/** The time within which a fault must be named, with the default interval of the checks. */
+/** The time within which a fault must be named, with the default interval of the checks and a client that calls. */
 const LIMIT_MS = 30_000;
 
 /** A node on which the account's balance is the height times a factor. Equal chains have equal hashes. */
@@ -77,7 +77,10 @@ export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway,
   const awaitStates = (...states: string[]) =>
     until(
       `the states ${states}`,
-      async () => String((await readUrls()).map(({ state }) => state)) === String(states),
+      async () => {
+        await read('eth_gasPrice');
+        return String((await readUrls()).map(({ state }) => state)) === String(states);
+      },
       LIMIT_MS,
     );
   const countCalls = ({ requests }: Provider): number => requests.filter((body) => body.includes(ACCOUNT)).length;
