@@ -49,6 +49,15 @@ describe('a request', () => {
     }
   });
 
+  it("names the wait that a proxy's Retry-After asks for", async () => {
+    const limited = (headers: Record<string, string>) =>
+      balancer([{ status: 429, headers, parts: ['Slow down'] }], { retries: 0 }).height();
+    await assert.rejects(limited({ 'retry-after': '60' }), {
+      message: /429 and asks to wait 60 s before a retry: Slow/,
+    });
+    await assert.rejects(limited({ 'retry-after': 'soon' }), { message: /status 429: Slow down/ });
+  });
+
   it('waits for Retry-After, unless it is aborted', async () => {
     const node = balancer([failure('RPC_BUSY', 503, { 'retry-after': '9' }), atHeight(7)]);
     await assert.rejects(node.height({ signal: AbortSignal.timeout(50) }), { code: 'ABORTED' });

@@ -51,7 +51,7 @@ export function isProxyOutage(error: CodedError): boolean {
 }
 
 /** The wait that the response's Retry-After asks for, or 0. The header holds seconds or a date. */
-export function retryAfterMs({ data }: CodedError): number {
+export function retryAfterMs({ data }: Pick<CodedError, 'data'>): number {
   const text = String(data.retryAfter);
   return /^\d+$/.test(text) ? 1_000 * Number(text) : Date.parse(text) - Date.now() || 0;
 }

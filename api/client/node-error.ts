@@ -1,4 +1,5 @@
 import { CodedError } from '#runtime/errors.ts';
+import { retryAfterMs } from './errors.ts';
 
 const MAX_MESSAGE_CHARACTERS = 500;
 const MAX_QUOTED_CHARACTERS = 200;
@@ -30,7 +31,9 @@ export function responseError(
     // Not a node's error body: reported as such.
   }
   const quoted = printable(redact(text), MAX_QUOTED_CHARACTERS);
-  return new CodedError('NODE_ANSWER', `${data.url} returned HTTP status ${data.status}: ${quoted}`, data);
+  const waitS = Math.ceil(retryAfterMs({ data }) / 1_000);
+  const wait = waitS > 0 ? ` and asks to wait ${waitS} s before a retry` : '';
+  return new CodedError('NODE_ANSWER', `${data.url} returned HTTP status ${data.status}${wait}: ${quoted}`, data);
 }
 
 /** @throws NODE_ANSWER */
