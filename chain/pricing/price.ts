@@ -1,8 +1,11 @@
+import { INVALID, isEnd, readString, scanEntries, skipSpace, skipValue } from '../encoding/json-scan.ts';
+
 /** The most compute units that one relay can cost. */
 export const MAX_COMPUTE_UNITS = 2n ** 20n;
 
 const SPACES = /[\t\n\r ]/;
 const LIST = '['.charCodeAt(0);
+const UTF8 = /* @__PURE__ */ new TextDecoder();
 
 /** Every term of a service holds its own table, so the table's size bounds the state value. */
 const MAX_METHODS = 64;
@@ -28,12 +31,8 @@ export const DEFAULT_PRICES: Prices = { computeUnits: 1n, methods: [] };
 export function countComputeUnits(body: Uint8Array, prices: Prices = DEFAULT_PRICES): bigint {
   // Most requests are single calls to a service with one price, and need not be parsed.
   if (prices.methods.length === 0 && !isList(body)) return prices.computeUnits;
-  let units = 0n;
-  for (const call of parseCalls(body)) {
-    units += priceOfCall(call, prices);
-    if (units >= MAX_COMPUTE_UNITS) return MAX_COMPUTE_UNITS;
-  }
-  return units;
+  const units = sumPrices(UTF8.decode(body), prices);
+  return units < MAX_COMPUTE_UNITS ? units : MAX_COMPUTE_UNITS;
 }
 
 /** The fewest units that a relay of the service can cost. */
@@ -64,24 +63,44 @@ function isList(body: Uint8Array): boolean {
   return body[at] === LIST;
 }
 
-/** At least one: anything that is not a batch counts as a single call, and the service reports any error in it. */
-function parseCalls(body: Uint8Array): readonly unknown[] {
-  try {
-    const json: unknown = JSON.parse(new TextDecoder().decode(body));
-    return Array.isArray(json) && json.length > 0 ? json : [json];
-  } catch {
-    return [null];
-  }
+/**
+ * Anything that is not a batch counts as a single call, and the service reports any error in it. The text is scanned,
+ * because parsed values would take up to a hundred times its size.
+ */
+function sumPrices(text: string, prices: Prices): bigint {
+  const { computeUnits, methods } = prices;
+  let calls = 0;
+  /** What the calls cost above or below `computeUnits`. */
+  let difference = 0n;
+  const addCall = (start: number): number => {
+    calls++;
+    if (methods.length === 0 || text[start] !== '{') return skipValue(text, start);
+    const { units, end } = priceCall(text, start, prices);
+    if (units !== computeUnits) difference += units - computeUnits;
+    return end;
+  };
+  const start = skipSpace(text, 0);
+  const end = text[start] === '[' ? scanEntries(text, start, addCall) : addCall(start);
+  return calls > 0 && isEnd(text, end) ? BigInt(calls) * computeUnits + difference : computeUnits;
 }
 
-/** Go backends accept the key `method` in any letter case, so the most expensive reading of a call applies. */
-function priceOfCall(call: unknown, { computeUnits, methods }: Prices): bigint {
-  if (methods.length === 0 || typeof call !== 'object' || call === null) return computeUnits;
+/**
+ * Go backends accept the key `method` in any letter case, so the most expensive reading of a call applies. Of keys with
+ * the same spelling, the last one counts.
+ */
+function priceCall(text: string, start: number, { computeUnits, methods }: Prices): { units: bigint; end: number } {
+  let readings: Map<string, bigint> | undefined;
+  const end = scanEntries(text, start, (at, keyStart, keyEnd) => {
+    const valueEnd = skipValue(text, at);
+    const key = readString(text, keyStart, keyEnd);
+    if (valueEnd !== INVALID && key.length === 'method'.length && key.toLowerCase() === 'method') {
+      const method = text[at] === '"' ? readString(text, at, valueEnd) : undefined;
+      readings ??= new Map();
+      readings.set(key, methods.find(({ name }) => name === method)?.units ?? computeUnits);
+    }
+    return valueEnd;
+  });
   let highest = 0n;
-  for (const [key, method] of Object.entries(call)) {
-    if (key.toLowerCase() !== 'method') continue;
-    const units = methods.find(({ name }) => name === method)?.units ?? computeUnits;
-    if (units > highest) highest = units;
-  }
-  return highest === 0n ? computeUnits : highest;
+  for (const units of readings?.values() ?? []) if (units > highest) highest = units;
+  return { units: highest === 0n ? computeUnits : highest, end };
 }
