@@ -185,7 +185,7 @@ export const gatewayConfigSchema = z.strictObject({
     .min(1_024)
     .default(256 * 2 ** 20)
     .describe(
-      'Maximum total size of the request bodies in memory; further requests are rejected. It separately limits the data in transit to and from servicers, and the unread responses.',
+      'Maximum memory of the requests in progress. A request counts with its copies and parsed values, at least seven times its body. Further ones get GATEWAY_FULL, large ones first. It separately limits WebSocket messages, the data in transit to and from servicers, and the unread responses. Subscriptions may keep half as much, and large filters a quarter.',
     ),
 });
 export type GatewayConfig = z.infer<typeof gatewayConfigSchema>;

@@ -8,7 +8,7 @@ import {
   type RpcBody,
 } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { isForwarded, isHostAllowed } from '#api/origin-check.ts';
-import { CodedError } from '#runtime/errors.ts';
+import { CodedError, hasCode } from '#runtime/errors.ts';
 import type { Exchange, Handler, ServerReply } from '#runtime/io/http/server.ts';
 import type { Account } from './accounts/account.ts';
 import type { Accounts } from './accounts/accounts.ts';
@@ -16,6 +16,7 @@ import type { Admission } from './admission.ts';
 import { type ClientHead, readClientHead } from './core/client-request.ts';
 import { corsHeaders, isPreflight } from './core/cors.ts';
 import { rebaseLinks } from './core/links.ts';
+import { costOfCalls, costOfText } from './core/rpc/request-cost.ts';
 import { checkKeylessAccess, checkOrigin } from './core/web-access.ts';
 import { gatewayError, MAY_BE_EXECUTED } from './errors.ts';
 import { describeGuarantees } from './guarantees-header.ts';
@@ -28,6 +29,10 @@ import type { RoutePicker } from './route-picker.ts';
 
 /** A request that is rejected by its head gets its ids back only up to this size, because parsing costs CPU time. */
 const MAX_UNADMITTED_BYTES = 2 ** 20;
+/** The same for a request that finds no room. Those come in floods. */
+const MAX_CROWDED_BYTES = 16 * 1024;
+/** A body that inflates to more than this waits in a queue of its own, so that it holds up no small one. */
+const SMALL_PLAIN_BYTES = 64 * 1024;
 const JSON_TYPE = ['content-type', 'application/json; charset=utf-8'];
 const STATUS_HEADERS = [...JSON_TYPE, 'cache-control', 'no-store'];
 const STATUS_ROUTE = /^\/v1\/(?:(health)|ready(?:\/([0-9A-Za-z]{4}))?)(?:\?|$)/;
@@ -53,7 +58,7 @@ type ClientCall = RelayCall & { readonly account: Account; readonly signal: Abor
 /** Handles client requests. To a client, the gateway looks like the service itself. */
 export class RequestHandler implements Handler {
   readonly #options: RequestHandlerOptions;
-  readonly #decompressor = new Decompressor();
+  readonly #decompressors = { small: new Decompressor(), large: new Decompressor() };
 
   constructor(options: RequestHandlerOptions) {
     this.#options = options;
@@ -76,7 +81,9 @@ export class RequestHandler implements Handler {
       if (head.key === undefined) checkKeylessAccess(incoming, settings.config.cors_origins);
       const { client } = account;
       const plain = await this.#decompress(incoming, body, exchange);
+      exchange.reserve(costOfText(plain));
       request = parseRequest({ method: head.method, path: head.path, headers: head.headers, body: plain });
+      exchange.reserve(costOfCalls(request.rpc.calls));
       if (client.methods.isActive || settings.service(head.service).methods.isActive) request = asJson(request);
       account.acquire('in_flight');
       holder = account;
@@ -94,6 +101,7 @@ export class RequestHandler implements Handler {
         servicer,
         isClientsChoice: servicer !== undefined,
         signal: account.signalFor(exchange.signal),
+        reserve: exchange.reserve,
       };
       return await this.#relay(incoming, head, call, begunMs);
     } catch (error) {
@@ -102,7 +110,7 @@ export class RequestHandler implements Handler {
           ? gatewayError('GATEWAY_KEY_UNKNOWN', 'It was revoked during the request, which may have been executed.')
           : error,
         incoming,
-        request?.rpc ?? (body.length > MAX_UNADMITTED_BYTES ? undefined : parseRpcBody(body)),
+        request?.rpc ?? parseUnadmitted(body, error),
       );
     } finally {
       holder?.release('in_flight');
@@ -126,7 +134,12 @@ export class RequestHandler implements Handler {
   async #decompress({ headers }: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<Uint8Array> {
     const coding = headers['content-encoding'];
     if (coding === undefined || body.length === 0) return body;
-    const plain = await this.#decompressor.request(coding, body, this.#options.settings.config.max_body_bytes);
+    const { max_body_bytes } = this.#options.settings.config;
+    const { small, large } = this.#decompressors;
+    const plain = await small.request(coding, body, Math.min(SMALL_PLAIN_BYTES, max_body_bytes)).catch((error) => {
+      if (!hasCode(error, 'GATEWAY_BODY_TOO_LARGE')) throw error;
+      return large.request(coding, body, max_body_bytes);
+    });
     exchange.reserve(Math.max(0, plain.length - body.length));
     return plain;
   }
@@ -135,7 +148,7 @@ export class RequestHandler implements Handler {
     const { handler, metrics, clock } = this.#options;
     const { response, servicer, record, stream, resourceLength, cacheStatus } = await handler.relay(call);
     if (stream !== undefined) holdStream(call, stream);
-    const { status, headers, body } = await compressResponse(response, incoming.headers['accept-encoding']?.toString());
+    const { status, headers, body } = await compressResponse(response, acceptedCodings(incoming, call, response.body));
     // Clients can name any service, so it becomes a label only if somebody has served it.
     const service = servicer === '' ? '' : call.service;
     metrics.duration.observe({ service }, (clock.monotonicMs() - begunMs) / 1e3);
@@ -165,6 +178,22 @@ export class RequestHandler implements Handler {
   ): ServerReply {
     const cors = corsHeaders(incoming, this.#options.settings.config.cors_origins);
     return { status, headers: [...headers, ...cors], body: typeof body === 'string' ? Buffer.from(body) : body };
+  }
+}
+
+function parseUnadmitted(body: Uint8Array, error: unknown): RpcBody | undefined {
+  const maxBytes = hasCode(error, 'SERVER_FULL') ? MAX_CROWDED_BYTES : MAX_UNADMITTED_BYTES;
+  return body.length > maxBytes ? undefined : parseRpcBody(body);
+}
+
+/** A response is held while it waits to be compressed. Without room for that, it is sent as it is. */
+function acceptedCodings({ headers }: IncomingMessage, { reserve }: RelayCall, body: Uint8Array): string | undefined {
+  const accepted = headers['accept-encoding']?.toString();
+  try {
+    if (accepted !== undefined) reserve?.(body.length);
+    return accepted;
+  } catch {
+    return undefined;
   }
 }
 

@@ -1,5 +1,6 @@
+import { outlineJson } from '#actors/pocket/relay/wire/json-outline.ts';
 import { formatRpcCall, parseRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
-import { decodeText, isObject, parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { decodeText, isObject } from '#actors/pocket/relay/wire/json-text.ts';
 import type { HttpHeader } from '#chain/relays/relay.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { VIA } from './core/client-request.ts';
@@ -62,7 +63,7 @@ export class RpcClient {
     this.#options = options;
   }
 
-  /** Returns the call's result. @throws SERVICE_ERROR, and the errors of `Dispatcher.relay` */
+  /** Returns the call's result, or the outline of a large one. @throws SERVICE_ERROR, and the errors of `Dispatcher.relay` */
   async call(method: string, params: readonly unknown[]): Promise<unknown> {
     return (await this.#send(method, params)).result;
   }
@@ -87,8 +88,9 @@ export class RpcClient {
     });
     stream?.destroy();
     this.servicer = servicer;
+    this.#context.reserve?.(response.body.length);
     const text = decodeText(response.body);
-    const json = parseJson(text);
+    const json = outlineJson(text);
     if (isObject(json) && json.error) throw new CodedError(SERVICE_ERROR, `${method} failed.`, { error: json.error });
     const [answer] = answers?.values() ?? [];
     this.owners.add(answer?.owner);

@@ -3,7 +3,7 @@ const CHUNKS_PER_BLOCK = 1_024;
 
 /** Collects an HTTP body. Memory use follows the body's length even if the sender delivers it one byte at a time. */
 export class BodyBuffer {
-  readonly #blocks: Uint8Array[] = [];
+  #blocks: Uint8Array[] = [];
   #chunks: Uint8Array[] = [];
 
   add(chunk: Uint8Array): void {
@@ -12,8 +12,11 @@ export class BodyBuffer {
     this.#chunks = [];
   }
 
+  /** The result replaces the chunks, so that the body is not held twice. */
   bytes(): Uint8Array {
     const parts = [...this.#blocks, ...this.#chunks];
-    return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+    if (parts.length === 1) return parts[0]!;
+    [this.#blocks, this.#chunks] = [[Buffer.concat(parts)], []];
+    return this.#blocks[0]!;
   }
 }

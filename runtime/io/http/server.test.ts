@@ -4,13 +4,13 @@ import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import pino from 'pino';
 import { closeHttp, listenHttp } from './listen.ts';
-import { createRelayServer, type Handler, type ServerTimeouts } from './server.ts';
+import { createRelayServer, type Handler, type ServerLimits, type ServerTimeouts } from './server.ts';
 
 /** More than the kernel buffers for a client that does not read. */
 const LARGE = new Uint8Array(24 * 2 ** 20);
 const NEVER_MS = 600_000;
 
-async function startServer(t: TestContext, timeouts: Partial<ServerTimeouts>) {
+async function startServer(t: TestContext, timeouts: Partial<ServerTimeouts>, given: Partial<ServerLimits> = {}) {
   const seen = { started: 0, refused: 0 };
   const handler: Handler = {
     answer({ url }) {
@@ -25,7 +25,10 @@ async function startServer(t: TestContext, timeouts: Partial<ServerTimeouts>) {
   };
   const limits = { max_connections: 8, max_body_bytes: 1_024, max_buffered_bytes: 1.5 * LARGE.length };
   const never = { headersMs: NEVER_MS, requestMs: NEVER_MS, sendMs: NEVER_MS, keepAliveMs: NEVER_MS };
-  const server = createRelayServer(limits, handler, pino({ level: 'silent' }), { ...never, ...timeouts });
+  const server = createRelayServer({ ...limits, ...given }, handler, pino({ level: 'silent' }), {
+    ...never,
+    ...timeouts,
+  });
   const url = await listenHttp(server, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
   t.after(() => closeHttp(server));
   /** Sends the text, then neither reads nor closes. `released` resolves when the server has freed the connection. */
@@ -90,4 +93,28 @@ test('a pipelined response that never had its turn is released with its connecti
   client.destroy();
   await released;
   assert.equal(onClose.mock.callCount(), 1);
+});
+
+test('an upload without room is refused at once, and can be finished without a reset', async (t) => {
+  const { server, url, open } = await startServer(t, {}, { max_body_bytes: 2 ** 23, max_buffered_bytes: 2 ** 21 });
+  const post = (path: string, bytes: number) =>
+    `POST ${path} HTTP/1.1\r\nhost: test\r\ncontent-length: ${bytes}\r\n\r\n`;
+  const held = once(server, 'request').then(([request]) => once(request, 'end'));
+  await open(post('/hang', 2 ** 20) + ' '.repeat(2 ** 20));
+  await held;
+  const { client } = await open(post('/', 2 ** 23) + ' '.repeat(2 ** 20));
+  assert.match(String((await once(client, 'data'))[0]), /^HTTP\/1.1 500/);
+  assert.equal((await fetch(url, { method: 'POST', body: 'small' })).status, 200);
+  client.end(' '.repeat(7 * 2 ** 20));
+  assert.deepEqual(await once(client, 'close'), [false]);
+});
+
+test('a head with many headers counts towards max_buffered_bytes', async (t) => {
+  const { server, seen, open } = await startServer(t, {}, { max_buffered_bytes: 2 ** 19 });
+  for (let i = 0; i < 3; i++) {
+    const received = once(server, 'request');
+    await open(`GET /hang HTTP/1.1\r\nhost: test\r\n${'a: b\r\n'.repeat(800)}\r\n`);
+    await received;
+  }
+  assert.deepEqual(seen, { started: 2, refused: 1 });
 });

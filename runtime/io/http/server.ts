@@ -5,6 +5,8 @@ import type { Readable } from 'node:stream';
 import type { Logger } from 'pino';
 import { CodedError } from '../../errors.ts';
 import { BodyBuffer } from './body-buffer.ts';
+import { BodyPacer } from './body-pacer.ts';
+import { MemoryPool, POOL_FULL, Reservation } from './memory-pool.ts';
 import { sendStream } from './streamed-response.ts';
 import { UnsentResponses } from './unsent-responses.ts';
 import { isWebSocketHandshake } from './upgrades.ts';
@@ -17,7 +19,7 @@ import { isWebSocketHandshake } from './upgrades.ts';
 export interface ServerLimits {
   readonly max_connections: number;
   readonly max_body_bytes: number;
-  /** Limits the request bodies in progress and, separately, the responses that clients have not read yet. */
+  /** Limits the memory of the requests in progress and, separately, the responses that clients have not read yet. */
   readonly max_buffered_bytes: number;
 }
 
@@ -34,7 +36,7 @@ export interface ServerReply {
 export interface Exchange {
   /** Aborts when the client disconnects. It lives as long as the connection, so remove listeners after the request. */
   readonly signal: AbortSignal;
-  /** Adds bytes, such as decompressed ones, to the size of the request body. @throws BODY_TOO_LARGE, SERVER_FULL */
+  /** Counts memory that the request holds besides its body, until it is answered. @throws SERVER_FULL */
   reserve(bytes: number): void;
 }
 
@@ -60,6 +62,12 @@ const MAX_HEADER_BYTES = 32 * 1024;
 const MAX_PIPELINED = 64;
 /** Requests in progress beyond one per connection: pipelined ones, and those whose client has disconnected. */
 const MAX_EXTRA_REQUESTS = 1_024;
+/** A head is held as it has arrived, by name, and as it is forwarded. */
+const HEAD_COPIES = 3;
+/** The objects around a header's name or value. */
+const HEADER_PART_BYTES = 128;
+/** A browser's head costs less than this. Such heads are not counted, because `max_connections` bounds them. */
+const USUAL_HEAD_BYTES = 12 * 1024;
 const EMPTY = new Uint8Array();
 
 /** The reason of `Exchange.signal`. It is shared, because an error is expensive to create. */
@@ -69,7 +77,8 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
   const unsent = new UnsentResponses(limits.max_buffered_bytes, timeouts.sendMs);
   /** The number of requests in progress on each connection. They share one signal, as signals are costly to create. */
   const pipelines = new WeakMap<Socket, { size: number; readonly signal: AbortSignal }>();
-  let bufferedBytes = 0;
+  const memory = new MemoryPool(limits.max_buffered_bytes);
+  const pacer = new BodyPacer();
   let inProgress = 0;
 
   const serve = async (request: IncomingMessage, response: ServerResponse, expectsContinue: boolean): Promise<void> => {
@@ -78,32 +87,34 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
     if (pipeline.size >= MAX_PIPELINED) return void socket.destroy();
     pipeline.size++;
     inProgress++;
-    let reservedBytes = 0;
-    const reserve = (bytes: number): void => {
-      reservedBytes += bytes;
-      bufferedBytes += bytes;
-      if (reservedBytes > limits.max_body_bytes) throw bodyTooLarge(limits);
-      if (bufferedBytes > limits.max_buffered_bytes) throw serverFull();
-    };
+    const reservation = new Reservation(memory);
+    const { reserve } = reservation;
     let answer: ServerReply;
+    let isUploadRefused = false;
     try {
-      if (inProgress > limits.max_connections + MAX_EXTRA_REQUESTS) throw serverFull();
+      if (inProgress > limits.max_connections + MAX_EXTRA_REQUESTS) throw tooManyRequests();
+      reserve(costOfUnusualHead(request));
       if (expectsContinue) {
         if (Number(request.headers['content-length']) > limits.max_body_bytes) throw bodyTooLarge(limits);
         response.writeContinue();
       }
-      answer = await handler.answer(request, await readBody(request, reserve), { signal: pipeline.signal, reserve });
+      const body = await readBody(request, limits, reserve);
+      const turn = pacer.wait(body.length);
+      if (turn !== undefined) await turn;
+      answer = await handler.answer(request, body, { signal: pipeline.signal, reserve });
     } catch (error) {
       // A client that disconnects during its upload is not a server error.
       if (socket.destroyed && !request.complete) return;
+      isUploadRefused = canDiscardUpload(error, request);
       answer = handler.refuse(error, request);
     } finally {
-      bufferedBytes -= reservedBytes;
+      reservation.release();
       inProgress--;
       pipeline.size--;
     }
     if (answer.stream !== undefined) return sendStream(response, answer, answer.stream, timeouts.sendMs);
     if (socket.destroyed) return;
+    if (isUploadRefused) return sendDuringUpload(response, answer, limits.max_body_bytes);
     // A server that has stopped listening is draining. The last pipelined response ends the connection.
     send(response, answer, !server.listening && pipeline.size === 0);
     unsent.track(response, answer.body.length);
@@ -146,8 +157,35 @@ function bodyTooLarge({ max_body_bytes }: ServerLimits): CodedError {
   return new CodedError('BODY_TOO_LARGE', `The request body exceeds ${max_body_bytes} bytes.`);
 }
 
-function serverFull(): CodedError {
-  return new CodedError('SERVER_FULL', 'Too many requests are in progress. Retry in a second.');
+function tooManyRequests(): CodedError {
+  const message = 'Too many requests are in progress. Retry in a second.';
+  return new CodedError('SERVER_FULL', message, { key: 'max_connections' });
+}
+
+function costOfUnusualHead({ url, rawHeaders }: IncomingMessage): number {
+  let bytes = HEAD_COPIES * url!.length;
+  for (const part of rawHeaders) bytes += HEAD_COPIES * part.length + HEADER_PART_BYTES;
+  return bytes > USUAL_HEAD_BYTES ? bytes : 0;
+}
+
+/** The request's head stays in memory meanwhile, so it must be a usual one. */
+function canDiscardUpload(error: unknown, request: IncomingMessage): boolean {
+  return error === POOL_FULL && !isReceived(request) && costOfUnusualHead(request) === 0;
+}
+
+/**
+ * Sends a refusal at once, but discards the rest of the body before it closes the connection. A close with unread data
+ * resets the connection, and most clients would then report that instead of the refusal.
+ */
+function sendDuringUpload(response: ServerResponse, { status, headers, body }: ServerReply, maxBytes: number): void {
+  response.writeHead(status, [...headers, 'content-length', String(body.length), 'connection', 'close']);
+  response.write(body);
+  let bytes = 0;
+  response.req.on('data', (chunk: Buffer) => {
+    bytes += chunk.length;
+    if (bytes > maxBytes) response.destroy();
+  });
+  response.req.once('end', () => response.end()).resume();
 }
 
 function send(response: ServerResponse, { status, headers, body }: ServerReply, isLast: boolean): void {
@@ -168,25 +206,31 @@ function isReceived(request: IncomingMessage): boolean {
   return request.complete || !hasBody(request);
 }
 
-/** @param reserve called with the size of every chunk; throws to reject the request */
-function readBody(request: IncomingMessage, reserve: (bytes: number) => void): Promise<Uint8Array> {
+/** @throws BODY_TOO_LARGE, SERVER_FULL */
+function readBody(request: IncomingMessage, limits: ServerLimits, reserve: Exchange['reserve']): Promise<Uint8Array> {
   if (!hasBody(request)) return Promise.resolve(EMPTY);
   return new Promise((resolve, reject) => {
-    const body = new BodyBuffer();
+    let body: BodyBuffer | undefined = new BodyBuffer();
+    let bytes = 0;
     const fail = (error: unknown): void => {
+      // The listeners live as long as the request, and its memory no longer counts.
+      body = undefined;
       request.pause();
       request.removeAllListeners('data');
       reject(error);
     };
     request.on('data', (chunk: Buffer) => {
       try {
+        bytes += chunk.length;
+        if (bytes > limits.max_body_bytes) throw bodyTooLarge(limits);
+        if (bytes > limits.max_buffered_bytes) throw POOL_FULL;
         reserve(chunk.length);
-        body.add(chunk);
+        body!.add(chunk);
       } catch (error) {
         fail(error);
       }
     });
-    request.once('end', () => resolve(body.bytes()));
+    request.once('end', () => body && resolve(body.bytes()));
     request.once('error', fail);
   });
 }

@@ -1,8 +1,10 @@
+import { createHash } from 'node:crypto';
 import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { toErrorRecord } from '#runtime/errors.ts';
 import { isPoolLookup, mayReadPending } from '../core/affinity/request-traits.ts';
 import { isRead } from '../core/read-calls.ts';
 import { findMethod } from '../core/rpc/methods.ts';
+import { MAX_CACHED_CALL_LENGTH } from '../core/rpc/request-cost.ts';
 import { formatResult, joinResponses, withCalls, withMembers } from '../core/rpc/rpc-exchange.ts';
 import type { ServiceSettings } from '../core/settings.ts';
 import { sharingKey } from '../core/sharing-key.ts';
@@ -12,8 +14,8 @@ import { findSubject } from '../tracker/core/requirement.ts';
 import { AnswerCache, type AnswerCacheOptions, type CacheSlot } from './answer-cache.ts';
 import { hasFailedTrace } from './core/cache-policy.ts';
 
-/** A longer call is neither cached nor shared. */
-const MAX_CALL_LENGTH = 65_536;
+/** Each call of a batch has the path and the headers in its keys, so longer ones are replaced by their hash. */
+const MAX_SCOPE_LENGTH = 256;
 /** A call whose shared relay was cancelled joins another one this often, and is then sent by itself. */
 const MAX_JOINS = 2;
 /** These would happen to every caller. Other errors are about the first caller only. */
@@ -99,8 +101,16 @@ export class CacheLayer {
     }
     const all = request.rpc.calls.map((one) => answers.get(one)!);
     const { status, servicer } = all[0]!;
+    this.#reserveCopies(call, all);
     const response = joinResponses(request, all);
     return this.#label(service, { response, servicer }, all.every((one) => one.status === status) ? status : 'partial');
+  }
+
+  /** Many small calls can ask for one large answer, and each gets a copy. @throws GATEWAY_ANSWER_TOO_LARGE, SERVER_FULL */
+  #reserveCopies({ reserve }: RelayCall, answers: readonly Answer[]): void {
+    const length = answers.reduce((sum, { text }) => sum + text.length, 0);
+    if (length > this.#options.settings.config.max_answer_bytes) throw gatewayError('GATEWAY_ANSWER_TOO_LARGE');
+    reserve?.(length);
   }
 
   /** Returns the calls that the cache cannot answer. */
@@ -243,10 +253,11 @@ function findSlots(
   // Taking a batch apart pays off only with the cache.
   if (rpc.isBatch && !cache) return undefined;
   if (!rpc.calls.every(({ id }) => id !== undefined && id !== 'null') || !isRead(call.request, reads)) return undefined;
-  const scope = `${call.service} ${chain_id}${chainChanges > 0 ? `#${chainChanges}` : ''} ${path}\n${sharingKey(headers)}\n`;
+  const written = `${call.service} ${chain_id}${chainChanges > 0 ? `#${chainChanges}` : ''} ${path}\n${sharingKey(headers)}\n`;
+  const scope = written.length > MAX_SCOPE_LENGTH ? `${createHash('sha256').update(written).digest('hex')}\n` : written;
   const slots = new Map<RpcCall, CacheSlot>();
   for (const one of rpc.calls) {
-    if (one.paramsText === null || one.text.length > MAX_CALL_LENGTH || mayReadPending(one)) continue;
+    if (one.paramsText === null || one.text.length > MAX_CACHED_CALL_LENGTH || mayReadPending(one)) continue;
     // The source text decides, so that no two calls that a backend tells apart have one key.
     const key = `${scope}${one.method} ${one.otherMembers} ${one.paramsText}`;
     slots.set(one, {

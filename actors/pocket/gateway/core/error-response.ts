@@ -31,7 +31,8 @@ export function toErrorResponse(error: unknown, rpc?: RpcBody): ErrorResponse {
   const mapped = CODES[record.code];
   const code = mapped ?? record.code;
   const status = toGatewayHttpStatus(code);
-  const known = mapped === undefined ? record.message : GATEWAY_ERRORS[mapped];
+  const limit = record.code === 'SERVER_FULL' ? ` The limit is gateway.${record.data.key}.` : '';
+  const known = mapped === undefined ? record.message : GATEWAY_ERRORS[mapped] + limit;
   const message = status === 500 ? "Internal error. See the gateway's log." : known;
   const fields = JSON.stringify({
     error: { code: RPC_CODES[code] ?? SERVER_ERROR, message: `${code}: ${message}` },

@@ -1,14 +1,8 @@
 import type { RpcBody, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
-import {
-  decodeText,
-  hasTooManyValues,
-  isObject,
-  type JsonObject,
-  parseJson,
-} from '#actors/pocket/relay/wire/json-text.ts';
+import { decodeText, isObject, type JsonObject, parseJson } from '#actors/pocket/relay/wire/json-text.ts';
 import type { HttpResponse } from '#chain/relays/relay.ts';
-import { shortenList } from './long-list.ts';
 import { classifyError, type ErrorKind, findError, isBackendError } from './rpc/error-kind.ts';
+import { outlineResponses } from './rpc/rpc-exchange.ts';
 
 /** To a JSON-RPC call, these mean a wrong key, a wrong path or a spent quota at the servicer's backend. */
 const REFUSALS: ReadonlySet<number> = new Set([401, 402, 403, 404, 429]);
@@ -51,8 +45,7 @@ function toFailure(status: number): Verdict {
 }
 
 function checkCalls(calls: readonly RpcCall[], { status, body }: HttpResponse): Verdict {
-  const text = decodeText(body);
-  const json = parseJson(shortenList(text));
+  const json = outlineResponses(decodeText(body));
   // With the status of a refusal or an outage, an error without an id comes from a proxy.
   const isStrict = REFUSALS.has(status) || OUTAGES.has(status);
   if (isStrict ? hasIds(json, calls) : isResponseTo(json, calls)) {
@@ -61,8 +54,7 @@ function checkCalls(calls: readonly RpcCall[], { status, body }: HttpResponse): 
   }
   if (isStrict || (status >= 500 && !isUnreadable(json))) return toFailure(status);
   // A service may redirect or reject a request in any format, and one error may answer a whole batch.
-  const isRejection = status >= 300 || isOneError(json);
-  return isRejection || (json === undefined && hasTooManyValues(text)) ? ANSWER : FAULTY;
+  return status >= 300 || isOneError(json) ? ANSWER : FAULTY;
 }
 
 /** For a response that is not taken apart by call: the kind of its error, if another backend may not have that. */
@@ -78,7 +70,7 @@ export function classifyResponse(path: string, { status, body }: HttpResponse): 
 
 /** True for one or more JSON-RPC responses, whatever their ids. */
 export function isRpcResponse(body: Uint8Array): boolean {
-  const responses = toResponses(parseJson(decodeText(body)));
+  const responses = toResponses(outlineResponses(decodeText(body)));
   return responses.length > 0 && responses.every((response) => 'id' in response);
 }
 

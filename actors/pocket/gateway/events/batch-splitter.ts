@@ -2,7 +2,7 @@ import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.
 import { CodedError, hasCode } from '#runtime/errors.ts';
 import { toErrorResponse } from '../core/error-response.ts';
 import { isRead } from '../core/read-calls.ts';
-import { joinResponses, withCalls } from '../core/rpc/rpc-exchange.ts';
+import { joinResponses, withCalls, withOneCall } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError } from '../errors.ts';
 import type { CommonOptions } from '../options.ts';
 import type { Answer, CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
@@ -93,8 +93,7 @@ function halve(calls: readonly RpcCall[]): RpcCall[][] {
 
 /** One call is sent without a batch, so that the next layer can split its range. */
 function toPart(request: ParsedRequest, calls: readonly RpcCall[]): ParsedRequest {
-  const part = withCalls(request, calls);
-  return calls.length > 1 ? part : { ...part, body: Buffer.from(calls[0]!.text), rpc: { ...part.rpc, isBatch: false } };
+  return calls.length > 1 ? withCalls(request, calls) : withOneCall(request, calls[0]!);
 }
 
 function failAll(calls: readonly RpcCall[], error: CodedError): Answers {

@@ -1,4 +1,4 @@
-import { parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { outlineJson } from '#actors/pocket/relay/wire/json-outline.ts';
 import { type CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { type BlockId, formatBlockNumber, parseBlockId } from '../core/rpc/block-number.ts';
 import { classifyError, isBackendError } from '../core/rpc/error-kind.ts';
@@ -78,7 +78,7 @@ async function requestBlock(rpc: RpcClient, number: bigint | string, minBlock?: 
 }
 
 function parseBlock(text: string): Block | undefined {
-  const block = parseBlockId(parseJson(text));
+  const block = parseBlockId(outlineJson(text));
   return block === null ? undefined : { ...block, text };
 }
 

@@ -1,4 +1,5 @@
-import { type JsonObject, parseJson, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { outlineJson } from '#actors/pocket/relay/wire/json-outline.ts';
+import { type JsonObject, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
 import { max, min } from '#chain/encoding/bigint.ts';
 import { CodedError, hasCode, toErrorRecord } from '#runtime/errors.ts';
 import { type BlockId, parseBlockId, parseBlockNumber } from '../core/rpc/block-number.ts';
@@ -19,6 +20,8 @@ import { fetchLogPages } from './log-pages.ts';
 const MAX_LOG_BLOCKS = 1_000n;
 const MAX_HEADERS = 32n;
 const MAX_STEP_BYTES = 8 * 2 ** 20;
+/** No log is shorter, so a list with more elements than its length allows has an invalid one among the first. */
+const MIN_LOG_LENGTH = 32;
 /** A new history loads the logs of this many blocks, in order to withdraw them. Many backends forget replaced blocks. */
 const EARLIER_BLOCKS = 8n;
 /** Still earlier blocks take three calls each, one after another, while events wait. */
@@ -91,7 +94,7 @@ async function loadEarlier(
   if (typeof topic === 'string') return new EventHistory([below, head], maxKeptBytes);
   const history = new EventHistory([below], maxKeptBytes);
   await stepLogs(rpc, history, topic, below.number, head);
-  if (history.closed < head.number && mayHaveLogs(parseJson(head.text), topic)) history.unread = head;
+  if (history.closed < head.number && mayHaveLogs(outlineJson(head.text), topic)) history.unread = head;
   return history;
 }
 
@@ -258,8 +261,8 @@ async function fetchLogs(
 }
 
 function parseLogs(text: string): Log[] {
-  return splitJson(text, Number.POSITIVE_INFINITY).map((one) => {
-    const log = parseLog(parseJson(one), one);
+  return splitJson(text, 1 + text.length / MIN_LOG_LENGTH).map((one) => {
+    const log = parseLog(outlineJson(one), one);
     if (log === null) throw gatewayError('GATEWAY_NO_ANSWER', 'A backend returned invalid logs.');
     return log;
   });

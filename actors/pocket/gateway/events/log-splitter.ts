@@ -17,6 +17,8 @@ import { MistakeCheck, mayFollow } from './mistake-check.ts';
 
 /** Further refused calls of a batch keep their errors. */
 const MAX_SPLITS_PER_BATCH = 4;
+/** Each part repeats the call's filter, so a longer call is not split. This is room for 20,000 addresses. */
+const MAX_SPLIT_CALL_LENGTH = 2 ** 20;
 /** All splits together hold at most this many times `max_answer_bytes`. */
 const MAX_HELD_ANSWERS = 2;
 /** A split that begins without a refusal leaves the rest of the time to get one for the client. */
@@ -93,6 +95,7 @@ export class LogSplitter {
   /** Returns undefined if the range cannot be fetched within the limits. */
   async #split(call: RelayCall, one: RpcCall, isMistake?: () => Promise<boolean>): Promise<Answer | undefined> {
     const { handler, picker, settings } = this.#options;
+    if (one.text.length > MAX_SPLIT_CALL_LENGTH) return undefined;
     const subject = findSubject(one, '/');
     const { tag, agreed, finalityDepth } = toRequirement(
       subject,

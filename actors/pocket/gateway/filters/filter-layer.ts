@@ -1,11 +1,12 @@
 import { setMaxListeners } from 'node:events';
-import { formatRpcResponse, parseRequest, type RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { formatRpcResponse, type RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { decodeText, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import type { Account } from '../accounts/account.ts';
 import { toErrorResponse } from '../core/error-response.ts';
 import { checkResponse } from '../core/response-check.ts';
-import { formatResult, JSON_HEADERS } from '../core/rpc/rpc-exchange.ts';
+import { reserveUpTo } from '../core/rpc/request-cost.ts';
+import { formatResult, JSON_HEADERS, withCalls } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError, MAY_BE_EXECUTED } from '../errors.ts';
 import type { CommonOptions } from '../options.ts';
 import type { CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
@@ -44,8 +45,10 @@ export class FilterLayer {
     // Many paid calls may wait on the client's signal at once.
     if (signal !== undefined) setMaxListeners(0, signal);
     const clients: RpcClient[] = [];
+    const reserve = reserveUpTo(settings.config.max_answer_bytes, call.reserve);
     const connect: FilterContext['connect'] = (choice) => {
-      clients.push(new RpcClient(handler, { ...call, ...choice, untilMs, skipsCache: true }, { path: request.path }));
+      const context = { ...call, ...choice, untilMs, reserve, skipsCache: true };
+      clients.push(new RpcClient(handler, context, { path: request.path }));
       return clients.at(-1)!;
     };
     // A filter call without an id has no effect that its sender could see.
@@ -54,7 +57,10 @@ export class FilterLayer {
       this.#relayOthers({ ...call, untilMs }),
       Promise.all(own.map((one) => this.#methods.run(one, { account, service, connect }).catch(toFailingCommit))),
     ]);
-    if (signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
+    if (signal?.aborted) {
+      this.filters.limitUndelivered(settings.config.max_buffered_bytes);
+      throw gatewayError('GATEWAY_CANCELLED');
+    }
     const answers = own.map((one, i) => respond(one, commits[i]!, request.rpc.isBatch));
     // Responses stay in the order of their calls, as far as the backend keeps it.
     const ordered = request.rpc.calls.flatMap((one) =>
@@ -70,10 +76,9 @@ export class FilterLayer {
   async #relayOthers(call: RelayCall): Promise<string[]> {
     const others = call.request.rpc.calls.filter((one) => !isFilterCall(one));
     if (others.length === 0) return [];
-    const request = parseRequest({
-      ...call.request,
-      body: Buffer.from(`[${others.map(({ text }) => text).join(',')}]`),
-    });
+    const part = withCalls(call.request, others);
+    const hasMethods = others.some(({ method }) => method !== null);
+    const request = hasMethods ? part : { ...part, rpc: { ...part.rpc, form: 'json' as const } };
     const hasIds = others.some(({ id }) => id !== undefined);
     try {
       const { response, stream } = await this.#options.handler.relay({ ...call, request });

@@ -1,7 +1,9 @@
 import * as z from 'zod';
 import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { hasMoreValues } from '#actors/pocket/relay/wire/json-text.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { CodedError, hasCode } from '#runtime/errors.ts';
+import { POOL_FULL } from '#runtime/io/http/memory-pool.ts';
 import { isShallow } from '../core/rpc/json-depth.ts';
 import { catchUp, isUnserved, startHistory, type Topic } from '../events/catch-up.ts';
 import { keptBytesFor } from '../events/core/event-history.ts';
@@ -17,6 +19,10 @@ const ID_BYTES = 16;
 /** geth's limits. */
 const MAX_ALTERNATIVES = 1_000;
 const MAX_TOPICS = 4;
+/** Criteria within those limits have fewer values. The schema would build an error for each wrong one. */
+const MAX_CRITERIA_VALUES = 2 * MAX_ALTERNATIVES;
+/** Valid criteria take at most this much heap for each character of their JSON. */
+const CRITERIA_BYTES_PER_CHARACTER = 2;
 
 const oneOrMany = (digits: number) => {
   const hex = z.string().regex(new RegExp(`^0x[0-9a-fA-F]{${digits}}$`));
@@ -69,7 +75,8 @@ export class FilterMethods {
   }
 
   /** This and its result throw SERVICE_ERROR with a JSON-RPC error. @throws the errors of `Dispatcher.relay` */
-  async run({ method, params: given }: RpcCall, context: FilterContext): Promise<Commit> {
+  async run({ method, params: given, paramsText, text }: RpcCall, context: FilterContext): Promise<Commit> {
+    if (given === undefined && paramsText === null) throw rpcError(-32_602, 'the params have too many values');
     const params: unknown[] = Array.isArray(given) ? given : [];
     const { clock } = this.#options;
     if (method!.startsWith('eth_new')) {
@@ -77,7 +84,8 @@ export class FilterMethods {
       // Creating a filter costs a relay.
       if (!context.account.hasRoom('filters')) throw tooManyFilters();
       const maxKeptBytes = () => keptBytesFor(this.#store.count(clock.monotonicMs()));
-      const filter = await createFilter(method!, params, context, maxKeptBytes);
+      const topic = findTopic(method!, params, text);
+      const filter = await createFilter(method!, params, topic, context, maxKeptBytes);
       return () => `"${this.#add(filter, context)}"`;
     }
     const id = typeof params[0] === 'string' ? params[0].toLowerCase() : '';
@@ -119,6 +127,9 @@ export class FilterMethods {
 
   #add(filter: Filter, owner: FilterOwner): string {
     const { settings, clock, random } = this.#options;
+    const { max_buffered_bytes } = settings.config;
+    if (filter.kind === 'chain' && !this.#store.hasRoomForCriteria(filter.criteriaBytes, max_buffered_bytes))
+      throw POOL_FULL;
     // Some clients treat the id as a number, and would drop a leading zero.
     const id = `0x1${toHex(random.bytes(ID_BYTES)).slice(1)}`;
     if (this.#store.add(id, owner, filter, settings.config.max_filters, clock.monotonicMs())) return id;
@@ -129,15 +140,16 @@ export class FilterMethods {
 async function createFilter(
   method: string,
   params: unknown[],
+  topic: Topic | undefined,
   context: FilterContext,
   maxKeptBytes: () => number,
 ): Promise<Filter> {
-  const topic = findTopic(method, params);
   try {
     if (topic !== undefined)
       return {
         kind: 'chain',
         topic,
+        criteriaBytes: CRITERIA_BYTES_PER_CHARACTER * JSON.stringify(topic).length,
         history: await startHistory((avoided) => context.connect({ avoided }), topic, maxKeptBytes),
         undelivered: [],
       };
@@ -159,11 +171,12 @@ async function createRemote(
   return { id, servicer: rpc.servicer! };
 }
 
-/** Returns undefined for a filter whose meaning only the backend knows. */
-function findTopic(method: string, params: readonly unknown[]): Topic | undefined {
+/** Returns undefined for a filter whose meaning only the backend knows. @param text of the call */
+function findTopic(method: string, params: readonly unknown[], text: string): Topic | undefined {
   const isForLogs = method === 'eth_newFilter';
   if (!isShallow(params) || (isForLogs && !wellFormedSchema.safeParse(params[0]).success))
     throw rpcError(-32_602, 'invalid filter: use an object with fromBlock, toBlock, address and topics');
+  if (hasMoreValues(text, MAX_CRITERIA_VALUES)) return undefined;
   if (isForLogs) return params.length === 1 ? criteriaSchema.safeParse(params[0]).data : undefined;
   return method === 'eth_newBlockFilter' && params.length === 0 ? 'hashes' : undefined;
 }

@@ -5,11 +5,18 @@ import type { EventHistory } from '../events/core/event-history.ts';
 /** A filter that is not polled for this long is dropped, as in geth. */
 const IDLE_MS = 5 * 60_000;
 
+/** The large criteria of all filters may take this share of `max_buffered_bytes`, and so may their undelivered events. */
+const MEMORY_SHARE = 1 / 4;
+/** Criteria up to this size are not counted, because `max_filters` bounds them. */
+const SMALL_CRITERIA_BYTES = 2_048;
+
 /** The gateway follows the chain for logs and blocks. Other filters live on one backend. */
 export type Filter =
   | {
       readonly kind: 'chain';
       readonly topic: Topic;
+      /** The memory of the topic. */
+      readonly criteriaBytes: number;
       readonly history: EventHistory;
       /** The source text of the events that a poll has fetched, until a client has received them. */
       undelivered: readonly string[];
@@ -51,6 +58,24 @@ export class FilterStore {
     account.acquire('filters');
     this.#entries.set(id, { account, service, filter, usedMs: nowMs });
     return true;
+  }
+
+  hasRoomForCriteria(bytes: number, maxBufferedBytes: number): boolean {
+    if (bytes <= SMALL_CRITERIA_BYTES) return true;
+    let total = bytes;
+    for (const { filter } of this.#entries.values())
+      if (filter.kind === 'chain' && filter.criteriaBytes > SMALL_CRITERIA_BYTES) total += filter.criteriaBytes;
+    return total <= MEMORY_SHARE * maxBufferedBytes;
+  }
+
+  /** Drops the filters whose undelivered events no longer fit. Their clients learn that from "filter not found". */
+  limitUndelivered(maxBufferedBytes: number): void {
+    let roomBytes = MEMORY_SHARE * maxBufferedBytes;
+    for (const [id, { filter }] of this.#entries) {
+      const bytes = filter.kind === 'chain' ? filter.undelivered.reduce((sum, { length }) => sum + length, 0) : 0;
+      if (bytes > roomBytes) this.delete(id);
+      else roomBytes -= bytes;
+    }
   }
 
   /** Restarts the filter's idle time. It moves to this account if there is room, so it survives a change of keys. */

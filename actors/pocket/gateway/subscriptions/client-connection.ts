@@ -3,17 +3,19 @@ import {
   formatRpcResponse,
   type ParsedRequest,
   type RpcBody,
-  type RpcCall,
   toRpcRequest,
 } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { decodeText } from '#actors/pocket/relay/wire/json-text.ts';
 import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
 import { toErrorRecord } from '#runtime/errors.ts';
+import { type MemoryPool, Reservation } from '#runtime/io/http/memory-pool.ts';
 import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import type { Account } from '../accounts/account.ts';
 import type { ClientHead } from '../core/client-request.ts';
 import { isRead } from '../core/read-calls.ts';
 import { checkResponse, isRpcResponse } from '../core/response-check.ts';
+import { costOfCalls, costOfText, type Reserve, reserveUpTo } from '../core/rpc/request-cost.ts';
+import { withOneCall } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError, MAY_BE_EXECUTED } from '../errors.ts';
 import { reportError } from '../report-error.ts';
 import type { SocketEnd, SocketMessage } from '../transport/types.ts';
@@ -35,6 +37,8 @@ import { Tunnel } from './tunnel.ts';
 
 /** A client that is silent for this long may be waiting for the backend to send the first message. */
 const SILENCE_MS = 1_000;
+/** A message without room is still parsed up to this size, so that its client gets an error with its ids. */
+const MAX_CROWDED_BYTES = 2 ** 18;
 const INVALID_PARAMS = {
   code: -32_602,
   message: `The params must be a list that begins with a string, in a call of at most ${MAX_CALL_LENGTH} characters.`,
@@ -45,6 +49,8 @@ export interface AcceptedClient {
   readonly account: Account;
   readonly socket: ClientSocket;
   readonly dialer: BackendDialer;
+  /** For the messages in progress of all clients. */
+  readonly memory: MemoryPool;
   /** Aborts when the client has disconnected and its last messages are delivered, or when its key is revoked. */
   readonly signal: AbortSignal;
   /** If set, every message goes to this backend. */
@@ -78,13 +84,7 @@ export class ClientConnection {
     if (client.backend !== undefined) this.#tunnel = Promise.resolve(this.#toTunnel(client.backend));
     client.signal.addEventListener('abort', () => this.#closeIfAccountEnded());
     client.signal.addEventListener('abort', () => this.#subscriptions.close());
-    this.socket.onMessage(async (message) => {
-      const request = toRpcRequest(message.data);
-      const handled = this.#handle(message, request);
-      this.#inProgress.set(request, handled);
-      await handled;
-      this.#inProgress.delete(request);
-    });
+    this.socket.onMessage((message) => this.#receive(message));
   }
 
   get subscriptionCount(): number {
@@ -118,7 +118,32 @@ export class ClientConnection {
     return this.#client.backend === undefined ? classifyMessage(rpc, this.#isEthereum) : 'tunnel';
   }
 
-  async #handle(message: SocketMessage, request: ParsedRequest): Promise<void> {
+  async #receive(message: SocketMessage): Promise<void> {
+    const { data } = message;
+    const reservation = new Reservation(this.#client.memory);
+    let request: ParsedRequest | undefined;
+    try {
+      reservation.reserve(data.length + costOfText(data));
+      request = toRpcRequest(data);
+      reservation.reserve(costOfCalls(request.rpc.calls));
+      const handled = this.#handle(message, request, reservation.reserve);
+      this.#inProgress.set(request, handled);
+      await handled;
+      this.#inProgress.delete(request);
+    } catch (error) {
+      this.#refuseCrowded(error, request ?? (data.length > MAX_CROWDED_BYTES ? undefined : toRpcRequest(data)));
+    } finally {
+      reservation.release();
+    }
+  }
+
+  /** A client that cannot match an error to its message must learn in another way that it was dropped. */
+  #refuseCrowded(error: unknown, request: ParsedRequest | undefined): void {
+    if (request?.rpc.form === 'json-rpc') this.#reply(this.#errorText(error, request.rpc));
+    else this.#close(CLOSE.TRY_AGAIN_LATER, gatewayError('GATEWAY_FULL', 'The limit is gateway.max_buffered_bytes.'));
+  }
+
+  async #handle(message: SocketMessage, request: ParsedRequest, reserve: Reserve): Promise<void> {
     const { head, account } = this.#client;
     this.#silentUntilMs = Number.POSITIVE_INFINITY;
     let isInFlight = false;
@@ -132,8 +157,8 @@ export class ClientConnection {
       this.#options.metrics.socketMessages.inc({ kind });
       if (kind === 'tunnel') return await (await this.#openTunnel()).send(message, isPlainCall(request.rpc));
       this.#becomeEthereum();
-      if (kind === 'managed') await this.#answerManaged(request.rpc);
-      else this.#reply(await this.#relay(request));
+      if (kind === 'managed') await this.#answerManaged(request, reserve);
+      else this.#reply(await this.#relay(request, reserve));
     } catch (error) {
       // A client of another protocol cannot read a JSON-RPC error, and must learn that its message was dropped.
       if (request.rpc.form === 'json-rpc' || this.#isEthereum) this.#reply(this.#errorText(error, request.rpc));
@@ -151,13 +176,14 @@ export class ClientConnection {
   }
 
   /** Returns the text of the answer, which is empty for notifications. */
-  async #relay(request: ParsedRequest): Promise<string> {
+  async #relay(request: ParsedRequest, reserve: Reserve): Promise<string> {
     const { account, head, signal } = this.#client;
     const { application } = account.client;
     const { service, servicer } = head;
     const call = { account, application, service, request, signal, servicer, isClientsChoice: servicer !== undefined };
     const { response, stream } = await this.#options.handler.relay({
       ...call,
+      reserve,
       clientId: head.clientId,
       preferred: this.#subscriptions.servicer,
     });
@@ -170,21 +196,28 @@ export class ClientConnection {
     throw gatewayError('GATEWAY_NO_ANSWER', `The backend responded with status ${response.status}. ${MAY_BE_EXECUTED}`);
   }
 
-  async #answerManaged({ calls, isBatch }: RpcBody): Promise<void> {
+  async #answerManaged(request: ParsedRequest, reserve: Reserve): Promise<void> {
+    const { calls, isBatch } = request.rpc;
+    const reserveAnswer = reserveUpTo(this.#options.settings.config.max_answer_bytes, reserve);
     let announce = (): void => undefined;
     const announced = new Promise<void>((resolve) => {
       announce = resolve;
     });
-    const texts = (await Promise.all(calls.map((call) => this.#answerCall(call, announced)))).filter(Boolean);
+    const answers = calls.map((call) => this.#answerCall(withOneCall(request, call), announced, reserveAnswer));
+    const texts = (await Promise.all(answers)).filter(Boolean);
     if (texts.length > 0) this.#reply(isBatch ? `[${texts.join(',')}]` : texts[0]!);
     announce();
   }
 
-  async #answerCall(call: RpcCall, announced: Promise<void>): Promise<string> {
-    const request = toRpcRequest(Buffer.from(call.text));
+  async #answerCall(request: ParsedRequest, announced: Promise<void>, reserve: Reserve): Promise<string> {
+    const call = request.rpc.calls[0]!;
     const { id, method, params } = call;
     try {
-      if (!isManagedCall(call)) return await this.#relay(request);
+      if (!isManagedCall(call)) {
+        const text = await this.#relay(request, reserve);
+        if (isRead(request, this.#options.settings.service(this.#client.head.service).reads)) reserve(text.length);
+        return text;
+      }
       if (id === undefined) return '';
       if (!hasValidParams(call)) return formatRpcResponse(id, { error: INVALID_PARAMS });
       const answer =

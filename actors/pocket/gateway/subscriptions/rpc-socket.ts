@@ -1,4 +1,5 @@
-import { decodeText, isObject, parseJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { outlineJson } from '#actors/pocket/relay/wire/json-outline.ts';
+import { decodeText, isObject } from '#actors/pocket/relay/wire/json-text.ts';
 import type { Clock } from '#runtime/clock.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { isShallow } from '../core/rpc/json-depth.ts';
@@ -86,7 +87,7 @@ export class RpcSocket {
 
   #receive(data: Uint8Array): void {
     const source = decodeText(data);
-    const message = parseJson(source);
+    const message = outlineJson(source);
     if (!isObject(message) || !isShallow(message, MAX_EVENT_DEPTH)) return;
     const { id, method, params, result = null, error = null } = message;
     if (method === 'eth_subscription' && isObject(params)) {

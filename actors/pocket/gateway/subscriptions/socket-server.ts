@@ -5,6 +5,7 @@ import { WebSocketServer } from 'ws';
 import { parseRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
 import type { HttpHeader, HttpResponse } from '#chain/relays/relay.ts';
 import { hasCode } from '#runtime/errors.ts';
+import { MemoryPool } from '#runtime/io/http/memory-pool.ts';
 import { isWebSocketHandshake, onUpgrade } from '#runtime/io/http/upgrades.ts';
 import { readClientHead } from '../core/client-request.ts';
 import { KnownRequests } from '../core/known-requests.ts';
@@ -26,9 +27,11 @@ const TICKS_PER_CHECK = 4;
 const TICKS_PER_PING = 120;
 /** Clients that have left, and whose last messages are still being delivered. They hold no connection. */
 const MAX_FINISHING = 1_024;
+/** Memory is also checked whenever this share of the limit has arrived, because a fast link fills it within a tick. */
+const SHARE_PER_CHECK = 1 / 4;
 const JSON_TYPE = { name: 'content-type', value: 'application/json; charset=utf-8' };
 
-type Admitted = Omit<AcceptedClient, 'socket'>;
+type Admitted = Omit<AcceptedClient, 'socket' | 'memory'>;
 
 /** Accepts the WebSockets of clients, and limits the memory that they hold together. */
 export class ClientSocketServer {
@@ -40,6 +43,8 @@ export class ClientSocketServer {
   /** The headers with which the backend has accepted a handshake. */
   readonly #backendHeaders = new WeakMap<IncomingMessage, readonly HttpHeader[]>();
   readonly #knownPaths = new KnownRequests();
+  readonly #memory: MemoryPool;
+  #uncheckedBytes = 0;
   #finishing = 0;
   #cancelTick = (): void => undefined;
   #isDraining = false;
@@ -47,6 +52,7 @@ export class ClientSocketServer {
   constructor(server: Server, options: SocketOptions) {
     this.#options = options;
     this.#feeds = new FeedRegistry(options);
+    this.#memory = new MemoryPool(options.settings.config.max_buffered_bytes);
     this.#server = new WebSocketServer({
       noServer: true,
       clientTracking: false,
@@ -78,8 +84,10 @@ export class ClientSocketServer {
       this.#backendHeaders.set(request, rebaseLinks(client.backend?.socket.headers ?? [], client.head));
       this.#server.handleUpgrade(request, socket, early, (webSocket) => {
         socket.off('close', abort);
+        socket.on('data', (chunk: Buffer) => this.#countReceived(chunk.length));
         const connection = new ClientConnection(this.#options, this.#feeds, {
           ...client,
+          memory: this.#memory,
           socket: new ClientSocket(webSocket, socket, controller),
         });
         this.#connections.set(connection, this.#releaseAfterClose(connection, controller));
@@ -148,7 +156,7 @@ export class ClientSocketServer {
   #tick(count: number): void {
     const { metrics, clock } = this.#options;
     const connections = [...this.#connections.keys()];
-    this.#limitMemory(connections.map(({ socket }) => socket));
+    this.#limitMemory();
     let subscriptions = 0;
     for (const connection of connections) {
       if (count % TICKS_PER_CHECK === 0) connection.check();
@@ -161,9 +169,16 @@ export class ClientSocketServer {
     this.#cancelTick = clock.after(TICK_MS, () => this.#tick(count + 1));
   }
 
+  #countReceived(bytes: number): void {
+    this.#uncheckedBytes += bytes;
+    if (this.#uncheckedBytes > SHARE_PER_CHECK * this.#memory.maxBytes) this.#limitMemory();
+  }
+
   /** Drops the clients that hold the most, which are those that do not read. */
-  #limitMemory(sockets: ClientSocket[]): void {
+  #limitMemory(): void {
     const { settings, metrics } = this.#options;
+    const sockets = [...this.#connections.keys()].map(({ socket }) => socket);
+    this.#uncheckedBytes = 0;
     let excessBytes = sockets.reduce((sum, { heldBytes }) => sum + heldBytes, -settings.config.max_buffered_bytes);
     if (excessBytes <= 0) return;
     for (const socket of sockets.sort((a, b) => b.heldBytes - a.heldBytes)) {

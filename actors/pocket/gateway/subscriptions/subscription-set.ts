@@ -50,7 +50,7 @@ export class SubscriptionSet {
   /**
    * Returns the new id, or the backend's error.
    * @param announced resolves once the answer has been sent to the client. Events wait until then.
-   * @throws GATEWAY_TOO_MANY_SUBSCRIPTIONS, and the errors of `dial`
+   * @throws GATEWAY_TOO_MANY_SUBSCRIPTIONS, SERVER_FULL, and the errors of `dial`
    */
   async subscribe(call: RpcCall, announced: Promise<void>): Promise<RpcAnswer> {
     const limit = this.#options.settings.config.max_subscriptions;

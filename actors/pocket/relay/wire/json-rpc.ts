@@ -1,12 +1,25 @@
+import { isEnd, skipValue } from '#chain/encoding/json-scan.ts';
 import type { HttpRequest } from '#chain/relays/relay.ts';
-import { decodeText, isObject, parseJson, splitJson } from './json-text.ts';
+import {
+  countValues,
+  decodeText,
+  hasMoreValues,
+  isObject,
+  MAX_JSON_VALUES,
+  parseJson,
+  splitJson,
+} from './json-text.ts';
 
 /** The most calls in a batch that can be configured. A longer batch is not parsed. */
 export const MAX_BATCH_CALLS = 10_000;
 /** A call has four members. An object with more than this many is not examined. */
 const MAX_MEMBERS = 256;
+/** The same for a call whose params are not parsed. Nothing else bounds the work on a batch of them. */
+const MAX_UNPARSED_MEMBERS = 16;
 const PRINTABLE_ASCII = /^[!-~]+$/;
 const USUAL_KEYS: ReadonlySet<string> = new Set(['"jsonrpc"', '"id"', '"method"', '"params"']);
+/** Go matches keys in any letter case, which includes the long s, and others ignore whatever is not a letter. */
+const LOOKALIKES = { '"method"': toLookalike('method'), '"params"': toLookalike('params') } as const;
 /** Some servers run a message only if it is an object. Others also unwrap nested arrays. */
 const NO_METHOD = { method: null, params: undefined, paramsText: null, otherMembers: '', id: undefined } as const;
 
@@ -14,8 +27,9 @@ const NO_METHOD = { method: null, params: undefined, paramsText: null, otherMemb
 export interface RpcCall {
   /** Null if the message is not a call. */
   readonly method: string | null;
+  /** Undefined if there are none, or too many values to parse. */
   readonly params: unknown;
-  /** The source text of the params, or null if another JSON parser could find others. */
+  /** The source text of the params. Null if they are not parsed, or if another JSON parser could find others. */
   readonly paramsText: string | null;
   /** The source text of the members besides the id, the method and the params. */
   readonly otherMembers: string;
@@ -28,7 +42,7 @@ export interface RpcCall {
 }
 
 export interface RpcBody {
-  /** `json` has no calls. `opaque` is not JSON, or too large to parse. */
+  /** `json` has no calls. `opaque` is not JSON, or too long a batch. */
   readonly form: 'empty' | 'json-rpc' | 'json' | 'opaque';
   readonly isBatch: boolean;
   /** Empty unless the form is `json-rpc` or `json`. */
@@ -64,17 +78,45 @@ export function parseRpcBody(body: Uint8Array): RpcBody {
   // Elements are counted even in invalid JSON, because some servers ignore whatever follows the first value.
   const texts = isBatch ? splitJson(text, MAX_BATCH_CALLS + 1) : [text];
   const callCount = Math.max(1, texts.length);
-  const json = callCount > MAX_BATCH_CALLS ? undefined : parseJson(text);
-  if (json === undefined) return { form: 'opaque', isBatch, calls: [], callCount };
-  const values: unknown[] = Array.isArray(json) ? json : [json];
-  const calls = values.map((value, i) => toCall(value, texts[i]!));
+  const calls = callCount > MAX_BATCH_CALLS ? undefined : parseCalls(text, texts);
+  if (calls === undefined) return { form: 'opaque', isBatch, calls: [], callCount };
   return { form: calls.some(({ method }) => method !== null) ? 'json-rpc' : 'json', isBatch, calls, callCount };
 }
 
-function toCall(value: unknown, text: string): RpcCall {
+/** Returns undefined if the text is not JSON. @param texts its messages */
+function parseCalls(text: string, texts: readonly string[]): RpcCall[] | undefined {
+  if (!hasMoreValues(text, MAX_JSON_VALUES)) {
+    const json = parseJson(text);
+    if (json === undefined) return undefined;
+    const values: unknown[] = Array.isArray(json) ? json : [json];
+    return values.map((value, i) => toCall(value, texts[i]!));
+  }
+  if (!isEnd(text, skipValue(text, 0))) return undefined;
+  let room = MAX_JSON_VALUES;
+  return texts.map((one) => {
+    const values = countValues(one, room);
+    if (values > room) return toUnparsedCall(one);
+    room -= values;
+    return toCall(JSON.parse(one), one);
+  });
+}
+
+/** Reads only what method lists and responses need. @param text valid JSON */
+function toUnparsedCall(text: string): RpcCall {
+  if (!text.startsWith('{')) return { ...NO_METHOD, isAmbiguous: true, text };
+  const parts = splitJson(text, 2 * MAX_UNPARSED_MEMBERS + 1);
+  const at = parts.findLastIndex((key, i) => i % 2 === 0 && key === '"method"');
+  const method: unknown = at >= 0 && parts[at + 1]?.startsWith('"') ? JSON.parse(parts[at + 1]!) : null;
+  const call = toCall({ method }, text, parts);
+  const isAmbiguous = call.isAmbiguous || parts.length > 2 * MAX_UNPARSED_MEMBERS;
+  return { ...call, paramsText: null, otherMembers: '', isAmbiguous };
+}
+
+/** @param members the alternating keys and values of the text, if it has been split already */
+function toCall(value: unknown, text: string, members?: readonly string[]): RpcCall {
   if (!isObject(value)) return { ...NO_METHOD, isAmbiguous: Array.isArray(value), text };
   const method = typeof value.method === 'string' ? value.method : null;
-  const parts = splitJson(text, 2 * MAX_MEMBERS + 1);
+  const parts = members ?? splitJson(text, 2 * MAX_MEMBERS + 1);
   let id: string | undefined;
   let methodKeys = 0;
   let otherMembers = '';
@@ -100,16 +142,15 @@ function toCall(value: unknown, text: string): RpcCall {
   };
 }
 
-/** Go matches keys in any letter case, which includes the long s, and C parsers end a string at NUL. */
-function canPassFor(usualKey: string, keyText: string): boolean {
+/** C parsers end a string at NUL. */
+function canPassFor(usualKey: keyof typeof LOOKALIKES, keyText: string): boolean {
   if (USUAL_KEYS.has(keyText)) return keyText === usualKey;
   const [key = ''] = String(JSON.parse(keyText)).split('\0', 1);
-  return (
-    `"${key
-      .toLowerCase()
-      .replaceAll('ſ', 's')
-      .replace(/[^a-z]/g, '')}"` === usualKey
-  );
+  return LOOKALIKES[usualKey].test(key.toLowerCase());
+}
+
+function toLookalike(word: string): RegExp {
+  return new RegExp(['^', ...word, '$'].join('[^a-zſ]*').replace('s', '[sſ]'));
 }
 
 /** The source text of a JSON-RPC response. @param id the source text of the call's id */

@@ -1,7 +1,9 @@
 /** Reads JSON from clients and servicers, within bounded memory. Nothing here throws. */
 
-/** A parsed value takes up to 60 bytes of heap for 3 bytes of text. A body with more values is not parsed. */
-const MAX_JSON_VALUES = 2_000_000;
+/** The most heap that a parsed key or value takes besides its text. Objects with integer keys come closest. */
+export const VALUE_BYTES = 192;
+/** The most keys and values of one text that are parsed. The largest batch of ordinary calls has fewer. */
+export const MAX_JSON_VALUES = 200_000;
 const QUOTE = 0x22;
 const COMMA = 0x2c;
 const COLON = 0x3a;
@@ -26,21 +28,25 @@ export function decodeText(body: Uint8Array): string {
 /** Returns undefined if the text is not JSON or has too many values. */
 export function parseJson(text: string): unknown {
   try {
-    return hasTooManyValues(text) ? undefined : JSON.parse(text);
+    return hasMoreValues(text, MAX_JSON_VALUES) ? undefined : JSON.parse(text);
   } catch {
     return undefined;
   }
 }
 
-/** Counts an upper bound without parsing. */
-export function hasTooManyValues(text: string): boolean {
-  if (text.length <= MAX_JSON_VALUES) return false;
+export function hasMoreValues(text: string, limit: number): boolean {
+  return text.length > limit && countValues(text, limit) > limit;
+}
+
+/** An upper bound of the keys and values that `JSON.parse` would build inside the text. It stops above the limit. */
+export function countValues(text: string, limit = MAX_JSON_VALUES): number {
   let values = 0;
-  for (let i = 0; i < text.length && values <= MAX_JSON_VALUES; i++) {
+  for (let i = 0; i < text.length && values <= limit; i++) {
     const char = text.charCodeAt(i);
-    if (char === COMMA || char === OPEN_BRACKET || char === OPEN_BRACE) values++;
+    if (char === QUOTE) i = findStringEnd(text, i);
+    else if (char === COMMA || char === COLON || char === OPEN_BRACKET || char === OPEN_BRACE) values++;
   }
-  return values > MAX_JSON_VALUES;
+  return values;
 }
 
 /**
@@ -65,7 +71,11 @@ export function splitJson(text: string, maxParts: number): string[] {
   return parts.length === 1 && parts[0] === '' ? [] : parts;
 }
 
+/** The position of the closing quote, or the text's length. */
 function findStringEnd(text: string, start: number): number {
+  const quote = text.indexOf('"', start + 1);
+  if (quote < 0) return text.length;
+  if (text.charCodeAt(quote - 1) !== BACKSLASH) return quote;
   let at = start + 1;
   while (at < text.length && text.charCodeAt(at) !== QUOTE) at += text.charCodeAt(at) === BACKSLASH ? 2 : 1;
   return at;

@@ -37,7 +37,7 @@ export class MethodPolicy {
     if (!this.isActive) return null;
     const { path, segments, queryMethods } = parseTarget(target);
     const isPathListed = path !== '/' && this.#allowed.has(path);
-    if (rpc.form === 'opaque' && !isPathListed) return 'The body must be JSON of at most two million values.';
+    if (rpc.form === 'opaque' && !isPathListed) return 'The body must be JSON.';
     if (rpc.calls.some(({ isAmbiguous }) => isAmbiguous)) return 'Each call must have exactly one plain "method".';
     if (rpc.form === 'json' && rpc.calls.length > 0 && !isPathListed && !this.#allowed.isEmpty)
       return 'The body must be a JSON-RPC call.';

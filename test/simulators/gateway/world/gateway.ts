@@ -21,6 +21,7 @@ import type { SocketOptions } from '#actors/pocket/gateway/subscriptions/options
 import { decodeText } from '#actors/pocket/relay/wire/json-text.ts';
 import type { LoadedKey } from '#keys/keystore.ts';
 import type { Clock } from '#runtime/clock.ts';
+import { MemoryPool } from '#runtime/io/http/memory-pool.ts';
 import type { ServerReply } from '#runtime/io/http/server.ts';
 import { seededRandom } from '#runtime/random.ts';
 import type { RandomSource } from '../../kit/random-source.ts';
@@ -49,10 +50,17 @@ export class Gateway {
   readonly name: string;
   readonly shown: Shown;
   readonly hasFallback: boolean;
+  /** All that HTTP requests have reserved so far. */
+  reservedBytes = 0;
   readonly #options: SocketOptions;
   readonly #requests: RequestHandler;
   readonly #feeds: FeedRegistry;
-  readonly #exchange = { signal: new AbortController().signal, reserve: (): void => undefined };
+  readonly #exchange = {
+    signal: new AbortController().signal,
+    reserve: (bytes: number): void => {
+      this.reservedBytes += bytes;
+    },
+  };
   /** Each ends a request or a WebSocket. */
   readonly #connections = new Set<() => void>();
   #isStopped = false;
@@ -142,7 +150,8 @@ export class Gateway {
     const head = readClientHead(headOf('GET', key, '', name), this.#options.settings);
     const account = this.#options.accounts.find(key);
     const dialer = new BackendDialer(this.#options, account, head, signal);
-    const client = { head, account, dialer, signal, socket: socket as ClientSocket, backend: undefined };
+    const memory = new MemoryPool(this.#options.settings.config.max_buffered_bytes);
+    const client = { head, account, dialer, memory, signal, socket: socket as ClientSocket, backend: undefined };
     new ClientConnection(this.#options, this.#feeds, client);
     return send;
   }

@@ -5,6 +5,8 @@ import { memberText } from '../../core/rpc/rpc-exchange.ts';
 /** An answer that only one owner has given is served for this long, and this often. */
 const UNCONFIRMED_MS = 60_000;
 const UNCONFIRMED_HITS = 150;
+/** More than the transactions of any block. A longer trace is not examined, and so not cached. */
+const MAX_TRACE_ENTRIES = 65_536;
 const INTERRUPTION = /"error":\s*"[^"]{0,100}(?:timeout|timed out|deadline|cancel|abort|interrupt)/i;
 
 export interface CacheEntry {
@@ -38,7 +40,8 @@ export function hasFailedTrace(method: string | null, response: string): boolean
   if (!method?.includes('trace') || !response.includes('"error"')) return false;
   if (INTERRUPTION.test(response)) return true;
   const result = method.startsWith('debug_traceBlock') ? memberText(response, 'result') : undefined;
-  const entries = result?.startsWith('[') ? splitJson(result, Number.POSITIVE_INFINITY) : [];
+  const entries = result?.startsWith('[') ? splitJson(result, MAX_TRACE_ENTRIES) : [];
+  if (entries.length === MAX_TRACE_ENTRIES) return true;
   return entries.some((entry) => entry.startsWith('{') && (memberText(entry, 'error') ?? 'null') !== 'null');
 }
 

@@ -1,12 +1,13 @@
+import { MAX_WHOLE_VALUES, outlineJson } from '#actors/pocket/relay/wire/json-outline.ts';
 import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import {
   decodeText,
-  hasTooManyValues,
+  hasMoreValues,
   isObject,
   type JsonObject,
-  parseJson,
   splitJson,
 } from '#actors/pocket/relay/wire/json-text.ts';
+import { isEnd, skipValue } from '#chain/encoding/json-scan.ts';
 import type { HttpResponse } from '#chain/relays/relay.ts';
 import { shortenList } from '../long-list.ts';
 
@@ -17,10 +18,8 @@ export const JSON_HEADERS = [{ name: 'content-type', value: 'application/json' }
 const BODY_HEADER = /^(?:etag|content-md5|digest|content-digest|repr-digest)$/i;
 /** More than the calls of any batch. */
 const MAX_PARTS = 2 ** 15;
-/** A response with a height or an empty result is no longer than this. */
-const MAX_SHORT_LENGTH = 256;
 
-/** The response to one call. Of a long list, `json` may have only the last elements. */
+/** The response to one call. Of a large one, `json` is only an outline. */
 export interface CallResponse {
   readonly text: string;
   readonly json: JsonObject;
@@ -47,14 +46,16 @@ export function withMembers(object: string, changes: Readonly<Record<string, str
 /** Empty unless the body is a list of objects, for a batch, or one object. */
 export function readResponses(body: Uint8Array, isBatch: boolean): CallResponse[] {
   const whole = decodeText(body);
-  const isHuge = hasTooManyValues(whole);
   const texts = isBatch && whole.startsWith('[') && whole.endsWith(']') ? splitJson(whole, MAX_PARTS) : [whole];
-  const responses = texts.map((text) => {
-    // A result that is too large to parse still needs its evidence.
-    const isSkipped = isHuge && text.length > MAX_SHORT_LENGTH && memberText(text, 'result') !== undefined;
-    return { text, json: parseJson(isSkipped ? withMembers(text, { result: '{}' }) : shortenList(text)) };
-  });
+  const responses = texts.map((text) => ({ text, json: outlineJson(shortenList(text), texts.length) }));
   return responses.every((one): one is CallResponse => isObject(one.json)) ? responses : [];
+}
+
+/** Outlines a response, or each response of a batch. Returns undefined if the text is not JSON. */
+export function outlineResponses(text: string): unknown {
+  if (!text.startsWith('[') || !hasMoreValues(text, MAX_WHOLE_VALUES)) return outlineJson(shortenList(text));
+  if (!isEnd(text, skipValue(text, 0))) return undefined;
+  return splitJson(text, MAX_PARTS).map((one, _, all) => outlineJson(shortenList(one), all.length));
 }
 
 /** Finds the response to each id. Calls that share an id cannot be told apart, and get none. @param ids source texts */
@@ -73,6 +74,12 @@ export function withCalls(request: ParsedRequest, calls: readonly RpcCall[]): Pa
   if (calls.length === request.rpc.calls.length) return request;
   const body = Buffer.from(`[${calls.map(({ text }) => text).join(',')}]`);
   return { ...request, body, rpc: { ...request.rpc, calls, callCount: calls.length } };
+}
+
+/** One call of a batch as a request of its own. */
+export function withOneCall(request: ParsedRequest, call: RpcCall): ParsedRequest {
+  const form = call.method === null ? 'json' : 'json-rpc';
+  return { ...request, body: Buffer.from(call.text), rpc: { form, isBatch: false, calls: [call], callCount: 1 } };
 }
 
 /** @param answers the responses to the request's calls. @param original provides the headers */

@@ -25,7 +25,8 @@ export function parseSubscription(call: RpcCall): Subscription {
   const [name, option, ...rest] = call.params as unknown[];
   const kind = KINDS.find((one) => one === name) ?? 'other';
   const sharingKey = JSON.stringify(call.params);
-  const plain = { kind, params: call.paramsText ?? sharingKey } as const;
+  // The copy does not keep the text of the whole message alive.
+  const plain = { kind, params: Buffer.from(call.paramsText ?? sharingKey).toString() } as const;
   if (kind === 'newPendingTransactions') return { ...plain, sharingKey };
   if (!rest.every(isUnset)) return plain;
   if (kind === 'newHeads' && isUnset(option)) return { ...plain, topic: 'headers', sharingKey };
