@@ -46,3 +46,16 @@ export function memoryLimits(memoryMb: number): { max_external_mb: number; max_h
     Math.min(USUAL_LIMIT_MB, Math.max(MIN_LIMIT_MB, Math.floor(memoryMb / divisor)));
   return { max_external_mb: share(2), max_heap_mb: share(4) };
 }
+
+/** The default of `max_buffered_bytes` from 2.5 GiB of memory on. */
+export const USUAL_BUFFERED_BYTES = 256 * 2 ** 20;
+/** The key limits five kinds of data separately. All of them full take half of the memory, and garbage needs the rest. */
+const MEMORY_PER_BUFFERED_BYTE = 10;
+/** Room for a body of the default maximum size and its copies in transit. */
+const MIN_BUFFERED_BYTES = 32 * 2 ** 20;
+
+/** The default of `gateway.max_buffered_bytes` and `servicer.max_buffered_bytes`. */
+export function bufferedBytes({ memory_mb }: Machine): number {
+  const share = Math.floor(memory_mb / MEMORY_PER_BUFFERED_BYTE) * 2 ** 20;
+  return Math.min(USUAL_BUFFERED_BYTES, Math.max(MIN_BUFFERED_BYTES, share));
+}

@@ -14,7 +14,7 @@ import { userHexSchema } from '#chain/encoding/schemas.ts';
 import { checkOwner } from '#chain/state/param-value.ts';
 import { thisMachine } from '#runtime/io/process/machine.ts';
 import { extensionsSchema } from './extensions.ts';
-import { memoryLimits, USUAL_LIMIT_MB } from './machine-defaults.ts';
+import { bufferedBytes, memoryLimits, USUAL_BUFFERED_BYTES, USUAL_LIMIT_MB } from './machine-defaults.ts';
 
 const file = (standard: string, meaning: string) =>
   z.string().min(1).default(standard).describe(`${meaning}. Relative to the home`);
@@ -46,6 +46,17 @@ const memoryLimit = (key: 'max_heap_mb' | 'max_external_mb') =>
     .max(65_536)
     .default(() => memoryLimits(thisMachine().memory_mb)[key])
     .meta({ default: USUAL_LIMIT_MB });
+
+/** Gives a role's `max_buffered_bytes` the default of this machine. */
+const bufferLimit = (usual: z.ZodDefault<z.ZodInt>) => ({
+  max_buffered_bytes: usual
+    .unwrap()
+    .default(() => bufferedBytes(thisMachine()))
+    .meta({
+      default: USUAL_BUFFERED_BYTES,
+      description: `${usual.description} The default is a tenth of the memory, from 32 to 256 MiB.`,
+    }),
+});
 
 export const supervisionSchema = z.strictObject({
   stall_timeout_ms: z
@@ -171,8 +182,8 @@ export const nodeConfigSchema = z
     utility: section(utilityConfigSchema),
     rpc: section(rpcConfigSchema),
     telemetry: section(telemetryConfigSchema),
-    servicer: section(servicerConfigSchema),
-    gateway: section(gatewayConfigSchema),
+    servicer: section(servicerConfigSchema.safeExtend(bufferLimit(servicerConfigSchema.shape.max_buffered_bytes))),
+    gateway: section(gatewayConfigSchema.safeExtend(bufferLimit(gatewayConfigSchema.shape.max_buffered_bytes))),
     fisherman: section(fishermanConfigSchema),
   })
   .superRefine(checkRelations);

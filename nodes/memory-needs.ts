@@ -26,8 +26,8 @@ function needsOf({ gateway, servicer, rpc, utility, database }: NodeConfig): Nee
   };
   return [
     need('gateway', 'gateway.cache_bytes', gateway.cache_bytes, { heap: 1.25, usual: 1 }),
-    // These two keys limit three kinds of data separately.
-    need('gateway', 'gateway.max_buffered_bytes', gateway.max_buffered_bytes, { external: 3 }),
+    // These two keys limit three kinds of data separately. A gateway also holds parsed requests and kept params.
+    need('gateway', 'gateway.max_buffered_bytes', gateway.max_buffered_bytes, { heap: 2.5, external: 3 }),
     need('servicer', 'servicer.max_buffered_bytes', servicer.max_buffered_bytes, { external: 3 }),
     need('rpc', 'rpc.max_buffered_bytes', rpc.max_buffered_bytes, { heap: 2, external: 1 }),
     // A dropped copy may not be collected before the next one is made.

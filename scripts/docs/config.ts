@@ -8,7 +8,13 @@ const HEAD = ['key', 'type', 'default', 'meaning'];
 /** A new network never needs these. */
 const OLD_NETWORK_KEYS = ['relays_from_height', 'upgrade_v2'];
 /** The schema has only the usual value of these defaults, or none. Their descriptions give the rule. */
-const MACHINE_DEFAULTS = ['supervision.max_heap_mb', 'supervision.max_external_mb', 'utility.verify_threads'];
+const MACHINE_DEFAULTS = [
+  'supervision.max_heap_mb',
+  'supervision.max_external_mb',
+  'utility.verify_threads',
+  'gateway.max_buffered_bytes',
+  'servicer.max_buffered_bytes',
+];
 
 /** Lists every configuration key, from the schema that validates the file. */
 export async function configReference(): Promise<string> {
