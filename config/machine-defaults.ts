@@ -49,7 +49,7 @@ export function memoryLimits(memoryMb: number): { max_external_mb: number; max_h
 
 /** The default of `max_buffered_bytes` from 2.5 GiB of memory on. */
 export const USUAL_BUFFERED_BYTES = 256 * 2 ** 20;
-/** The key limits five kinds of data separately. All of them full take half of the memory, and garbage needs the rest. */
+/** The key limits about five kinds of data separately. All of them full take half of the memory, and garbage needs the rest. */
 const MEMORY_PER_BUFFERED_BYTE = 10;
 /** Room for a body of the default maximum size and its copies in transit. */
 const MIN_BUFFERED_BYTES = 32 * 2 ** 20;

@@ -1,7 +1,6 @@
-import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import type { ParsedRequest, Reserve, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import type { Account } from './accounts/account.ts';
 import type { MinBlock } from './core/rpc/block-number.ts';
-import type { Reserve } from './core/rpc/request-cost.ts';
 import type { Outcome } from './tracker/core/summary.ts';
 import type { RelaySuccess } from './transport/types.ts';
 
@@ -16,7 +15,7 @@ export interface CallContext {
   readonly clientId?: string | undefined;
   /** Cancels the try in progress, and prevents further ones. */
   readonly signal?: AbortSignal | undefined;
-  /** Counts the answers that a layer collects for a client's request. */
+  /** Counts the answers that a layer collects for a client's request. @throws SERVER_FULL */
   readonly reserve?: Reserve | undefined;
   /** The monotonic time by which all tries end. The default is the service's `timeout_ms` from now. */
   readonly untilMs?: number | undefined;

@@ -82,7 +82,10 @@ export class RequestHandler implements Handler {
       const { client } = account;
       const plain = await this.#decompress(incoming, body, exchange);
       exchange.reserve(costOfText(plain));
-      request = parseRequest({ method: head.method, path: head.path, headers: head.headers, body: plain });
+      request = parseRequest(
+        { method: head.method, path: head.path, headers: head.headers, body: plain },
+        exchange.reserve,
+      );
       exchange.reserve(costOfCalls(request.rpc.calls));
       if (client.methods.isActive || settings.service(head.service).methods.isActive) request = asJson(request);
       account.acquire('in_flight');

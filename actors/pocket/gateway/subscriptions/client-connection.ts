@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import {
   formatRpcResponse,
   type ParsedRequest,
+  type Reserve,
   type RpcBody,
   toRpcRequest,
 } from '#actors/pocket/relay/wire/json-rpc.ts';
@@ -14,7 +15,7 @@ import type { Account } from '../accounts/account.ts';
 import type { ClientHead } from '../core/client-request.ts';
 import { isRead } from '../core/read-calls.ts';
 import { checkResponse, isRpcResponse } from '../core/response-check.ts';
-import { costOfCalls, costOfText, type Reserve, reserveUpTo } from '../core/rpc/request-cost.ts';
+import { costOfCalls, costOfText, reserveUpTo } from '../core/rpc/request-cost.ts';
 import { withOneCall } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError, MAY_BE_EXECUTED } from '../errors.ts';
 import { reportError } from '../report-error.ts';
@@ -38,7 +39,8 @@ import { Tunnel } from './tunnel.ts';
 /** A client that is silent for this long may be waiting for the backend to send the first message. */
 const SILENCE_MS = 1_000;
 /** A message without room is still parsed up to this size, so that its client gets an error with its ids. */
-const MAX_CROWDED_BYTES = 2 ** 18;
+const MAX_CROWDED_BYTES = 2 ** 16;
+export const NO_ROOM = gatewayError('GATEWAY_FULL', 'The limit is gateway.max_buffered_bytes.');
 const INVALID_PARAMS = {
   code: -32_602,
   message: `The params must be a list that begins with a string, in a call of at most ${MAX_CALL_LENGTH} characters.`,
@@ -124,7 +126,7 @@ export class ClientConnection {
     let request: ParsedRequest | undefined;
     try {
       reservation.reserve(data.length + costOfText(data));
-      request = toRpcRequest(data);
+      request = toRpcRequest(data, reservation.reserve);
       reservation.reserve(costOfCalls(request.rpc.calls));
       const handled = this.#handle(message, request, reservation.reserve);
       this.#inProgress.set(request, handled);
@@ -140,7 +142,7 @@ export class ClientConnection {
   /** A client that cannot match an error to its message must learn in another way that it was dropped. */
   #refuseCrowded(error: unknown, request: ParsedRequest | undefined): void {
     if (request?.rpc.form === 'json-rpc') this.#reply(this.#errorText(error, request.rpc));
-    else this.#close(CLOSE.TRY_AGAIN_LATER, gatewayError('GATEWAY_FULL', 'The limit is gateway.max_buffered_bytes.'));
+    else this.#close(CLOSE.TRY_AGAIN_LATER, NO_ROOM);
   }
 
   async #handle(message: SocketMessage, request: ParsedRequest, reserve: Reserve): Promise<void> {

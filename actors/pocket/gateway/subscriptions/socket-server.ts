@@ -14,7 +14,7 @@ import { checkKeylessAccess, checkOrigin } from '../core/web-access.ts';
 import { gatewayError } from '../errors.ts';
 import { reportError } from '../report-error.ts';
 import { BackendDialer } from './backend-dialer.ts';
-import { type AcceptedClient, ClientConnection } from './client-connection.ts';
+import { type AcceptedClient, ClientConnection, NO_ROOM } from './client-connection.ts';
 import { ClientSocket } from './client-socket.ts';
 import { CLOSE } from './core/close-code.ts';
 import { HandshakeRefusals } from './core/handshake-refusals.ts';
@@ -185,6 +185,8 @@ export class ClientSocketServer {
       if (excessBytes <= 0) return;
       excessBytes -= socket.heldBytes;
       metrics.errors.inc({ code: 'GATEWAY_FULL' });
+      // A client that reads may still learn the reason.
+      socket.close(CLOSE.TRY_AGAIN_LATER, `${NO_ROOM.code}: ${NO_ROOM.message}`);
       socket.terminate();
     }
   }

@@ -8,6 +8,7 @@ import {
   MAX_JSON_VALUES,
   parseJson,
   splitJson,
+  VALUE_BYTES,
 } from './json-text.ts';
 
 /** The most calls in a batch that can be configured. A longer batch is not parsed. */
@@ -56,36 +57,39 @@ export interface ParsedRequest extends HttpRequest {
   readonly rpc: RpcBody;
 }
 
-export function parseRequest({ method, path, headers, body }: HttpRequest): ParsedRequest {
-  return { method, path, headers, body, rpc: parseRpcBody(body) };
+/** Counts memory towards a limit until the request ends. It throws if there is no room. */
+export type Reserve = (bytes: number) => void;
+
+export function parseRequest({ method, path, headers, body }: HttpRequest, reserve?: Reserve): ParsedRequest {
+  return { method, path, headers, body, rpc: parseRpcBody(body, reserve) };
 }
 
 /** A POST to the root of a service, for a WebSocket message or a call of the gateway's own. */
-export function toRpcRequest(body: Uint8Array): ParsedRequest {
-  return parseRequest({
-    method: 'POST',
-    path: '/',
-    headers: [{ name: 'content-type', value: 'application/json' }],
-    body,
-  });
+export function toRpcRequest(body: Uint8Array, reserve?: Reserve): ParsedRequest {
+  const headers = [{ name: 'content-type', value: 'application/json' }];
+  return parseRequest({ method: 'POST', path: '/', headers, body }, reserve);
 }
 
-/** The content type is ignored, as many servers ignore it. Never throws. */
-export function parseRpcBody(body: Uint8Array): RpcBody {
+/**
+ * The content type is ignored, as many servers ignore it.
+ * @param reserve is asked for the memory of values before they are built. Nothing else throws.
+ */
+export function parseRpcBody(body: Uint8Array, reserve?: Reserve): RpcBody {
   if (body.length === 0) return { form: 'empty', isBatch: false, calls: [], callCount: 1 };
   const text = decodeText(body);
   const isBatch = text.startsWith('[');
   // Elements are counted even in invalid JSON, because some servers ignore whatever follows the first value.
   const texts = isBatch ? splitJson(text, MAX_BATCH_CALLS + 1) : [text];
   const callCount = Math.max(1, texts.length);
-  const calls = callCount > MAX_BATCH_CALLS ? undefined : parseCalls(text, texts);
+  const calls = callCount > MAX_BATCH_CALLS ? undefined : parseCalls(text, texts, reserve);
   if (calls === undefined) return { form: 'opaque', isBatch, calls: [], callCount };
   return { form: calls.some(({ method }) => method !== null) ? 'json-rpc' : 'json', isBatch, calls, callCount };
 }
 
 /** Returns undefined if the text is not JSON. @param texts its messages */
-function parseCalls(text: string, texts: readonly string[]): RpcCall[] | undefined {
+function parseCalls(text: string, texts: readonly string[], reserve: Reserve | undefined): RpcCall[] | undefined {
   if (!hasMoreValues(text, MAX_JSON_VALUES)) {
+    reserve?.(VALUE_BYTES * countValues(text));
     const json = parseJson(text);
     if (json === undefined) return undefined;
     const values: unknown[] = Array.isArray(json) ? json : [json];
@@ -97,6 +101,7 @@ function parseCalls(text: string, texts: readonly string[]): RpcCall[] | undefin
     const values = countValues(one, room);
     if (values > room) return toUnparsedCall(one);
     room -= values;
+    reserve?.(VALUE_BYTES * values);
     return toCall(JSON.parse(one), one);
   });
 }

@@ -1,12 +1,9 @@
 import { isAscii } from 'node:buffer';
-import type { RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import type { Reserve, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { countValues, VALUE_BYTES } from '#actors/pocket/relay/wire/json-text.ts';
 import { gatewayError } from '../../errors.ts';
 
 /** The memory that a request holds until it is answered. `memory.test.ts` of the simulator measures it. */
-
-/** Counts memory towards `max_buffered_bytes` until the request ends. @throws SERVER_FULL */
-export type Reserve = (bytes: number) => void;
 
 /** The decoded body, the strings of its params, and the calls with numbers for their tags. */
 const TEXT_COPIES = 3;
@@ -28,16 +25,14 @@ export function costOfText(body: Uint8Array): number {
   return body.length * (BYTE_COPIES + TEXT_COPIES * (isAscii(body) ? 1 : 2));
 }
 
-/** What the parsed calls of a body add to that. */
+/** What the calls of a body add to that, and to the values that the parser has reserved. */
 export function costOfCalls(calls: readonly RpcCall[]): number {
   let bytes = 0;
-  for (const { method, params, paramsText, otherMembers, text } of calls) {
-    const isParsed = params !== undefined || paramsText !== null || otherMembers !== '';
-    const tree = isParsed ? VALUE_BYTES * countValues(text) : 0;
-    bytes += CALL_BYTES + tree;
+  for (const { method, params, text } of calls) {
+    bytes += CALL_BYTES;
     if (text.length <= MAX_CACHED_CALL_LENGTH) bytes += KEY_BYTES_PER_CHARACTER * text.length;
-    if (isParsed && RESTATED_METHOD.test(method ?? ''))
-      bytes += RESTATEMENTS * (tree + (BYTE_COPIES + TEXT_COPIES) * text.length);
+    if (params !== undefined && RESTATED_METHOD.test(method ?? ''))
+      bytes += RESTATEMENTS * (VALUE_BYTES * countValues(text) + (BYTE_COPIES + TEXT_COPIES) * text.length);
   }
   return bytes;
 }
