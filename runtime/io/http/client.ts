@@ -46,8 +46,8 @@ export interface HttpCallResult {
 
 /** How often `becomesStream` is called. */
 const STREAM_CHECK_MS = 250;
-/** No server restarts in less time. One that closes each connection itself has shorter gaps under steady traffic. */
-const RESTART_MS = 1_000;
+/** Even btcd, which closes each connection itself, takes longer to restart. Under steady traffic its gaps are shorter. */
+const RESTART_MS = 50;
 const EMPTY = new Uint8Array();
 
 export interface HttpClientOptions extends ConnectOptions {
