@@ -42,9 +42,10 @@ export class IdentityGate {
     const { clock, confirm, onDoubt } = this.#options;
     const losses = this.#losses;
     const outcome = await confirm();
-    const nowMs = clock.monotonicMs();
-    // A refused connection costs no quota, and the next call should find a node that is back.
-    this.#heldUntilMs = outcome === true || (outcome !== false && outcome.isUnreachable) ? 0 : nowMs + HOLD_MS;
+    // A call without a response costs no quota, and the next one should find a node that is back.
+    const isHeld =
+      typeof outcome === 'boolean' ? !outcome : outcome.state !== 'down' || outcome.cause.startsWith('STATUS_');
+    this.#heldUntilMs = isHeld ? clock.monotonicMs() + HOLD_MS : 0;
     if (outcome !== true) return onDoubt(outcome);
     this.#confirmedLosses = losses;
     return true;

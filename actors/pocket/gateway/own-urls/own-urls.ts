@@ -226,7 +226,6 @@ export class OwnUrls implements OwnUrlObserver {
     };
     const onDoubt = (outcome: false | Failure): boolean => {
       if (outcome === false) void this.#requestThorough();
-      else if (this.#verdictOf(url)?.cause === '') void this.#rounds.request();
       // With nowhere else to go, a call may pass a rate limit, or get the node's own error.
       return outcome !== false && outcome.state !== 'down' && !this.#hasOther(url);
     };

@@ -221,10 +221,15 @@ function classifyHeight(one: Track, heads: readonly Head[], limits: Limits): Cla
 
 /** A node that syncs or still makes progress has some answers. One that fails its check may fail only some calls. */
 function mayAnswer(one: Track, { state, cause }: Classification, heads: readonly Head[], limits: Limits): boolean {
-  const { allowance, stallMs, blockMs, nowMs } = limits;
+  const { allowance, lagMs, stallMs, blockMs, nowMs } = limits;
   if (cause === 'SYNCING') return true;
   if (cause === 'BEHIND') return nowMs - one.advancedMs < Math.max(stallMs, STUCK_BLOCKS * blockMs);
   const [height] = one.heights;
-  const isCurrent = height !== undefined && height + allowance >= (heads[0]?.height ?? 0n);
+  const [head] = heads;
+  if (height === undefined) return false;
+  const isCurrent =
+    head === undefined ||
+    height + allowance >= head.height ||
+    height >= estimateHeadAt(heads, head.atMs - lagMs, blockMs);
   return isCurrent && (state === 'down' || state === 'refused') && !one.check.failure?.isUnreachable;
 }
