@@ -19,9 +19,11 @@ import { checkRelayers } from './embedded/relayers.ts';
 import { checkReload } from './embedded/reload.ts';
 import { checkRestart } from './embedded/restart.ts';
 import { checkBrokenUrls } from './local/broken-urls.ts';
+import { checkActorCrashes } from './local/crashes.ts';
 import { checkDevelopmentNode } from './local/development.ts';
 import { prepareLocalGateway } from './local/local-gateway.ts';
 import { checkOwnUrls } from './local/own-urls.ts';
+import { checkReleasedDirectory } from './local/released-directory.ts';
 import { checkCrashes } from './standalone/crashes.ts';
 import { createDeployment } from './standalone/deployment.ts';
 import { checkFilters } from './standalone/filters.ts';
@@ -42,6 +44,8 @@ const { values: flags, positionals } = parseArgs({
     validators: { type: 'string', default: '1' },
     /** The `check_interval_ms` of `gateway local`. */
     'check-ms': { type: 'string', default: '5000' },
+    /** A built checkout of the last release. */
+    release: { type: 'string' },
     cluster: { type: 'boolean', default: false },
   },
 });
@@ -55,6 +59,7 @@ const size = {
   validators: Number(flags.validators),
   checkMs: Number(flags['check-ms']),
   isCluster: flags.cluster,
+  release: flags.release,
 };
 type Size = typeof size;
 
@@ -102,7 +107,9 @@ const GROUPS = [
   defineGroup('cheats', startCheatsNetwork, { cheats: checkCheats }),
   defineGroup('local', prepareLocalGateway, {
     'own-urls': checkOwnUrls,
+    'released-directory': checkReleasedDirectory,
     development: checkDevelopmentNode,
+    'actor-crashes': checkActorCrashes,
     'broken-urls': checkBrokenUrls,
   }),
 ];
