@@ -1,4 +1,4 @@
-/** `npm run sim:gateway`: see --help, and docs/internals/gateway-simulation.md. */
+/** `npm run sim:gateway`: see --help, and docs/internals/gateway.md#the-simulator. */
 import { runSeeds } from '../kit/jobs.ts';
 import { UsageError } from '../kit/options.ts';
 import { formatVerdict } from '../kit/progress.ts';

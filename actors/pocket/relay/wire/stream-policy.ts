@@ -4,7 +4,7 @@ import { INTERVAL_BYTES } from './stream-intervals.ts';
 
 /**
  * Decides which responses are streamed. A whole response is better where it is possible: it costs one relay, and the
- * gateway can verify, repeat and cache it. docs/reference/gateway-api.md has the rules.
+ * gateway can verify, repeat and cache it. docs/reference/gateway.md#streams has the rules.
  */
 
 const STREAM_TYPE =
