@@ -29,7 +29,7 @@ async function checkPolls(world: World): Promise<void> {
     const first = next;
     oracle.startBill();
     for (let i = 0; i < POLLS; i++) await Promise.all([poll(), sleep(clock, Math.ceil(pauseMs))]);
-    // The manual allows one more call for each block. That exceeds the average if most polls find one.
+    // A poll that finds a block may cost one more call. That exceeds the average if most polls find one.
     oracle.checkCost(name, POLLS, Math.max(MAX_PAID_CALLS_PER_POLL, 1 + (next - first) / POLLS));
   };
   await measure('polls for the next block', async () => {

@@ -111,7 +111,7 @@ function findShown({ tree, records }: Facts, { call, outcome }: Read, text: stri
   }
   const block = findBlockIn(tree, text);
   if (block === undefined) return undefined;
-  // The manual states both exceptions.
+  // Both exceptions are assumptions in docs/reference/gateway.md#assumptions.
   const isByHash = /0x[0-9a-f]{64}/.test(JSON.stringify(call.params));
   const mayPassForUnsealed = isByHash && [...records.balanced].some((head) => leadsTo(block, head));
   const isStateAtTag = call.tag !== undefined && typeof outcome.result !== 'object';

@@ -25,7 +25,7 @@ for (const pauseMs of [0, 2, 50]) {
       }
     });
     await world.runUntil(() => oracle.counts.answers + oracle.counts.errors === CALLS);
-    // The manual allows a probe for each block, beside the usual two a second.
+    // Spreading the calls may cost a probe for each block, beside the usual two a second.
     oracle.checkCost('calls', CALLS, 1.15, (CALLS * pauseMs) / world.scenario.blockMs);
     oracle.checkLoad();
     assert.deepEqual([world.violations, oracle.counts.errors], [[], 0]);
