@@ -16,9 +16,10 @@ function limitsOf(actor: string, input: NodeConfigInput) {
 }
 
 test("an actor's limits rise above its caches and buffers, and no other actor's do", () => {
-  const gateway = { max_buffered_bytes: 40 * MB };
-  for (const actor of ACTORS) assert.deepEqual(limitsOf(actor, { gateway }), [256, 1_024], actor);
-  const large = { gateway: { ...gateway, cache_bytes: 300 * MB }, utility: { max_bytes: 1_024 * MB } };
+  const small = { max_buffered_bytes: 40 * MB };
+  for (const actor of ACTORS)
+    assert.deepEqual(limitsOf(actor, { gateway: small, servicer: small }), [256, 1_024], actor);
+  const large = { gateway: { ...small, cache_bytes: 300 * MB }, utility: { max_bytes: 1_024 * MB } };
   assert.deepEqual(limitsOf('gateway', large), [523, 1_024]);
   assert.deepEqual(limitsOf('utility', large), [3_120, 3_120]);
   assert.deepEqual(limitsOf('rpc', large), [256, 1_024]);

@@ -10,11 +10,14 @@ const QUOTE = 0x22;
 const COMMA = 0x2c;
 const COLON = 0x3a;
 const OPEN_BRACKET = 0x5b;
-const BACKSLASH = 0x5c;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 /** Both closing characters are this far from their opening ones. */
 const TO_CLOSING = 2;
+const PLAIN = String.raw`[^"\\\x00-\x1f]*`;
+/** These two only save time: an expression is several times faster than a loop. The bound limits its stack. */
+const PLAIN_CHARACTERS = /* @__PURE__ */ new RegExp(PLAIN, 'y');
+const PLAIN_MEMBERS = /* @__PURE__ */ new RegExp(`(?:"${PLAIN}":"${PLAIN}",){0,64}`, 'y');
 const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
 const NUMBER_OR_WORD = /-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?|true|false|null/y;
 /** Ordinary values are no deeper, so they share one stack. */
@@ -91,9 +94,10 @@ function isSpace(char: number): boolean {
   return char <= 0x20 && (char === 0x20 || char === 0x0a || char === 0x0d || char === 0x09);
 }
 
-/** Skips a member's key and colon. An element has none. */
+/** In an object, skips members that are plain strings, and then a key and its colon. */
 function skipToValue(text: string, at: number, closing: number): number {
-  return closing === CLOSE_BRACE ? skipColon(text, skipString(text, at)) : at;
+  if (closing !== CLOSE_BRACE) return at;
+  return skipColon(text, skipString(text, skipSpace(text, skipMatch(PLAIN_MEMBERS, text, at))));
 }
 
 function skipColon(text: string, keyEnd: number): number {
@@ -104,11 +108,9 @@ function skipColon(text: string, keyEnd: number): number {
 
 function skipString(text: string, start: number): number {
   if (text.charCodeAt(start) !== QUOTE) return INVALID;
-  for (let at = start + 1; at !== INVALID && at < text.length;) {
-    const char = text.charCodeAt(at);
-    if (char === QUOTE) return at + 1;
-    if (char < 0x20) break;
-    at = char === BACKSLASH ? skipMatch(ESCAPE, text, at) : at + 1;
+  for (let at = start + 1; at !== INVALID; at = skipMatch(ESCAPE, text, at)) {
+    at = skipMatch(PLAIN_CHARACTERS, text, at);
+    if (text.charCodeAt(at) === QUOTE) return at + 1;
   }
   return INVALID;
 }

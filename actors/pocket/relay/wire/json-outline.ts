@@ -3,24 +3,30 @@ import { hasMoreValues, parseJson } from './json-text.ts';
 
 /** Reads what the gateway needs of a backend's JSON, in memory that does not grow with the number of its values. */
 
-/** An answer with at most this many keys and values is parsed whole. That covers a block of 300 full transactions. */
-export const MAX_WHOLE_VALUES = 16_384;
+/** An answer up to this length is parsed whole. That takes 4 MB at worst, and about its length for real ones. */
+export const MAX_WHOLE_LENGTH = 65_536;
 /** The gateway reads no deeper than `result.sync_info.latest_block_height`, or the fields of an event. */
 const OBJECT_LEVELS = 3;
 /** More than a block or a receipt has on any known chain. */
 const MEMBERS_PER_LEVEL = 64;
 /** The outlines of a batch share this many members on each level. */
 const MEMBERS_PER_BATCH = 200_000;
+/** A list of strings keeps this many, so that the topics of a log are complete. */
+const KEPT_STRINGS = 4;
 
 /**
- * Parses JSON, but returns only an outline if it has many values. The outline has the first members of three levels of
+ * Parses JSON, but returns only an outline if it is long. The outline has the first members of three levels of
  * objects, and the first and last elements of their lists. Anything deeper is empty.
  * @param parts the size of the batch that the text is a part of
  * @returns undefined if the text is not JSON
  */
 export function outlineJson(text: string, parts = 1): unknown {
   const members = Math.min(MEMBERS_PER_LEVEL, Math.ceil(MEMBERS_PER_BATCH / parts));
-  if (!hasMoreValues(text, Math.max(members, MAX_WHOLE_VALUES / parts))) return parseJson(text);
+  // Parsing is faster for a short text whose outline would be no smaller.
+  const isWhole =
+    text.length <= MAX_WHOLE_LENGTH &&
+    (text.length * parts <= MAX_WHOLE_LENGTH || !hasMoreValues(text, 2 * OBJECT_LEVELS * members));
+  if (isWhole) return parseJson(text);
   const outliner = new Outliner(text, members);
   return isEnd(text, outliner.read(skipSpace(text, 0), 0)) ? outliner.value : undefined;
 }
@@ -63,7 +69,7 @@ class Outliner {
   #readList(start: number, level: number): number {
     const ends: number[] = [];
     const end = scanEntries(this.#text, start, (at) => {
-      ends[Math.min(ends.length, 1)] = at;
+      ends[Math.min(ends.length, this.#text[ends[0] ?? at] === '"' ? KEPT_STRINGS - 1 : 1)] = at;
       return skipValue(this.#text, at);
     });
     // The last element shows the highest block, so it has the first claim to the room.

@@ -18,9 +18,8 @@ const MAX_MEMBERS = 256;
 /** The same for a call whose params are not parsed. Nothing else bounds the work on a batch of them. */
 const MAX_UNPARSED_MEMBERS = 16;
 const PRINTABLE_ASCII = /^[!-~]+$/;
-const USUAL_KEYS: ReadonlySet<string> = new Set(['"jsonrpc"', '"id"', '"method"', '"params"']);
 /** Go matches keys in any letter case, which includes the long s, and others ignore whatever is not a letter. */
-const LOOKALIKES = { '"method"': toLookalike('method'), '"params"': toLookalike('params') } as const;
+const LOOKALIKES = { method: toLookalike('method'), params: toLookalike('params') } as const;
 /** Some servers run a message only if it is an object. Others also unwrap nested arrays. */
 const NO_METHOD = { method: null, params: undefined, paramsText: null, otherMembers: '', id: undefined } as const;
 
@@ -128,11 +127,12 @@ function toCall(value: unknown, text: string, members?: readonly string[]): RpcC
   let paramsText: string | null | undefined;
   for (let i = 0; i + 1 < parts.length; i += 2) {
     const key = parts[i]!;
-    if (key === '"id"') id = /^[[{]/.test(parts[i + 1]!) ? 'null' : parts[i + 1];
-    else if (canPassFor('"method"', key)) methodKeys++;
-    else if (canPassFor('"params"', key))
-      paramsText = paramsText === undefined && USUAL_KEYS.has(key) ? parts[i + 1] : null;
-    else otherMembers += `${key}:${parts[i + 1]},`;
+    const member = parts[i + 1]!;
+    const name = readKey(key);
+    if (name === 'id') id = member[0] === '[' || member[0] === '{' ? 'null' : member;
+    else if (name === 'method') methodKeys++;
+    else if (name === 'params') paramsText = paramsText === undefined && key === '"params"' ? member : null;
+    else otherMembers += `${key}:${member},`;
   }
   const isPlain = method === null ? methodKeys === 0 : methodKeys === 1 && PRINTABLE_ASCII.test(method);
   if (paramsText === undefined) paramsText = '[]';
@@ -147,11 +147,15 @@ function toCall(value: unknown, text: string, members?: readonly string[]): RpcC
   };
 }
 
-/** C parsers end a string at NUL. */
-function canPassFor(usualKey: keyof typeof LOOKALIKES, keyText: string): boolean {
-  if (USUAL_KEYS.has(keyText)) return keyText === usualKey;
-  const [key = ''] = String(JSON.parse(keyText)).split('\0', 1);
-  return LOOKALIKES[usualKey].test(key.toLowerCase());
+/** The member that some server could take a key for. C parsers end a string at NUL. */
+function readKey(keyText: string): 'id' | 'method' | 'params' | undefined {
+  if (keyText === '"jsonrpc"') return undefined;
+  if (keyText === '"id"') return 'id';
+  if (keyText === '"method"') return 'method';
+  if (keyText === '"params"') return 'params';
+  const [key = ''] = String(JSON.parse(keyText)).toLowerCase().split('\0', 1);
+  if (LOOKALIKES.method.test(key)) return 'method';
+  return LOOKALIKES.params.test(key) ? 'params' : undefined;
 }
 
 function toLookalike(word: string): RegExp {

@@ -15,9 +15,7 @@ const CALL_BYTES = 3_072;
 export const MAX_CACHED_CALL_LENGTH = 65_536;
 /** Two keys for the cache and for shared relays, of up to two bytes per character. */
 const KEY_BYTES_PER_CHARACTER = 4;
-/** The gateway writes calls of its own from the params of these: the parts of a range, or a backend's filter. */
-const RESTATED_METHOD = /^eth_(?:getLogs$|new)/;
-/** The most such calls at once, each of which has its own text, params and body. */
+/** The most calls that the gateway writes from one call's params at once. Each has its own text, params and body. */
 const RESTATEMENTS = 4;
 
 /** What a body costs besides its own bytes, as far as that is known before it is parsed. */
@@ -31,10 +29,15 @@ export function costOfCalls(calls: readonly RpcCall[]): number {
   for (const { method, params, text } of calls) {
     bytes += CALL_BYTES;
     if (text.length <= MAX_CACHED_CALL_LENGTH) bytes += KEY_BYTES_PER_CHARACTER * text.length;
-    if (params !== undefined && RESTATED_METHOD.test(method ?? ''))
+    if (params !== undefined && isRestated(method))
       bytes += RESTATEMENTS * (VALUE_BYTES * countValues(text) + (BYTE_COPIES + TEXT_COPIES) * text.length);
   }
   return bytes;
+}
+
+/** True if the gateway may write calls of its own from the params: the parts of a range, or a backend's filter. */
+function isRestated(method: string | null): boolean {
+  return method === 'eth_getLogs' || method?.startsWith('eth_new') === true;
 }
 
 /** For calls that hold their answers until a whole batch is done. The result also throws GATEWAY_ANSWER_TOO_LARGE. */

@@ -1,12 +1,6 @@
-import { MAX_WHOLE_VALUES, outlineJson } from '#actors/pocket/relay/wire/json-outline.ts';
+import { MAX_WHOLE_LENGTH, outlineJson } from '#actors/pocket/relay/wire/json-outline.ts';
 import type { ParsedRequest, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
-import {
-  decodeText,
-  hasMoreValues,
-  isObject,
-  type JsonObject,
-  splitJson,
-} from '#actors/pocket/relay/wire/json-text.ts';
+import { decodeText, isObject, type JsonObject, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
 import { isEnd, skipValue } from '#chain/encoding/json-scan.ts';
 import type { HttpResponse } from '#chain/relays/relay.ts';
 import { shortenList } from '../long-list.ts';
@@ -53,7 +47,7 @@ export function readResponses(body: Uint8Array, isBatch: boolean): CallResponse[
 
 /** Outlines a response, or each response of a batch. Returns undefined if the text is not JSON. */
 export function outlineResponses(text: string): unknown {
-  if (!text.startsWith('[') || !hasMoreValues(text, MAX_WHOLE_VALUES)) return outlineJson(shortenList(text));
+  if (!text.startsWith('[') || text.length <= MAX_WHOLE_LENGTH) return outlineJson(shortenList(text));
   if (!isEnd(text, skipValue(text, 0))) return undefined;
   return splitJson(text, MAX_PARTS).map((one, _, all) => outlineJson(shortenList(one), all.length));
 }

@@ -1,4 +1,5 @@
-import { isObject, parseJson, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
+import { outlineJson } from '#actors/pocket/relay/wire/json-outline.ts';
+import { isObject, splitJson } from '#actors/pocket/relay/wire/json-text.ts';
 import { formatBlockNumber, parseBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
 import type { Height } from '../core/height.ts';
 import { type HistoryNeed, LOGS, TRANSACTIONS, toLogSample } from '../core/history.ts';
@@ -46,7 +47,7 @@ export function readBlockNumber(item: unknown): bigint | null {
 /** Takes the response's text, because only the end of a long list is parsed. */
 function readFirstItem(response: string): unknown {
   const start = response.search(/"result"\s*:\s*\[/);
-  return start < 0 ? undefined : parseJson(splitJson(response.slice(response.indexOf('[', start)), 1)[0] ?? '');
+  return start < 0 ? undefined : outlineJson(splitJson(response.slice(response.indexOf('[', start)), 1)[0] ?? '');
 }
 
 function findRepeatableParams({ call: { method, params, text } }: Plan, need: HistoryNeed): unknown[] | undefined {
