@@ -16,7 +16,6 @@ import type { Admission } from './admission.ts';
 import { type ClientHead, readClientHead } from './core/client-request.ts';
 import { corsHeaders, isPreflight } from './core/cors.ts';
 import { rebaseLinks } from './core/links.ts';
-import { costOfCalls, costOfText } from './core/rpc/request-cost.ts';
 import { checkKeylessAccess, checkOrigin } from './core/web-access.ts';
 import { gatewayError, MAY_BE_EXECUTED } from './errors.ts';
 import { describeGuarantees } from './guarantees-header.ts';
@@ -25,6 +24,7 @@ import type { CommonOptions } from './options.ts';
 import type { Readiness } from './readiness.ts';
 import type { CallHandler, RelayCall } from './relay-call.ts';
 import { reportError } from './report-error.ts';
+import { costOfCalls, costOfText } from './request-cost.ts';
 import type { RoutePicker } from './route-picker.ts';
 
 /** A request that is rejected by its head gets its ids back only up to this size, because parsing costs CPU time. */

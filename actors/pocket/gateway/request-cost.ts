@@ -1,7 +1,7 @@
 import { isAscii } from 'node:buffer';
 import type { Reserve, RpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { countValues, VALUE_BYTES } from '#actors/pocket/relay/wire/json-text.ts';
-import { gatewayError } from '../../errors.ts';
+import { gatewayError } from './errors.ts';
 
 /** The memory that a request holds until it is answered. `memory.test.ts` of the simulator measures it. */
 
