@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readLocalServicers } from '#actors/pocket/gateway/io/local-servicers.ts';
 import { callOf } from '#actors/pocket/gateway/testing/three-servicers.ts';
 import { probeRelayRoles } from '#actors/pocket/relay/status/probe.ts';
 import type { UrlStatus } from '#api/routes/relays/relay-status.ts';
 import { homeLayout } from '#config/home-layout.ts';
-import { localnetLayout, readStatus } from '#local-network/files.ts';
+import { localnetLayout } from '#local-network/files.ts';
 import { potoroo, until } from '#test/support/command.ts';
 import { editConfig } from '#test/support/edit-config.ts';
 import { postJson } from '#test/support/http.ts';
@@ -63,17 +64,18 @@ export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway,
   const { command, url } = await start(`potoroo gateway local ${brokenUrl} ${sound.origin}`);
   // The service's settings are replaced as a whole, and would give the first URL three votes.
   editConfig(home, (config) => {
-    const spare = readStatus(layout).relays!.servicers.at(-1)!.address;
+    const spare = readLocalServicers(home.localServicers).own!.servicers.at(-1);
     config.servicer!.services![`0021/${spare}`] = { url: `${brokenUrl}/` };
     config.gateway!.services = {
       '0021': { cache: true, finality_depth: 1, fallback_url: brokenUrl, check_interval_ms: checkMs },
     };
     return config;
   });
-  process.kill(readStatus(layout).nodes[0]!.pid!, 'SIGHUP');
+  const [{ pid, metrics_url }] = JSON.parse(readFileSync(layout.status, 'utf8')).nodes;
+  process.kill(pid, 'SIGHUP');
 
   const readUrls = async (): Promise<UrlStatus[]> =>
-    (await probeRelayRoles(home, { actors: ['servicer', 'gateway'] })).gateway?.urls ?? [];
+    (await probeRelayRoles(home, { actors: ['gateway'] })).gateway?.urls ?? [];
   const awaitStates = (...states: string[]) =>
     until(
       `the states ${states}`,
@@ -162,7 +164,7 @@ export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway,
     await assertRightAnswers();
   });
 
-  shown += await (await fetch(`${readStatus(layout).nodes[0]!.metrics_url}/metrics`)).text();
+  shown += await (await fetch(`${metrics_url}/metrics`)).text();
   shown += (await potoroo('status', '--json', '--home', home.home)).stdout;
   assert.equal(await command.end(), 0);
   const log = readFileSync(join(home.logs, 'node.log'), 'utf8');
