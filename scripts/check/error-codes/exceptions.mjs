@@ -1,8 +1,8 @@
 /** What the syntax of one file does not tell about error codes. */
 
 const NOT_OURS = [
-  // The codes of Node.js, OpenSSL and Fastify, and of PostgreSQL and its driver.
-  /^(E[A-Z]+|(EAI|ERR|FST|HPE)_\w+)$/,
+  // The codes of Node.js, OpenSSL, undici and Fastify, and of PostgreSQL and its driver.
+  /^(E[A-Z]+|(EAI|ERR|FST|HPE|UND_ERR)_\w+)$/,
   /^([0-9][0-9A-Z]{4}|PT[0-9]{3}|CONNECTION_(CLOSED|DESTROYED|ENDED)|SASL_SIGNATURE_MISMATCH)$/,
   // Environment variables, and a file.
   /^((POTOROO|POD)_\w+|PG\w+|\w+_PROXY|GENESIS_FILE|HALT_HEIGHT|OUTPUT_ADDRESSES|RELAYS_FROM_HEIGHT|SKIP_UPGRADES)$/,
