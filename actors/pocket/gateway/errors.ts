@@ -52,6 +52,9 @@ export const GATEWAY_BACKEND_ERRORS = {
   SERVICE_ERROR: 'The service returned a JSON-RPC error to a call that the gateway made or handles itself.',
   CHAINS_DIFFER: 'The URLs of `gateway local` are on several chains, and none is known to be the right one.',
   OTHER_CHAIN: 'The URL is on another chain than the one that `gateway local` serves.',
+  OTHER_BLOCKS:
+    "The URL's chain has the right name, but other blocks: it is another coin, a fork or a second test network.",
+  RETRY_AFTER: 'The URL has asked for a pause with the header Retry-After, which has not ended.',
   NOT_JSON_RPC: 'The URL answered a check with something else than JSON-RPC, such as a web page.',
   METHOD_NOT_FOUND: 'The URL lacks the method that names its chain, such as eth_chainId.',
   UNEXPECTED_RESULT: 'The URL answered a check with something else than a chain ID or a height.',

@@ -9,7 +9,7 @@ const NEAR_BLOCKS = 1_000n;
 const HASH = /^\w{32,130}$/;
 const HEX = /^(?:0x)?[0-9a-f]+$/i;
 
-export interface Block {
+interface Block {
   readonly height: bigint;
   readonly hash: string;
 }
