@@ -12,7 +12,11 @@ import { FixedSessions } from './fixed-sessions.ts';
 /** Gets answers from the URLs of `gateway local`, without a chain. */
 export function createDirectSupply(options: OwnUrlsOptions): Supply {
   const { settings, service, servicers, log } = options;
-  const ownUrls = new OwnUrls(options);
+  const isUnhealthy = (servicer: string): boolean => {
+    const backend = backends.byService.get(servicer);
+    return backend?.config.health_check !== undefined && backend.health.state === 'down';
+  };
+  const ownUrls: OwnUrls = new OwnUrls({ ...options, isUnhealthy });
   const budget = new ByteBudget(settings.config.max_buffered_bytes);
   const backends = new Backends(
     (servicer, config) =>

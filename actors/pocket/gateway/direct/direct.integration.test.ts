@@ -180,3 +180,20 @@ test('a URL that restarts on another chain, or asks for a pause, gets no calls',
   assert.deepEqual([restarted.calls, limited.calls], [0, 1]);
   await until('its state', async () => /url_state\{.*wrong_chain/.test(await gateway.metrics.metrics()));
 });
+
+test('a gateway whose only URL is syncing is not ready, and a failing health_check shows in the state', async (t) => {
+  const world = await RelayWorld.start(t);
+  let syncing: unknown = { currentBlock: '0x1', highestBlock: '0x1000' };
+  const url = await world.backend(async (request, response) => {
+    if (request.url === '/health') return void response.writeHead(503).end();
+    const { id, method } = JSON.parse(await text(request));
+    response.end(JSON.stringify({ jsonrpc: '2.0', id, result: method === 'eth_syncing' ? syncing : '0x1' }));
+  });
+  const gateway = await world.localGateway([{ url, health_check: { path: '/health' } }], UNTRACKED);
+  const isReady = async () => (await fetch(`${gateway.url}/v1/ready?check`)).ok;
+  assert.equal(await isReady(), false);
+  assert.equal((await post(gateway, callOf('eth_gasPrice'))).status, 200);
+  syncing = false;
+  await until('the end of the sync', isReady);
+  await until('its state', async () => /url_state\{.*"failing".* 1$/m.test(await gateway.metrics.metrics()));
+});

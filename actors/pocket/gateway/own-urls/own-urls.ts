@@ -33,6 +33,8 @@ export interface OwnUrlsOptions extends CommonOptions {
   readonly service: string;
   readonly servicers: readonly string[];
   readonly chainFile: string;
+  /** True while the `health_check` of the servicer's URL fails. */
+  readonly isUnhealthy?: (servicer: string) => boolean;
 }
 
 type Picker = Pick<RoutePicker, 'readmit' | 'noteChainId' | 'forgetHeights' | 'isFailing'>;
@@ -150,6 +152,11 @@ export class OwnUrls implements OwnUrlObserver {
     // The checks have the more exact cause.
     if (url === undefined || this.#verdictOf(url)?.cause) return;
     url.noteError(code);
+  }
+
+  /** True if every URL has failed its check, so that calls go only to a last resort. */
+  hasOnlyFaultyUrls(service: string): boolean {
+    return service === this.#options.service && !this.#backends.some((url) => this.#verdictOf(url)?.getsCalls);
   }
 
   /** The servicers that get no calls, as `/v1/ready` shows them. */
@@ -328,8 +335,9 @@ export class OwnUrls implements OwnUrlObserver {
     const verdict = this.#verdictOf(url);
     if (this.#isExcluded(url)) return 'excluded';
     if (verdict === undefined) return 'checking';
-    const isFailing = verdict.cause === '' && !isSocket && this.#picker.isFailing(this.#options.service, servicer);
-    return isFailing ? 'failing' : verdict.state;
+    if (verdict.cause !== '' || isSocket) return verdict.state;
+    const { service, isUnhealthy } = this.#options;
+    return this.#picker.isFailing(service, servicer) || isUnhealthy?.(servicer) ? 'failing' : verdict.state;
   }
 
   /** A local servicer is its own owner. */
