@@ -6,7 +6,7 @@ import type { Chaos } from './chaos/chaos.ts';
 import type { Localnet } from './localnet.ts';
 
 /** The interval between checks of the stop condition. */
-export const STEP_MS = 500;
+const STEP_MS = 500;
 /** The chain is considered halted if all nodes run, and an empty block is overdue by this much. */
 const OVERDUE_MS = 120_000;
 

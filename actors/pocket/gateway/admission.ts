@@ -2,6 +2,7 @@ import type { ParsedRequest } from '#actors/pocket/relay/wire/json-rpc.ts';
 import { quoteName } from '#actors/pocket/relay/wire/method-policy.ts';
 import { findRestricted } from '#actors/pocket/relay/wire/restricted-requests.ts';
 import { CodedError } from '#runtime/errors.ts';
+import type { Rate } from '#runtime/util/rate-limiter.ts';
 import type { Account } from './accounts/account.ts';
 import type { Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';
@@ -18,23 +19,30 @@ export class Admission {
   }
 
   /**
-   * Counts the request as admitted or rejected. One that is rejected uses none of the client's rate.
+   * Counts the request as admitted or rejected. One that is rejected uses none of the client's rate. Only a rate
+   * limit can take time, so without one the result is undefined.
    * @throws GATEWAY_KEY_UNKNOWN, GATEWAY_BUDGET_SPENT, GATEWAY_BATCH_TOO_LARGE, GATEWAY_METHOD_DENIED,
    * GATEWAY_RATE_EXCEEDED
    */
-  async admit(account: Account, service: string, request: ParsedRequest): Promise<void> {
-    try {
-      await this.#check(account, service, request);
-    } catch (error) {
-      account.meter.add('rejected', 1);
+  admit(account: Account, service: string, request: ParsedRequest): Promise<void> | undefined {
+    const { meter, client } = account;
+    const { callCount } = request.rpc;
+    const reject = (error: unknown): never => {
+      meter.add('rejected', 1);
       throw error;
+    };
+    try {
+      this.#check(account, service, request);
+    } catch (error) {
+      reject(error);
     }
-    account.meter.add('calls', request.rpc.callCount);
+    if (client.rate === null) return void meter.add('calls', callCount);
+    return this.#takeRate(client.rateKey, client.rate, callCount).then(() => meter.add('calls', callCount), reject);
   }
 
-  async #check({ problem, client }: Account, service: string, request: ParsedRequest): Promise<void> {
+  #check({ problem, client }: Account, service: string, request: ParsedRequest): void {
     if (problem !== undefined) throw problem;
-    const { rateKey, rate, methods: clientMethods } = client;
+    const { methods: clientMethods } = client;
     const { max_batch_calls, methods } = this.#settings.service(service);
     const { callCount } = request.rpc;
     if (callCount > max_batch_calls) throw gatewayError('GATEWAY_BATCH_TOO_LARGE', `The limit is ${max_batch_calls}.`);
@@ -42,7 +50,9 @@ export class Admission {
     if (violation !== null) throw gatewayError('GATEWAY_METHOD_DENIED', violation);
     const restricted = findRestricted(request, (name) => methods.lifts(name) || clientMethods.lifts(name));
     if (restricted !== undefined) throw gatewayError('GATEWAY_METHOD_DENIED', explainRestriction(restricted, service));
-    if (rate === null) return;
+  }
+
+  async #takeRate(rateKey: string, rate: Rate, callCount: number): Promise<void> {
     if (callCount > rate.burst) {
       const message = `The batch has more calls than the rate limit allows at once (429). Send at most ${Math.floor(rate.burst)}.`;
       throw new CodedError('GATEWAY_RATE_EXCEEDED', message);

@@ -151,7 +151,7 @@ export class BackendCaller {
     reputation.begin(clock.monotonicMs());
     const sent = await sender.send(route, request, units, options);
     reputation.end();
-    return await this.#decompressor.outcome(sent, settings.config.max_answer_bytes);
+    return this.#decompressor.outcome(sent, settings.config.max_answer_bytes);
   }
 
   async #fail(delivery: Delivery, backend: Backend, failure: RelayFailure): Promise<undefined> {

@@ -80,7 +80,8 @@ export class RequestHandler implements Handler {
       const account = accounts.find(head.key);
       if (head.key === undefined) checkKeylessAccess(incoming, settings.config.cors_origins);
       const { client } = account;
-      const plain = await this.#decompress(incoming, body, exchange);
+      const coding = incoming.headers['content-encoding'];
+      const plain = coding === undefined || body.length === 0 ? body : await this.#decompress(coding, body, exchange);
       exchange.reserve(costOfText(plain));
       request = parseRequest(
         { method: head.method, path: head.path, headers: head.headers, body: plain },
@@ -90,7 +91,8 @@ export class RequestHandler implements Handler {
       if (client.methods.isActive || settings.service(head.service).methods.isActive) request = asJson(request);
       account.acquire('in_flight');
       holder = account;
-      await admission.admit(account, head.service, request);
+      const admitting = admission.admit(account, head.service, request);
+      if (admitting !== undefined) await admitting;
       if (isEmptyBatch(request)) return this.#reply(incoming, 200, JSON_TYPE, EMPTY_BATCH_ERROR);
       const { service, servicer, clientId } = head;
       const untilMs = begunMs + settings.service(service).timeout_ms;
@@ -134,9 +136,7 @@ export class RequestHandler implements Handler {
   }
 
   /** Limits, method lists and prices apply to the plain body, so that is what is relayed. */
-  async #decompress({ headers }: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<Uint8Array> {
-    const coding = headers['content-encoding'];
-    if (coding === undefined || body.length === 0) return body;
+  async #decompress(coding: string, body: Uint8Array, exchange: Exchange): Promise<Uint8Array> {
     const { max_body_bytes } = this.#options.settings.config;
     const { small, large } = this.#decompressors;
     const plain = await small.request(coding, body, Math.min(SMALL_PLAIN_BYTES, max_body_bytes)).catch((error) => {
@@ -151,7 +151,8 @@ export class RequestHandler implements Handler {
     const { handler, metrics, clock } = this.#options;
     const { response, servicer, record, stream, resourceLength, cacheStatus } = await handler.relay(call);
     if (stream !== undefined) holdStream(call, stream);
-    const { status, headers, body } = await compressResponse(response, acceptedCodings(incoming, call, response.body));
+    const compressed = compressResponse(response, acceptedCodings(incoming, call, response.body));
+    const { status, headers, body } = compressed instanceof Promise ? await compressed : compressed;
     // Clients can name any service, so it becomes a label only if somebody has served it.
     const service = servicer === '' ? '' : call.service;
     metrics.duration.observe({ service }, (clock.monotonicMs() - begunMs) / 1e3);

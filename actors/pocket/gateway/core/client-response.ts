@@ -1,5 +1,5 @@
 import { filterResponseHeaders } from '#actors/pocket/relay/wire/http-policy.ts';
-import { decodeHttpResponse, type HttpResponse } from '#chain/relays/relay.ts';
+import { decodeHttpResponse, type HttpHeader, type HttpResponse } from '#chain/relays/relay.ts';
 
 /** Node's HTTP clients fail on a response head of 16 KiB, and Python's on more than 100 headers. */
 const MAX_HEADER_BYTES = 15 * 1024;
@@ -15,20 +15,23 @@ const SANDBOX_HEADERS = [
   { name: 'x-content-type-options', value: 'nosniff' },
 ];
 
+/** The responses to joined calls share their headers, and arrive together. */
+let last: { readonly given: readonly HttpHeader[]; readonly safe: HttpHeader[] | null } | undefined;
+
 /**
  * Turns a servicer's response into one that is safe to send under the gateway's name, once links.ts has rewritten its
  * links. Returns null if there is none.
  */
 export function toClientResponse({ status, headers, body }: HttpResponse): HttpResponse | null {
   if (status < 200 || status > 599 || CONNECTION_STATUSES.has(status)) return null;
+  if (last?.given !== headers) last = { given: headers, safe: toSafeHeaders(headers) };
+  return last.safe && { status, headers: last.safe, body: BODILESS_STATUSES.has(status) ? new Uint8Array() : body };
+}
+
+function toSafeHeaders(headers: readonly HttpHeader[]): HttpHeader[] | null {
   const kept = filterResponseHeaders(headers).filter(({ name }) => !GATEWAY_HEADER.test(name));
   const bytes = kept.reduce((sum, { name, value }) => sum + name.length + value.length + ': \r\n'.length, 0);
-  if (kept.length > MAX_HEADERS || bytes > MAX_HEADER_BYTES) return null;
-  return {
-    status,
-    headers: [...kept, ...SANDBOX_HEADERS],
-    body: BODILESS_STATUSES.has(status) ? new Uint8Array() : body,
-  };
+  return kept.length > MAX_HEADERS || bytes > MAX_HEADER_BYTES ? null : [...kept, ...SANDBOX_HEADERS];
 }
 
 /** The length that a response without a body states for its resource. `toClientResponse` drops that header. */

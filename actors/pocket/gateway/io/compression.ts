@@ -6,7 +6,7 @@ import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { decodeBody } from '#runtime/io/http/content-coding.ts';
 import { SerialQueue } from '#runtime/util/serial-queue.ts';
 import { gatewayError } from '../errors.ts';
-import type { RelayOutcome } from '../transport/types.ts';
+import type { RelayOutcome, RelaySuccess } from '../transport/types.ts';
 
 /** A smaller body fits into one packet anyway. */
 const MIN_COMPRESSED_BYTES = 1_024;
@@ -30,11 +30,14 @@ export class Decompressor {
   }
 
   /** A backend may compress unasked, and a servicer may pass that on. The response must be validated all the same. */
-  async outcome(outcome: RelayOutcome, maxBytes: number): Promise<RelayOutcome> {
+  outcome(outcome: RelayOutcome, maxBytes: number): RelayOutcome | Promise<RelayOutcome> {
     if ('reason' in outcome || outcome.response.body.length === 0) return outcome;
+    const coding = findHeader(outcome.response.headers, 'content-encoding');
+    return coding === '' ? outcome : this.#decodeOutcome(outcome, coding, maxBytes);
+  }
+
+  async #decodeOutcome(outcome: RelaySuccess, coding: string, maxBytes: number): Promise<RelayOutcome> {
     const { status, headers, body } = outcome.response;
-    const coding = findHeader(headers, 'content-encoding');
-    if (coding === '') return outcome;
     try {
       return {
         ...outcome,
@@ -52,7 +55,7 @@ export class Decompressor {
 }
 
 /** Compresses a response with gzip if that is worthwhile and the client accepts it. */
-export async function compressResponse(response: HttpResponse, acceptEncoding = ''): Promise<HttpResponse> {
+export function compressResponse(response: HttpResponse, acceptEncoding = ''): HttpResponse | Promise<HttpResponse> {
   const { status, headers, body } = response;
   // A range refers to the uncompressed bytes.
   if (body.length < MIN_COMPRESSED_BYTES || status === 206) return response;
@@ -62,7 +65,11 @@ export async function compressResponse(response: HttpResponse, acceptEncoding = 
   if (!acceptsGzip(acceptEncoding)) return { status, headers: [...headers, vary], body };
   const coding = { name: 'content-encoding', value: 'gzip' };
   // Higher levels gain little on JSON and cost several times the CPU time.
-  return { status, headers: [...forOtherBytes(headers), vary, coding], body: await gzipAsync(body, { level: 1 }) };
+  return gzipAsync(body, { level: 1 }).then((zipped) => ({
+    status,
+    headers: [...forOtherBytes(headers), vary, coding],
+    body: zipped,
+  }));
 }
 
 function acceptsGzip(acceptEncoding: string): boolean {
@@ -73,7 +80,12 @@ function acceptsGzip(acceptEncoding: string): boolean {
 
 /** Joins the values of a repeated header. @param name in lower case */
 function findHeader(headers: readonly HttpHeader[], name: string): string {
-  return headers.flatMap((header) => (header.name.toLowerCase() === name ? header.value : [])).join(',');
+  let joined: string | undefined;
+  for (const header of headers) {
+    if (header.name.length !== name.length || header.name.toLowerCase() !== name) continue;
+    joined = joined === undefined ? header.value : `${joined},${header.value}`;
+  }
+  return joined ?? '';
 }
 
 /** The headers for the same content in another coding. */

@@ -28,6 +28,11 @@ interface Waiting {
   resolve(result: HttpCallResult | null): void;
 }
 
+interface Group {
+  readonly request: BackendRequest;
+  readonly waiting: Waiting[];
+}
+
 export interface CallJoinerOptions {
   readonly config: BackendConfig;
   readonly client: Pick<BackendClient, 'send' | 'timeoutMs'>;
@@ -40,7 +45,8 @@ export interface CallJoinerOptions {
 export class CallJoiner {
   readonly #options: CallJoinerOptions;
   /** Calls are joined only if their paths and headers are identical, so no client's headers apply to another's call. */
-  #groups = new Map<string, { readonly request: BackendRequest; readonly waiting: Waiting[] }>();
+  #groups = new Map<string, Group>();
+  #lastGroup: Group | undefined;
   readonly #timeoutMs: number;
   #pausedUntilMs: number;
   #hasLoggedRefusal = false;
@@ -59,15 +65,23 @@ export class CallJoiner {
     const call = toJoinableCall(request.body);
     if (call === null) return null;
     if (this.#groups.size === 0) setImmediate(() => this.#flush());
+    const { waiting } = this.#findGroup(request);
+    return new Promise((resolve) => waiting.push({ call, resolve }));
+  }
+
+  /** Usually all calls of a turn are of one group, and need no key. */
+  #findGroup(request: BackendRequest): Group {
+    if (this.#lastGroup !== undefined && hasSameHead(this.#lastGroup.request, request)) return this.#lastGroup;
     const key = `${request.path}\n${request.headers.join('\n')}`;
-    const group = this.#groups.get(key) ?? { request, waiting: [] };
-    this.#groups.set(key, group);
-    return new Promise((resolve) => group.waiting.push({ call, resolve }));
+    this.#lastGroup = this.#groups.get(key) ?? { request, waiting: [] };
+    this.#groups.set(key, this.#lastGroup);
+    return this.#lastGroup;
   }
 
   #flush(): void {
     const groups = this.#groups;
     this.#groups = new Map();
+    this.#lastGroup = undefined;
     const size = this.#options.config.backend_batch;
     for (const { request, waiting } of groups.values()) {
       for (let at = 0; at < waiting.length; at += size) void this.#answer(request, waiting.slice(at, at + size));
@@ -110,4 +124,10 @@ export class CallJoiner {
     this.#hasLoggedRefusal = true;
     return this.#pause(REFUSED_PAUSE_MS);
   }
+}
+
+function hasSameHead(a: BackendRequest, b: BackendRequest): boolean {
+  return (
+    a.path === b.path && a.headers.length === b.headers.length && a.headers.every((one, i) => one === b.headers[i])
+  );
 }

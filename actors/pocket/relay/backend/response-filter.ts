@@ -17,6 +17,8 @@ export class ResponseFilter {
   readonly #url: BackendUrl;
   readonly #masks: ResponseMasks;
   readonly #credentials: Redactor;
+  /** The calls of a joined request have the same path, and their results share one object of headers. */
+  #last: { readonly received: HttpCallResult['headers']; readonly headers: HttpHeader[] } | undefined;
 
   constructor({ url, ws_url, headers, mask_results }: BackendConfig, backendUrl: BackendUrl) {
     const secrets = findSecrets([url, ws_url || url], headers);
@@ -32,6 +34,8 @@ export class ResponseFilter {
     const body = hasNoBody ? EMPTY : this.#masks.body(status, result.body, request.body);
     const isDecoded = result.headers['content-encoding'] !== undefined;
     const isChanged = isDecoded || (!hasNoBody && body !== result.body);
+    const isPlain = !isChanged && !hasNoBody;
+    if (isPlain && this.#last?.received === result.headers) return { status, headers: this.#last.headers, body };
     const headers: HttpHeader[] = [];
     for (const { name, value } of filterResponseHeaders(toHeaderList(result.headers))) {
       if ((isChanged && BYTE_HEADER.test(name)) || this.#masks.hidesHeader(name)) continue;
@@ -43,6 +47,7 @@ export class ResponseFilter {
     const length = result.headers['content-length'];
     if (hasNoBody && status !== 204 && !isDecoded && typeof length === 'string')
       headers.push({ name: 'content-length', value: length });
+    if (isPlain) this.#last = { received: result.headers, headers };
     return { status, headers, body };
   }
 

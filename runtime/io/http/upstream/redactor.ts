@@ -1,3 +1,5 @@
+import { toBuffer } from '../../../util/buffer.ts';
+
 const MASK = '*';
 /** A secret this long is masked even inside a word. A shorter one must stand alone: `10.0.0.5` isn't in `10.0.0.55`. */
 const UNMISTAKABLE_LENGTH = 16;
@@ -33,7 +35,8 @@ export class Redactor {
 
   /** Returns the same object if it contains no secret. */
   bytes(bytes: Uint8Array): Uint8Array {
-    const source = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    if (this.#secrets.length === 0) return bytes;
+    const source = toBuffer(bytes);
     let masked: Buffer | undefined;
     for (const [i, secret] of this.#secrets.entries()) {
       const searched = source.subarray(0, source.lastIndexOf(this.#markers[i]!) + secret.length);

@@ -34,7 +34,7 @@ export class ResponseMasks {
   /** Returns the same object if it contains no secret. @param request the body of the request, if there was one */
   body(status: number, body: Uint8Array, request?: Uint8Array): Uint8Array {
     if (status >= 300) return this.strict.bytes(body);
-    const start = toByteText(body.subarray(0, START_BYTES));
+    const start = toBuffer(body).toString('latin1', 0, START_BYTES);
     const namesError = toBuffer(body).includes(ERROR_NAME);
     if (!namesError && RESULT_START.test(start)) return this.results.bytes(body);
     const isRpcCall = request !== undefined && toBuffer(request).includes('"jsonrpc"');

@@ -18,6 +18,7 @@ const CHEAP_READS: ReadonlySet<unknown> = new Set(
 const MEMBERS: ReadonlySet<string> = new Set(['"jsonrpc"', '"id"', '"method"', '"params"']);
 /** The listed reads need far less. */
 const MAX_CALL_BYTES = 1_024;
+const OPEN_BRACKET = 0x5b;
 /** Ids that every server returns as they were written. */
 const PLAIN_ID = /^(?:0|[1-9][0-9]*|"[\w .:-]*")$/;
 
@@ -30,7 +31,7 @@ export interface JoinableCall {
 
 /** Null unless the body is exactly one call of a listed read. */
 export function toJoinableCall(body: Uint8Array): JoinableCall | null {
-  if (body.length > MAX_CALL_BYTES) return null;
+  if (body.length > MAX_CALL_BYTES || body[0] === OPEN_BRACKET) return null;
   const text = toByteText(body);
   const call = parseJson(text) as { jsonrpc?: unknown; method?: unknown } | null | undefined;
   if (call?.jsonrpc !== '2.0' || !CHEAP_READS.has(call.method)) return null;
