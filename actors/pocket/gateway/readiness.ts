@@ -71,7 +71,8 @@ export class Readiness {
     const nowMs = clock.monotonicMs();
     const isUnusable = ({ isSpent, reputation, view }: Seat): boolean =>
       isSpent || view.isForeign || reputation.isDown(nowMs);
-    const cause = sessionCause || (seats.every(isUnusable) || ownUrls?.hasOnlyFaultyUrls(service) ? 'NO_USABLE_SERVICER' : '');
+    const cause =
+      sessionCause || (seats.every(isUnusable) || ownUrls?.hasOnlyFaultyUrls(service) ? 'NO_USABLE_SERVICER' : '');
     const hasFallback = settings.service(service).fallback_url !== '';
     const servicers = seats.map((seat) => {
       const { score, lastFailure, isArchival = null, methods } = seat.reputation;

@@ -37,6 +37,15 @@ export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [
     reason: 'Any web page could use the node behind a gateway.',
     step: 'List the origins of the web pages',
   },
+  ...Object.entries({
+    USUAL_BUFFERED_BYTES: 'none -> 268435456',
+    bufferedBytes: 'none -> 268435456; 8 cores and 512 MiB: 53477376',
+  }).map(([name, change]) => ({
+    name: `machine ${name}`,
+    change,
+    reason: 'Bodies within the fixed limit could take all the memory of a small container.',
+    step: 'Its default is now a tenth of the memory',
+  })),
   {
     name: 'command potoroo genesis --stake',
     change: '"20000000000" -> 20,000 POKT',
