@@ -34,6 +34,7 @@ export const HAZARD_ERRORS = {
   VALIDATOR_COULD_HALT:
     'A validator that stakes or unpauses could halt the chain, and its node is not seen in sync. Send the transaction through that node.',
   DELEGATOR_STRANDED: 'The balance would be too small for the fees to undelegate and withdraw.',
+  VOTE_WITHOUT_STAKE: 'The voter has undelegated everything, so the vote would pay its fee and count for nothing.',
   OWNER_CHANGE: 'The message replaces `acl_owner`. Only the new owner could undo that.',
   PARAM_RISK: "The parameter's value weakens a guarantee of the network. The message says which.",
   IBC_TRUST_BROKEN: 'Unstaking would become shorter while an IBC channel is open, so other chains could be deceived.',

@@ -119,6 +119,19 @@ test('a delegation is a hazard if it can only lose', () => {
   assert.deepEqual(delegate({ missedBlocks: 29, commission: 9_999 }), []);
 });
 
+test('a vote is a hazard if no delegated tokens stand behind it', () => {
+  const vote = messages.voteOnReferendum({ signer, id: 1n, option: 'yes' });
+  const holding = (value: bigint, validatorStatus = 'active') =>
+    stateOf({ delegations: [{ delegator: signer, validator: NEW, value, validatorStatus } as Delegation] });
+  for (const state of [holding(0n), holding(5n, 'retired')])
+    assert.deepEqual(codesOf(vote, state), ['VOTE_WITHOUT_STAKE']);
+  for (const state of [holding(1n), holding(1n, 'paused'), {}]) assert.deepEqual(codesOf(vote, state), []);
+  const asValidator = messages.voteOnReferendum({ signer, id: 1n, option: 'yes', validator: NEW });
+  assert.deepEqual(codesOf(asValidator, holding(0n)), []);
+  const delegation = messages.delegateStake({ signer, validator: NEW, amount: 1n });
+  assert.deepEqual(findHazards([vote, delegation], holding(0n)), []);
+});
+
 test('unstaking cannot become shorter while a channel is open', () => {
   const linked = stateOf({ governance: { ...GOVERNANCE, hasOpenChannel: true } });
   assert.deepEqual(codesOf(change('validator_unstaking_blocks', '3628799'), linked), ['IBC_TRUST_BROKEN']);

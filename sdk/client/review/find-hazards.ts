@@ -7,11 +7,13 @@ import { findHaltHazards } from './powers.ts';
 import { findReferendumConflicts } from './referenda.ts';
 import { findStakeHazards } from './stakes.ts';
 import type { Hazard, ReviewState } from './types.ts';
+import { findEmptyVotes } from './votes.ts';
 
 const RULES = [
   findFailures,
   findRecipientHazards,
   findStakeHazards,
+  findEmptyVotes,
   findHaltHazards,
   findGovernanceHazards,
   findReferendumConflicts,

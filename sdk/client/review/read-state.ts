@@ -20,6 +20,7 @@ import { messagesDecidedBy } from './decided-messages.ts';
 import { addsVotes } from './powers.ts';
 import { balanceAfterOf } from './stakes.ts';
 import type { ReviewedChain, ReviewedGovernance, ReviewState, SignerKnowledge } from './types.ts';
+import { isDelegatorVote } from './votes.ts';
 
 /** Beyond this many addresses, groups are listed instead of looked up, and an empty account counts as new. */
 const MAX_LOOKUPS = 20;
@@ -97,7 +98,7 @@ async function readEdited(node: QueryClient, messages: readonly Message[], optio
   return (await Promise.all(edited)).filter((actor) => actor !== null);
 }
 
-/** They matter only if all of one moves, or if the balance may not cover two fees for each. */
+/** They matter only for a vote, if all of one moves, or if the balance may not cover two fees for each. */
 async function readDelegations(
   node: QueryClient,
   messages: readonly Message[],
@@ -109,6 +110,7 @@ async function readDelegations(
   const holders = [
     ...(balance !== undefined && balance < mostFees ? messages.slice(0, 1) : []),
     ...(messages.some(addsVotes) ? messages.filter(movesAll) : []),
+    ...messages.filter(isDelegatorVote),
   ].flatMap((message) => signerOf(message) ?? []);
   const addresses = new Set(holders.map((holder) => toHex(holder)));
   return (await Promise.all([...addresses].map((address) => readPositions(node, address, options)))).flat();

@@ -231,11 +231,11 @@ test('each hazard stops each way of sending it, until an option names it', async
       );
     });
   }
-  // This one needs a second chain: see sdk/client/review/. Those of lists are tested with `send-many`.
+  // These need a second chain, or a voter who has left: see sdk/client/review/. Those of lists are tested with `send-many`.
   const untested = ALLOWED_CODES.filter((code) => !CASES.some(([hazard]) => hazard === code));
   assert.deepEqual(
     untested.filter((code) => !/^PAYMENTS_|^LAUNCH_/.test(code)),
-    ['IBC_TRUST_BROKEN'],
+    ['VOTE_WITHOUT_STAKE', 'IBC_TRUST_BROKEN'],
   );
 });
 
