@@ -1,5 +1,14 @@
 import * as z from 'zod';
-import { addressField, addressHeightRequest, amount, heightField, hex, integer, nextCursor } from '../fields.ts';
+import {
+  addressField,
+  addressHeightRequest,
+  amount,
+  heightField,
+  hex,
+  integer,
+  nextCursor,
+  openEnum,
+} from '../fields.ts';
 import { defineRoute } from '../route.ts';
 
 /** Summaries of the whole chain, for explorers. */
@@ -40,6 +49,20 @@ export const listVotingPowers = defineRoute({
           })
           .meta({ title: 'VotingPower' }),
       ),
+      inactive: z
+        .array(
+          z
+            .object({
+              address: hex('20 bytes.'),
+              name: z.string().describe('From its profile, or empty.'),
+              status: openEnum(['paused', 'unstaking', 'waiting']).describe('`waiting`: too small for a full set.'),
+            })
+            .meta({ title: 'InactiveValidator' }),
+        )
+        .optional()
+        .describe(
+          'The staked validators without voting power, sorted by address: at least the 1,000 largest. Absent if there are none.',
+        ),
     })
     .describe('The validators of the next block, sorted by address.'),
 });
@@ -67,7 +90,7 @@ const validatorPerformance = z
       .number()
       .nullable()
       .describe(
-        'From 0 to 1: the share of the blocks in which it was neither paused nor counted as missing. Blocks before its stake and during its unstaking are left out. If it waited for a place in a full validator set, which is checked at 29 heights, only the blocks after that count. Null if none remains.',
+        'From 0 to 1: the share of the blocks in which it was neither paused nor counted as missing. Blocks before its stake and during its unstaking are left out, and so are the two after a stake or an unpause, in which it cannot be counted as missing. If it waited for a place in a full validator set, which is checked at 29 heights, only the blocks after that count. Null if none remains.',
       ),
     uptime_estimated: z
       .boolean()
@@ -82,6 +105,15 @@ const validatorPerformance = z
       ),
     yield_duration_ms: integer('The time that `annual_yield` covers.'),
     slashes: z.int().describe("How often it was slashed in the period, among the chain's latest 10,000 slashes."),
+    last_pause: z
+      .object({
+        height: integer('The block that paused it.'),
+        end_height: z.int().nullable().describe('The block that unpaused it. Null while it is paused.'),
+        offence: z.string().nullable().describe('Of the slash in that block. Null if this node has recorded none.'),
+      })
+      .meta({ title: 'ValidatorPause' })
+      .optional()
+      .describe('Its latest pause that reaches into the period. It can be absent if it has missed many blocks since.'),
   })
   .meta({ title: 'ValidatorPerformance' });
 export type ValidatorPerformance = z.infer<typeof validatorPerformance>;

@@ -37,6 +37,7 @@ const INTERNAL_FUNCTIONS = [
   'scan_recorded_changes',
   'scan_slashes',
   'scan_uptime',
+  'scan_last_pause',
   'scan_votes',
   'segment_positions',
   'stored_blocks',

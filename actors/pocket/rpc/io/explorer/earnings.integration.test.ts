@@ -131,6 +131,10 @@ test('rewards are right at every height, through commission, redelegation, a sla
   assertYield(ofA, history.slice(3));
   // Of eight blocks, B missed two and was paused in one.
   assert.deepEqual([ofA.uptime, ofA.slashes, ofB.uptime, ofB.slashes, ofB.annual_yield], [1, 0, 5 / 8, 1, 0]);
+  assert.deepEqual(
+    [ofA.last_pause, ofB.last_pause],
+    [undefined, { height: 9, end_height: null, offence: 'double_sign' }],
+  );
 
   await advanceTo(18);
   await commit([signed(ALICE, withdrawOf(ALICE, A)), signed(BOB, withdrawOf(ALICE, B, BOB))]);
@@ -226,6 +230,16 @@ test('the blocks in which a validator waited outside a full set are not uptime',
   // The first of these headers has the votes of the old set.
   for (let n = 0; n < 3; n++) await ledger.advance([], [BOB]);
   assert.equal(await uptime(), 1 / 3);
+  await api.stopLedger(ledger);
+});
+
+test('a validator that has never signed has no uptime', async () => {
+  const ledger = await api.startLedger('absent', holderGenesis(PARAMS));
+  await ledger.advance([]);
+  await ledger.advance([signedBy(BOB, stakeOf(BOB, POKT), 2, 'stake')]);
+  for (let n = 0; n < 4; n++) await ledger.advance([], [BOB]);
+  const { validators } = await performanceOf('absent');
+  assert.equal(validators.find(({ address }: ValidatorPerformance) => address === BOB.hex).uptime, 0);
   await api.stopLedger(ledger);
 });
 

@@ -38,8 +38,9 @@ export async function readPerformance(database: Database, height: bigint): Promi
   const validators: Figures[] = [];
   for (let first = 0; first < listed.length; first += BATCH) {
     const batch = listed.slice(first, first + BATCH).map((one) => ({ ...one, entry_height: entries.get(one.address) }));
+    const rows = await database.query('validator_performance', (sql) => selectFigures(sql, period, batch, uptimeRows));
     validators.push(
-      ...(await database.query('validator_performance', (sql) => selectFigures(sql, period, batch, uptimeRows))),
+      ...rows.map(({ pause, ...row }) => (pause === null ? row : { ...row, last_pause: JSON.parse(pause) })),
     );
   }
   return { ...period, validators };
@@ -88,7 +89,7 @@ function selectValidators(sql: Sql, height: bigint) {
 
 function selectFigures(sql: Sql, period: Period, validators: readonly Validator[], uptimeRows: number) {
   const { after_height: after, height } = period;
-  return sql<Figures[]>`
+  return sql<(Figures & { pause: string | null })[]>`
     with marks as materialized (
       select m.height, (select timestamp_ms from v_blocks b where b.height = m.height) from (
         select unnest(string_to_array(${marksOf(period).join()}, ','))::bigint as height) m),
@@ -96,7 +97,8 @@ function selectFigures(sql: Sql, period: Period, validators: readonly Validator[
       select address, array_agg(height) as heights from scan_slashes((select time from v_blocks where height = ${after}), ${MAX_SLASHES})
       where offence <> 'missing_proof' and height > ${after} and height <= ${height} group by 1)
     select v.address, u.uptime, u.is_estimated as uptime_estimated, y.annual_yield,
-      coalesce(y.yield_duration_ms, 0) as yield_duration_ms, coalesce(cardinality(s.heights), 0) as slashes
+      coalesce(y.yield_duration_ms, 0) as yield_duration_ms, coalesce(cardinality(s.heights), 0) as slashes,
+      (select to_json(p)::text from scan_last_pause(v.address, ${after}, ${height}, ${uptimeRows}) p) as pause
     from json_to_recordset(${JSON.stringify(validators)}::text::json) v (address text, output_address text, commission integer, entry_height bigint)
       left join slashes s using (address) left join lateral (${selectYield(sql, height, Math.floor(uptimeRows * REWARD_ROWS_SHARE))}) y on true,
       scan_uptime(v.address, coalesce(v.entry_height, ${after}), ${height}, ${uptimeRows}) u

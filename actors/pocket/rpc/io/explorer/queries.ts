@@ -6,6 +6,7 @@ import type {
   listVotingPowers,
 } from '#api/routes/holders/explorer.ts';
 import type { ParsedRequestOf } from '#api/routes/route.ts';
+import { MAX_VALIDATORS } from '#chain/consensus/validators.ts';
 import type { Reply, Serializable } from '../../core/json.ts';
 import type { Database } from '../database.ts';
 import { firstRow } from '../queries/rows.ts';
@@ -40,13 +41,17 @@ export function readActivity(database: Database, minutes: number): Promise<Seria
 }
 
 export async function readVotingPowers(database: Database, height: bigint): Promise<Reply<typeof listVotingPowers>> {
-  const validators = await database.query(
+  const rows = await database.query(
     'voting_powers',
-    (sql) => sql<{ address: string; name: string; voting_power: string }[]>`
-    select address, coalesce(name, '') as name, voting_power::text from validators_at(${height})
-    where voting_power > 0 order by address`,
+    (sql) => sql<{ address: string; name: string; voting_power: string; status: string }[]>`
+    select address, coalesce(name, '') as name, voting_power::text,
+      case when unstaking_height >= 0 then 'unstaking' when paused_height >= 0 then 'paused' else 'waiting' end as status
+    from (select * from validators_at(${height}) order by voting_power desc, total_stake desc, address limit ${2 * MAX_VALIDATORS}) v
+    order by address`,
   );
-  return { height, validators };
+  const validators = rows.filter((one) => one.voting_power !== '0').map(({ status: _, ...one }) => one);
+  const inactive = rows.filter((one) => one.voting_power === '0').map(({ voting_power: _, ...one }) => one);
+  return { height, validators, ...(inactive.length > 0 && { inactive }) };
 }
 
 export async function readValidatorStake(database: Database, height: bigint): Promise<Reply<typeof getValidatorStake>> {
