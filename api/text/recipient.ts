@@ -97,6 +97,10 @@ export function withNetworkProblem(recipient: Recipient, known: KnownAddresses):
   return known.isValidator(address) ? { ...recipient, problem: problemOf('validator') } : recipient;
 }
 
+export function isPoolAddress(address: string): boolean {
+  return POOLS.has(address);
+}
+
 export function hasGroupPrefix(address: string): boolean {
   return address.startsWith(GROUP_PREFIX);
 }
@@ -106,7 +110,7 @@ function problemOf(kind: RecipientKind): RecipientProblem {
 }
 
 function kindOf(address: string): RecipientKind | null {
-  if (POOLS.has(address)) return 'pool';
+  if (isPoolAddress(address)) return 'pool';
   if (address === REFERENDUM) return 'referendum';
   if (PUBLISHED_KEYS.has(address)) return 'publishedKey';
   return PLACEHOLDER.test(address) ? 'keyless' : null;

@@ -23,6 +23,7 @@ import { showBlock } from './block.ts';
 import { epochCommand } from './epoch-command.ts';
 import { historyCommands } from './history-commands.ts';
 import { innerPayments, messageAmount } from './message-amount.ts';
+import { readPoolAccount } from './pool-account.ts';
 
 type Rows = [string, string][];
 
@@ -44,6 +45,8 @@ interface Query<R extends Route> {
   /** The route to use instead with `--json`. */
   readonly jsonRoute?: () => Route;
   request(argument: string, height: number): RequestOf<R>;
+  /** Gives the response in place of the route, with its JSON text. Null if the route is to be asked. */
+  substitute?(client: NodeClient, argument: string, height: number): Promise<[ResponseOf<R>, json: string] | null>;
   show(response: ResponseOf<R>, client: NodeClient): Rows | Promise<Rows>;
   /** A line for people below the value. It goes to standard error, because scripts read the value. */
   readonly aside?: (value: string) => string;
@@ -93,6 +96,10 @@ const queryCommands = (): Command[] => [
     example: 'account alice --height 12',
     route: () => getAccount,
     request: (text, height) => ({ address: text, height }),
+    substitute: async (...query) => {
+      const pool = await readPoolAccount(...query);
+      return pool && [pool, JSON.stringify(pool)];
+    },
     show: async ({ address, coins }, client) => [
       ['address', withBech32(address, await readAddressFormat(client))],
       ...coins.map(({ amount, denom }): [string, string] => [formatDenom(denom), withPokt(amount)]),
@@ -100,7 +107,7 @@ const queryCommands = (): Command[] => [
   }),
   commandOf({
     name: 'balance',
-    description: 'Show the balance of an account in uPOKT',
+    description: 'Show the balance of an account or a pool in uPOKT',
     argument: address,
     atHeight: true,
     example: 'balance alice',
@@ -108,6 +115,10 @@ const queryCommands = (): Command[] => [
     route: () => getAccount,
     jsonRoute: () => getBalance,
     request: (text, height) => ({ address: text, height }),
+    substitute: async (...query) => {
+      const pool = await readPoolAccount(...query);
+      return pool && [pool, `{"balance":${pool.coins[0]!.amount}}`];
+    },
     show: ({ coins }) => [['balance', coins[0]?.amount ?? '0']],
     aside: (upokt) => `= ${formatTokens(upokt)}`,
   }),
@@ -184,6 +195,8 @@ function run<R extends Route>(query: Query<R>, argument: string, flags: QueryFla
   const height = parseHeightArgument(flags.height);
   const ask = async (client: NodeClient): Promise<void> => {
     const request = query.request(argument, height);
+    const [response, json] = (await query.substitute?.(client, argument, height)) ?? [];
+    if (flags.json && json !== undefined) return printJsonText(json);
     if (flags.json) {
       const { method, path } = (query.jsonRoute ?? query.route)();
       const text = await (method === 'GET' ? client.get(path) : client.post(path, request));
@@ -192,7 +205,7 @@ function run<R extends Route>(query: Query<R>, argument: string, flags: QueryFla
       return printJsonText(text);
     }
     const rows = await query.show(
-      (await client.call(query.route() as Route, request as never)) as ResponseOf<R>,
+      response ?? ((await client.call(query.route() as Route, request as never)) as ResponseOf<R>),
       client,
     );
     const width = Math.max(14, ...rows.map(([name]) => name.length));

@@ -39,7 +39,7 @@ function servicerLines(servicer: ServicerStatus, hasUrls: boolean): string[] {
   }
   if (earnings !== null) {
     const { paid, relays, lost } = earnings.settled;
-    lines.push(`  earned ${paid} u${tokenName()}; relays settled: ${relays}, lost: ${lost}`);
+    lines.push(`  earned ${paid} u${tokenName()}; relays paid: ${relays - lost}, lost: ${lost}`);
   }
   if (earnings?.result) {
     const { net, from_day, fees, fines } = earnings.result;

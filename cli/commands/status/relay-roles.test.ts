@@ -73,7 +73,7 @@ test("status follows a servicer's home from stopped to ready and back", async (c
     `servicer ready at height 9; process ${process.pid}`,
     '  keys   1 staked',
     '  0021   backend up; relays: 42, failed: 2',
-    '  earned 1071 uPOKT; relays settled: 30, lost: 1',
+    '  earned 1071 uPOKT; relays paid: 29, lost: 1',
     'problem  none',
   ]);
   release();
