@@ -1,9 +1,10 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { StoredTransaction } from '#sdk/client/transactions/pending.ts';
 import type { WalletSigner } from '#sdk/client/wallet.ts';
 import { connection } from '../data/live.ts';
 import { fieldName } from '../text/message.ts';
-import { delivery, dismiss, isSettled } from './delivery.ts';
+import { type Delivery, deliver, delivery, dismiss, isSettled } from './delivery.ts';
 import type { Intent } from './intent.ts';
 import type { Plan } from './plan.ts';
 import { signer } from './session.ts';
@@ -58,28 +59,72 @@ function Modal({ intent }: { intent: Intent | null }) {
 }
 
 function Step({ intent }: { intent: Intent | null }) {
+  /** The hash of the transaction that the form of this intent has led to. */
+  const [ownHash, setOwnHash] = useState('');
   const [sent, connected] = [delivery.value, signer.value];
-  if (sent !== null) {
-    const onDismiss = (): void => {
-      dismiss(sent);
-      show(null);
-    };
-    return <Outcome delivery={sent} onDismiss={onDismiss} />;
-  }
-  if (connected === null) return <Connect />;
-  if (intent === null) return <Home address={connected.address} onIntent={show} />;
-  return <Compose key={connected.address} signer={connected} intent={intent} />;
-}
-
-/** The form stays mounted during the review, so that Back finds it filled in. */
-function Compose({ signer, intent }: { signer: WalletSigner; intent: Intent }) {
-  const [plan, setPlan] = useState<Plan | null>(null);
   return (
     <>
-      <div hidden={plan !== null}>
-        <Form address={signer.address} intent={intent} onPlan={setPlan} onBack={() => show(null)} />
+      {sent && <Sent sent={sent} intent={intent} isOwn={sent.stored.hash === ownHash} />}
+      {sent === null && connected === null && <Connect />}
+      {sent === null && connected && intent === null && <Home address={connected.address} onIntent={show} />}
+      {connected && intent && (
+        <Compose
+          key={connected.address}
+          signer={connected}
+          intent={intent}
+          isCovered={sent !== null}
+          onSent={setOwnHash}
+        />
+      )}
+    </>
+  );
+}
+
+/** An earlier transaction comes first, and the intent waits for it. */
+function Sent({ sent, intent, isOwn }: { sent: Delivery; intent: Intent | null; isOwn: boolean }) {
+  const waiting = isOwn ? null : intent;
+  const onDismiss = (): void => {
+    dismiss(sent);
+    show(waiting);
+  };
+  return (
+    <>
+      {waiting && <h3>Before you {waiting.kind}: your earlier transaction</h3>}
+      <Outcome
+        delivery={sent}
+        next={waiting ? `Continue to ${waiting.kind}` : 'Done'}
+        onDismiss={onDismiss}
+        onRedo={isOwn ? () => dismiss(sent) : undefined}
+      />
+    </>
+  );
+}
+
+interface ComposeProps {
+  readonly signer: WalletSigner;
+  readonly intent: Intent;
+  /** True while the dialog shows a signed transaction instead. */
+  readonly isCovered: boolean;
+  onSent(hash: string): void;
+}
+
+/** The form stays mounted during the later steps, so that the holder finds it filled in. */
+function Compose({ signer, intent, isCovered, onSent }: ComposeProps) {
+  const [plan, setPlan] = useState<Plan | null>(null);
+  const isShown = plan === null && !isCovered;
+  const onSigned = (stored: StoredTransaction): void => {
+    deliver(stored);
+    onSent(stored.hash);
+    setPlan(null);
+  };
+  return (
+    <>
+      <div hidden={!isShown}>
+        <Form address={signer.address} intent={intent} isShown={isShown} onPlan={setPlan} onBack={() => show(null)} />
       </div>
-      {plan && <Review signer={signer} plan={plan} onBack={() => setPlan(null)} />}
+      {plan && !isCovered && (
+        <Review signer={signer} plan={plan} onChange={setPlan} onSigned={onSigned} onBack={() => setPlan(null)} />
+      )}
     </>
   );
 }

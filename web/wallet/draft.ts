@@ -2,6 +2,7 @@ import { readRecipient } from '#api/text/recipient.ts';
 import { divideUp, max } from '#chain/encoding/bigint.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import type { Delegation } from '#sdk/client/queries/types.ts';
+import { votingStakeOf } from '#sdk/client/review/votes.ts';
 import { feesToLeave, isNearlyAll, minimumDelegationOf, readPositions } from '#sdk/client/transactions/leaving.ts';
 import * as messages from '#sdk/client/transactions/messages.ts';
 import { formatAmount } from '../components/values.tsx';
@@ -54,9 +55,17 @@ export async function draftMessage(context: Context, intent: Intent, answers: An
     }
     case 'vote': {
       const vote = { ...intent, signer, id: BigInt(intent.id), validator: chosen || undefined };
-      return { message: messages.voteOnReferendum(vote) };
+      return { message: messages.voteOnReferendum(vote), notes: [await describeVotingStake(signer, chosen)] };
     }
   }
+}
+
+/** @param validator empty for a vote with the signer's delegations */
+async function describeVotingStake(signer: string, validator: string): Promise<string> {
+  if (validator === '')
+    return `Your vote counts with your ${formatAmount(votingStakeOf(await readPositions(client, signer)))} of delegations.`;
+  const { stakedAmount = 0n, delegatedTokens = 0n } = (await client.actor('validator', validator)) ?? {};
+  return `This vote counts with the validator's own ${formatAmount(stakedAmount)}, and with up to ${formatAmount(delegatedTokens)} of delegators who do not vote.`;
 }
 
 async function draftPayment(context: Context, typed: string, asked: Asked): Promise<Draft> {

@@ -4,10 +4,10 @@ import { render } from 'preact';
 import { walletAddress } from '../data/connected.ts';
 import { labelLoader } from '../data/labels.ts';
 import { blocks, connection, health, networkId, nowMs, refreshCount, summaryCount } from '../data/live.ts';
-import { resumeDelivery } from './delivery.ts';
+import { resumeDelivery, watchDelivery } from './delivery.ts';
 import { request, WalletDialog } from './dialog.tsx';
 import type { Intent } from './intent.ts';
-import { discoverWallets } from './session.ts';
+import { discoverWallets, followDisconnections } from './session.ts';
 
 interface PageState {
   readonly blocks: typeof blocks;
@@ -34,11 +34,17 @@ export function mountWallet(page: PageState): { open(intent: Intent | null): voi
     if (id && first && id !== first) location.reload();
   });
   discoverWallets();
+  followDisconnections();
+  watchDelivery();
+  summaryCount.subscribe(() => {
+    if (request.peek() !== null) void labelLoader.refresh();
+  });
   render(<WalletDialog />, document.body.appendChild(document.createElement('div')));
   return {
     open(intent) {
       void labelLoader.refresh();
-      request.value = { intent: resumeDelivery() ? null : intent };
+      resumeDelivery();
+      request.value = { intent };
     },
   };
 }

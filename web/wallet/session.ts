@@ -9,7 +9,8 @@ import {
   type Wallet,
   type WalletSigner,
 } from '#sdk/client/wallet.ts';
-import { readRemembered, rememberConnection } from '../data/connected.ts';
+import { readRemembered, rememberConnection, walletAddress } from '../data/connected.ts';
+import { onOtherTabs } from '../data/other-tabs.ts';
 
 /** The browser's wallets, and the connected account. */
 
@@ -36,8 +37,6 @@ export function discoverWallets(): void {
     register(...added: Wallet[]) {
       const usable = added.filter(canSignMessages);
       wallets.value = [...new Set([...wallets.value, ...usable])].slice(0, MAX_WALLETS);
-      const remembered = usable.find(({ name }) => name === readRemembered().wallet);
-      if (remembered !== undefined && signer.value === null) void reconnect(remembered);
       return () => {
         wallets.value = wallets.value.filter((wallet) => !added.includes(wallet));
       };
@@ -54,8 +53,23 @@ export async function connect(wallet: Wallet): Promise<void> {
   adopt(wallet, readRemembered().tested.includes(found.address) ? found : await signerFromWallet(wallet, account));
 }
 
-/** It asks for no signature. A wallet that is locked, or has selected another account, must be connected again. */
-async function reconnect(wallet: Wallet): Promise<void> {
+/** Drops this tab's signer when another tab disconnects, or connects another account. */
+export function followDisconnections(): void {
+  onOtherTabs(() => {
+    const { address } = readRemembered();
+    if (address === (walletAddress.value ?? '')) return;
+    replaceSigner(null);
+    walletAddress.value = address || null;
+  });
+}
+
+/**
+ * Asks the remembered wallet for its account, but for no signature. A wallet that is locked, or has selected another
+ * account, must be connected again. MetaMask ignores `silent`, so call it only while the dialog explains a prompt.
+ */
+export async function reconnect(): Promise<void> {
+  const wallet = wallets.value.find(({ name }) => name === readRemembered().wallet);
+  if (wallet === undefined || isReconnecting.value) return;
   const started = generation;
   isReconnecting.value = true;
   const found = await connectAccount(wallet, { silent: true })
@@ -73,21 +87,22 @@ function adopt(wallet: Wallet, tested: WalletSigner): void {
     hasAccountChanged.value = !equalBytes(selected, tested.publicKey);
     if (hasAccountChanged.value) disconnect();
   };
-  replaceSigner(wallet, tested);
+  replaceSigner(tested);
+  rememberConnection({ wallet: wallet.name, address: tested.address });
   stopListening = (wallet.features['standard:events'] as Events | undefined)?.on('change', checkAccount);
   // It may have changed during the prompt.
   checkAccount();
 }
 
 export function disconnect(): void {
-  replaceSigner(null, null);
+  replaceSigner(null);
+  rememberConnection(null);
 }
 
-function replaceSigner(wallet: Wallet | null, next: WalletSigner | null): void {
+function replaceSigner(next: WalletSigner | null): void {
   generation++;
   stopListening?.();
   stopListening = undefined;
   signer.value = next;
   isReconnecting.value = false;
-  rememberConnection(wallet && next && { wallet: wallet.name, address: next.address });
 }

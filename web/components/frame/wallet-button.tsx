@@ -1,18 +1,19 @@
 import { useEffect } from 'preact/hooks';
 import { networkId } from '../../data/live.ts';
 import { readOutbox } from '../../data/outbox.ts';
-import { hasWalletFailed, openWallet, walletAddress } from '../../data/wallet.ts';
+import { followConnections, openWallet, walletAddress, walletFailure } from '../../data/wallet.ts';
 
 export function WalletButton() {
-  const network = networkId.value;
+  const [network, failure] = [networkId.value, walletFailure.value];
+  useEffect(followConnections, []);
   // A holder who reloads must learn the outcome before paying again.
   useEffect(() => {
-    if (network !== null && readOutbox(network) !== null) void openWallet();
-  }, [network]);
-  if (hasWalletFailed.value)
+    if (network !== null && failure === null && readOutbox(network) !== null) void openWallet();
+  }, [network, failure]);
+  if (failure !== null)
     return (
       <span class="tag down open-wallet" role="alert">
-        The wallet did not load. Reload the page.
+        {failure === 'outage' ? 'The wallet needs the node.' : 'The wallet did not load. Reload the page.'}
       </span>
     );
   return (

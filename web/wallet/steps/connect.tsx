@@ -1,14 +1,18 @@
+import { useLayoutEffect } from 'preact/hooks';
 import { ChainText } from '../../components/values.tsx';
 import { walletAddress } from '../../data/connected.ts';
-import { connect, disconnect, hasAccountChanged, isReconnecting, wallets } from '../session.ts';
+import { connect, disconnect, hasAccountChanged, isReconnecting, reconnect, wallets } from '../session.ts';
 import { useTask } from '../task.tsx';
 
 export function Connect() {
   const { isBusy, failure, run } = useTask();
+  useLayoutEffect(() => void reconnect(), [wallets.value, walletAddress.value]);
   if (isReconnecting.value)
     return (
       <>
-        <p role="status">Waiting for your wallet… Unlock it if it asks.</p>
+        <p role="status">
+          Waiting for your wallet… It may ask you to unlock it, or to connect this site again. That signs nothing.
+        </p>
         <Disconnect />
       </>
     );

@@ -1,4 +1,4 @@
-import { useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { getEpoch } from '#api/routes/actors.ts';
 import { getParam } from '#api/routes/governance/governance.ts';
 import { Deadline } from '../../components/deadline.tsx';
@@ -17,28 +17,48 @@ interface FieldProps {
   readonly intent: Intent;
 }
 
-export function Form({ address, intent, onPlan, onBack }: FieldProps & { onPlan(plan: Plan): void; onBack(): void }) {
+interface FormProps extends FieldProps {
+  readonly isShown: boolean;
+  onPlan(plan: Plan): void;
+  onBack(): void;
+}
+
+export function Form({ address, intent, isShown, onPlan, onBack }: FormProps) {
   const { isBusy, failure, run, clearFailure } = useTask();
+  const form = useRef<HTMLFormElement>(null);
+  useLayoutEffect(() => {
+    if (isShown) focusFirstField(form.current!);
+  }, [isShown]);
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     const answers = Object.fromEntries(new FormData(event.currentTarget as HTMLFormElement)) as Answers;
     void run(async () => onPlan(await planTransaction(address, intent, answers)));
   };
   return (
-    <form onSubmit={onSubmit} onInput={clearFailure} autocomplete="off">
+    <form ref={form} onSubmit={onSubmit} onInput={clearFailure} autocomplete="off">
       {'validator' in intent && intent.validator && <Address value={intent.validator} isWhole />}
       <Fields address={address} intent={intent} />
-      {failure}
-      <div class="buttons">
-        <button type="submit" class="primary" disabled={isBusy}>
-          Review
-        </button>
-        <button type="button" onClick={onBack}>
-          Back
-        </button>
+      <div class="decision">
+        {failure}
+        <div class="buttons">
+          <button type="submit" class="primary" disabled={isBusy}>
+            Review
+          </button>
+          <button type="button" onClick={onBack}>
+            Back
+          </button>
+        </div>
       </div>
     </form>
   );
+}
+
+function focusFirstField(form: HTMLFormElement): void {
+  const field =
+    form.querySelector<HTMLElement>('input:invalid') ?? form.querySelector<HTMLElement>('input, [type=submit]')!;
+  // A dialog that opens afterwards would focus its first button.
+  field.autofocus = true;
+  field.focus();
 }
 
 function Fields({ address, intent }: FieldProps) {

@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { getTx } from '#api/routes/transactions/transactions.ts';
 import { messageJson, type TypedMessageJson } from '#chain/transactions/message-codecs.ts';
 import { decodeTransaction } from '#sdk/client/transactions/sign.ts';
@@ -9,52 +10,101 @@ import { useQuery } from '../../data/api.ts';
 import { connection } from '../../data/live.ts';
 import { outcomeOf } from '../../data/message.ts';
 import { formatNumber } from '../../text/format.ts';
-import { type Delivery, follow, isSettled } from '../delivery.ts';
+import { type Delivery, isSettled, sendAgain } from '../delivery.ts';
 import { explain } from '../explain.ts';
 
+interface OutcomeProps {
+  readonly delivery: Delivery;
+  /** The label of the button that dismisses a settled transaction. */
+  readonly next: string;
+  onDismiss(): void;
+  /** Dismisses it, and returns to its form. Absent if this dialog does not have that form. */
+  readonly onRedo: (() => void) | undefined;
+}
+
 /** A signed transaction, from its submission to its result. It needs no wallet. */
-export function Outcome({ delivery, onDismiss }: { delivery: Delivery; onDismiss(): void }) {
-  const [tone, heading, text] = describe(delivery);
-  const isOver = isSettled(delivery);
+export function Outcome(props: OutcomeProps) {
+  const [tone, heading, text] = describe(props.delivery);
   return (
     <>
       <div class={`notice ${tone}`} role="status">
         <strong>{heading}</strong>
         <ChainText value={text} />
       </div>
-      <Subject delivery={delivery} />
-      {delivery.state !== 'pending' && (
-        <div class="buttons">
-          <button type="button" class="primary" onClick={isOver ? onDismiss : () => follow(delivery.stored)}>
-            {isOver ? 'Done' : 'Check again'}
-          </button>
-        </div>
-      )}
-      {!isOver && (
-        <details>
-          <summary>Stop waiting</summary>
-          <p>This cancels nothing. If you sign the same payment again, you may pay twice.</p>
-          <button type="button" onClick={onDismiss}>
-            Forget this transaction
-          </button>
-        </details>
-      )}
+      <Subject delivery={props.delivery} />
+      <Choices {...props} />
     </>
   );
 }
 
+function Choices({ delivery, next, onDismiss, onRedo }: OutcomeProps) {
+  const redo = onRedo && <Button onClick={onRedo}>Edit and sign again</Button>;
+  const forget = <Button onClick={onDismiss}>Forget this transaction</Button>;
+  if (isSettled(delivery))
+    return (
+      <div class="buttons decision">
+        <button type="button" class="primary" onClick={onDismiss}>
+          {next}
+        </button>
+        {delivery.state === 'expired' && redo}
+      </div>
+    );
+  if (delivery.stored.refusal !== undefined)
+    return (
+      <>
+        <p class="soft">
+          A node that has kept a copy could still execute it until it expires. A new signature is a second transaction.
+        </p>
+        <div class="buttons decision">
+          {redo}
+          <Button onClick={() => sendAgain(delivery)}>Send again</Button>
+          {forget}
+        </div>
+      </>
+    );
+  return (
+    <details>
+      <summary>Stop waiting</summary>
+      <p>
+        No tab will send it again, but a node that already has it can still execute it. If you sign the same payment
+        again, you may pay twice.
+      </p>
+      {forget}
+    </details>
+  );
+}
+
+function Button({ onClick, children }: { onClick(): void; children: ComponentChildren }) {
+  return (
+    <button type="button" onClick={onClick}>
+      {children}
+    </button>
+  );
+}
+
 function describe(delivery: Delivery): [tone: string, heading: string, text: string] {
+  const { refusal } = delivery.stored;
+  if (refusal !== undefined && !isSettled(delivery))
+    return ['warn', 'The node refused it. It is not sent again unless you ask.', explain(refusal)];
   switch (delivery.state) {
     case 'pending':
-      if (delivery.refusal)
-        return ['warn', 'The node refused it. It is sent again until it expires.', explain(delivery.refusal)];
       if (connection.value === 'disconnected')
         return ['warn', 'Waiting for the node…', 'The transaction is saved in this browser. Do not sign it again.'];
       return ['', 'Waiting for a block…', 'You can reload this page. The transaction is executed at most once.'];
     case 'expired':
-      return ['warn', 'Expired', delivery.reason];
+      return ['warn', 'Expired', 'It was never executed, and cost no fee. It is safe to sign it again.'];
     case 'unknown':
-      return ['warn', 'The outcome is unknown. Do not sign it again.', delivery.reason];
+      return [
+        'warn',
+        'The outcome is unknown. Do not sign it again.',
+        "The node has not reported a result, and this page keeps asking. Your account's history also shows whether it was executed.",
+      ];
+    case 'forgotten':
+      return [
+        '',
+        'Closed in another tab',
+        'No tab sends it any more. Before you sign it again, follow its link to see whether it was executed.',
+      ];
     case 'committed': {
       const { resultCode, height, error } = delivery.result;
       if (resultCode !== 0) return ['down', 'The transaction failed. Its fee was charged.', explain(error)];
@@ -70,7 +120,8 @@ function Subject({ delivery }: { delivery: Delivery }) {
   if (transaction === null) return null;
   const { message, hash, validUntilHeight } = transaction;
   const json = { type: message.type, fields: messageJson(message) } as TypedMessageJson;
-  const tense = isDone ? 'done' : isSettled(delivery) ? 'failed' : 'planned';
+  const hasFailed = delivery.state === 'committed' || delivery.state === 'expired';
+  const tense = isDone ? 'done' : hasFailed ? 'failed' : 'planned';
   return (
     <>
       <p class="summary">
