@@ -1,7 +1,7 @@
 import { explainLedgerError } from '#api/text/ledger-errors.ts';
 import { HEX_ADDRESS, toBech32 } from '#chain/encoding/address-text.ts';
 import { walletAddress } from '../data/connected.ts';
-import { nameOf, rolesOf } from '../data/labels.ts';
+import { nameOf, rolesOf, statusOf } from '../data/labels.ts';
 import { addressPrefix, nowMs, token } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import {
@@ -55,10 +55,12 @@ interface AddressProps {
   readonly isWhole?: boolean;
   /** Replaces the roles and the name, in a list of validators. */
   readonly name?: string;
+  /** Replaces a validator's status, where the caller has a later one or shows it itself. Empty for none. */
+  readonly status?: string | undefined;
 }
 
 /** An address with its labels. Anyone can take any name, so a name never replaces the address. */
-export function Address({ value, isWhole = false, name }: AddressProps) {
+export function Address({ value, isWhole = false, name, status = statusOf(value) }: AddressProps) {
   if (value === '') return <span class="soft">{UNKNOWN}</span>;
   const text = formatAddress(value);
   const [roles, shownName] = name === undefined ? [rolesOf(value), nameOf(value)] : [[] as string[], name];
@@ -72,6 +74,7 @@ export function Address({ value, isWhole = false, name }: AddressProps) {
           </span>
         ))}
         {shownName !== '' && <ChainText value={shownName} />}
+        {status !== '' && <span class="tag warn">{status}</span>}
       </span>
       <span class={isWhole ? 'hex whole' : 'hex'}>
         <a

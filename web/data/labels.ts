@@ -15,6 +15,8 @@ export const validatorCount = computed(() => validators.value.size);
 const totalPower = computed(() =>
   [...validators.value.values()].reduce((sum, one) => sum + Number(one.voting_power), 0),
 );
+/** The staked validators outside the set, by address. */
+const inactive = signal<ReadonlyMap<string, { name: string; status: string }>>(new Map());
 const owner = signal('');
 
 export const labelLoader = new Query(
@@ -22,6 +24,7 @@ export const labelLoader = new Query(
   ({ value }) => {
     if (value === undefined) return;
     validators.value = new Map(value[0].validators.map((one) => [one.address, one]));
+    inactive.value = new Map(value[0].inactive?.map((one) => [one.address, one]));
     owner.value = value[1].parameter_value;
   },
 );
@@ -32,12 +35,18 @@ export function rolesOf(address: string): string[] {
     address === owner.value && 'owner',
     address === DAO_ADDRESS && 'DAO treasury',
     hasGroupPrefix(address) && (address === REFERENDUM_ADDRESS ? 'referenda' : 'group'),
-    validators.value.has(address) && 'validator',
+    (validators.value.has(address) || inactive.value.has(address)) && 'validator',
   ].filter((role) => role !== false);
 }
 
 export function nameOf(address: string): string {
-  return validators.value.get(address)?.name ?? '';
+  return (validators.value.get(address) ?? inactive.value.get(address))?.name ?? '';
+}
+
+/** Why a validator earns nothing, such as `paused`. Empty for any other address. */
+export function statusOf(address: string): string {
+  const status = inactive.value.get(address)?.status ?? '';
+  return status === 'waiting' ? 'not in the set' : status;
 }
 
 /** A validator's share of the voting power. Null outside the validator set. */

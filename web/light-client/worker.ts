@@ -1,5 +1,6 @@
 import { setEnvironmentData } from 'node:worker_threads';
 import { Connection } from '#api/client/connection.ts';
+import { isOutage } from '#api/client/errors.ts';
 import { getGenesis } from '#api/routes/node.ts';
 import { proveAccount } from '#api/routes/proofs.ts';
 import type { ResponseOf } from '#api/routes/route.ts';
@@ -39,6 +40,8 @@ export interface VerifyRequest {
   readonly url: string;
   /** Hex address that the proof must be about. */
   readonly address: string;
+  /** The height that it must be about. */
+  readonly height: number;
   readonly trusted: TrustedProof | undefined;
   /** The last verified header as canonical bytes, hex. Without it and `trusted`, the genesis validators are trusted. */
   readonly header: string | undefined;
@@ -48,14 +51,17 @@ export interface FailedVerification {
   /** Missing if the node sent none. */
   readonly proof?: ProofDocument | undefined;
   readonly error: { readonly code: string; readonly message: string };
+  /** True if the node did not respond, which says nothing about the balance. */
+  readonly isOutage?: boolean;
 }
 
 export type Verification = VerifiedBalance | FailedVerification;
 
 export interface VerifiedBalance {
   readonly proof: ProofDocument;
-  /** uPOKT. */
-  readonly amount: string;
+  /** uPOKT, and the height of the verified header. */
+  readonly balance: string;
+  readonly height: number;
   /** Canonical bytes of the newly trusted header, hex. */
   readonly header: string;
   readonly state_hash: string;
@@ -69,11 +75,11 @@ addEventListener('message', async ({ data: request }: MessageEvent<VerifyRequest
   const node = new Connection(request.url);
   let proof = request.trusted?.proof;
   try {
-    proof ??= await node.call(proveAccount, { address: request.address });
+    proof ??= await node.call(proveAccount, { address: request.address, height: request.height });
     postMessage(await verify(node, proof, request));
   } catch (error) {
     const { code, message } = toErrorRecord(error);
-    postMessage({ proof, error: { code, message } } satisfies FailedVerification);
+    postMessage({ proof, error: { code, message }, isOutage: isOutage(error) } satisfies FailedVerification);
   }
 });
 
@@ -81,11 +87,12 @@ async function verify(node: Connection, document: ProofDocument, request: Verify
   const builds = new Set([bestBuild(), vectorBuild()]);
   await Promise.all([...builds].flatMap((build) => [`ed25519.${build}.wasm`, `trie.${build}.wasm`]).map(loadKernel));
   const proof = parseStateProof(document);
-  const { amount } = await verifyBalance(node, proof, request.address, await loadTrust(node, request));
+  const { amount, height } = await verifyBalance(node, proof, request.address, await loadTrust(node, request));
   const { stateHash, stateTreeHashes } = decodeHeader(proof.header);
   return {
     proof: document,
-    amount: String(amount),
+    balance: String(amount),
+    height: Number(height),
     header: toHex(proof.header),
     state_hash: toHex(stateHash),
     root: toHex(stateTreeHashes.find(({ name }) => name === 'account')!.root),

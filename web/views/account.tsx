@@ -9,7 +9,6 @@ import { Title } from '../components/frame/title.tsx';
 import { Delegations } from '../components/holders/delegations.tsx';
 import { GroupAccount } from '../components/holders/group.tsx';
 import { Holding } from '../components/holders/holding.tsx';
-import { Proof } from '../components/holders/proof.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
 import { Properties } from '../components/properties.tsx';
@@ -23,7 +22,7 @@ import { Address, Amount, ChainText, Hex } from '../components/values.tsx';
 import { useLoaded, useQuery } from '../data/api.ts';
 import { followChanges } from '../data/changes/change-rows.ts';
 import { isPayee } from '../data/labels.ts';
-import { networkId, refreshCount } from '../data/live.ts';
+import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { command } from '../text/commands.ts';
 import { formatBasisPoints } from '../text/format.ts';
@@ -81,7 +80,6 @@ function Contents({ address, page, isValidator }: AccountProps) {
       {({ coins }) => (
         <>
           <Holding address={address} balance={coins[0]?.amount ?? '0'} />
-          {networkId.value !== null && <Proof networkId={networkId.value} address={address} />}
           <Vouchers address={address} />
           {hasGroupPrefix(address) && <GroupAccount address={address} />}
           {ROLES.map(([type, name]) => (

@@ -67,7 +67,7 @@ function Totals() {
             <Tile name="Staked" href={toHref('staked', 'validators')} note={stake && formatAmount(stake)}>
               {stake === undefined ? UNKNOWN : shareOf(stake)}
             </Tile>
-            <Tile name="Active validators" href={toHref('network')} note="They sign the next block">
+            <Tile name="Active validators" href={toHref('network')} note="In the set of the next block">
               {orUnknown(validatorCount.value || null, formatNumber)}
             </Tile>
             <MedianYield />

@@ -13,7 +13,7 @@ const POOL_NAMES: Readonly<Record<string, string>> = {
   DAO: 'Treasury',
   ProposerReward: 'Rewards to be paid',
   FeeCollector: 'Fees to be paid out',
-  ValidatorStakePool: 'Staked or unbonding',
+  ValidatorStakePool: 'Staked, delegated, unbonding, or deposited for referenda',
   AppStakePool: 'Staked by applications',
   ServicerStakePool: 'Staked by servicers',
   GatewayStakePool: 'Staked by gateways',

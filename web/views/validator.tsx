@@ -6,6 +6,7 @@ import { Title } from '../components/frame/title.tsx';
 import { VotingRecord } from '../components/governance/voting-record.tsx';
 import { Commission } from '../components/holders/commission.tsx';
 import { Delegators } from '../components/holders/delegators.tsx';
+import { PauseNotice } from '../components/holders/pause.tsx';
 import { PerformanceNote, Uptime, usePerformance, Yield } from '../components/holders/performance.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
 import { Properties } from '../components/properties.tsx';
@@ -40,7 +41,7 @@ export function Validator(actor: StakedActor) {
           </span>
         </header>
         <p class="lead">
-          <Address value={address} name="" isWhole />
+          <Address value={address} name="" status="" isWhole />
         </p>
       </section>
       <Figures {...actor} />
@@ -59,6 +60,7 @@ function Figures(actor: StakedActor) {
   const terms = commission === undefined ? 'It accepts no delegations' : "Of its delegators' rewards";
   return (
     <section aria-label="Key figures">
+      <PauseNotice actor={actor} performance={figure.performance} />
       <div class="figures four">
         <Tile
           name="Voting power"
@@ -73,7 +75,7 @@ function Figures(actor: StakedActor) {
           <Uptime {...figure} />
         </Tile>
         <Tile name="Annual yield" note="After commission">
-          <Yield {...figure} />
+          <Yield performance={figure.performance} validator={actor} />
         </Tile>
       </div>
       <PerformanceNote {...figure} />
@@ -88,7 +90,7 @@ function Actions(actor: StakedActor) {
     <Commands
       actions={[
         acceptsDelegations(actor) && [
-          'Delegate',
+          actor.paused_height < 0 ? 'Delegate' : 'Delegate, although paused',
           command`stake delegate KEY ${validator} AMOUNT`,
           { kind: 'delegate', validator },
         ],
@@ -134,7 +136,7 @@ function Details(actor: StakedActor) {
           !!website && ['Website', <ChainText key="website" value={website} />],
           ['Self-stake', <Amount key="stake" value={actor.staked_amount} />],
           delegated_tokens !== undefined && ['Delegated', <Amount key="delegated" value={delegated_tokens} />],
-          delegators !== undefined && ['Delegators', formatNumber(delegators)],
+          delegators !== undefined && ['Delegators, unbonding ones included', formatNumber(delegators)],
           ['Output address', <Address key="output" value={actor.output_addr} isWhole />],
           ['Service URL', <ChainText key="url" value={actor.service_url || 'none'} />],
           ['Hex address', <Hex key="hex" value={actor.address} what="hex address" isWhole />],

@@ -34,11 +34,13 @@ export function Validators(route: Route) {
 
 function Halting({ validators }: { validators: readonly RankedValidator[] }) {
   const halting = validators.filter(({ canHalt }) => canHalt).length;
+  const isAlone = validators.some(({ canHaltAlone }) => canHaltAlone);
   const active = validators.filter(({ rank }) => rank !== null).length;
   return (
     <p class="soft">
-      {formatCount(active, 'validator is', 'validators are')} active. The {halting > 1 ? formatNumber(halting) : 'one'}{' '}
-      marked <HaltingMark /> can halt the chain {halting > 1 ? 'together' : 'alone'}.
+      {formatCount(active, 'validator is', 'validators are')} active. {isAlone && halting > 1 ? 'Each of the' : 'The'}{' '}
+      {halting > 1 ? formatNumber(halting) : 'one'} marked <HaltingMark isAlone={isAlone} />{' '}
+      {isAlone ? 'does so by going offline alone' : 'can halt the chain together'}.
       {active > halting && ' Delegating to others spreads that power.'}
     </p>
   );

@@ -3,6 +3,7 @@ import { useLoaded } from '../../data/api.ts';
 import { walletAddress } from '../../data/connected.ts';
 import { readOwnVotes, type StakeVote } from '../../data/holders/own-votes.ts';
 import { useValidators } from '../../data/holders/validators.ts';
+import { statusOf } from '../../data/labels.ts';
 import { refreshCount } from '../../data/live.ts';
 import { shortenBech32 } from '../../text/format.ts';
 import { ChainText, formatAddress, formatAmount } from '../values.tsx';
@@ -34,7 +35,12 @@ function Votes({ id, status, end_height, address }: Subject & { address: string 
 function Sentence({ kind, validator, name, option, stake, isOpen }: StakeVote & { isOpen: boolean }) {
   const amount = formatAmount(stake);
   const voted = option === 'abstain' ? 'abstained' : `voted ${option}`;
-  const who = validator !== '' && <ChainText value={name || shortenBech32(formatAddress(validator))} />;
+  const who = validator !== '' && (
+    <>
+      <ChainText value={name || shortenBech32(formatAddress(validator))} />
+      {statusOf(validator) !== '' && ` (${statusOf(validator)})`}
+    </>
+  );
   if (option === null)
     return kind === 'inherited' ? (
       <>

@@ -27,7 +27,7 @@ const COLUMNS: readonly Column<Referendum>[] = [
   { name: 'Tally', class: 'wide optional', cell: (referendum) => <TallyBar {...referendum} /> },
   { name: 'Yes', class: 'end', cell: ({ tally }) => formatBasisPoints(shareOf(tally.yes, tally)) },
   { name: 'No', class: 'end', cell: ({ tally }) => formatBasisPoints(shareOf(tally.no, tally)) },
-  { name: 'Voting ends at block', class: 'end', cell: ({ end_height }) => <Deadline height={end_height} /> },
+  { name: 'Last block for votes', class: 'end', cell: ({ end_height }) => <Deadline height={end_height} /> },
 ];
 
 export function ReferendumTable({ referenda }: { referenda: readonly Referendum[] }) {

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { type Delegation, listDelegations } from '#api/routes/holders/delegations.ts';
 import { useQuery } from '../../data/api.ts';
-import { withoutWithdrawable } from '../../data/holders/positions.ts';
+import { inactiveStatusOf, withoutWithdrawable } from '../../data/holders/positions.ts';
 import { refreshCount } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';
 import { command } from '../../text/commands.ts';
@@ -23,12 +23,7 @@ const DELEGATOR: Column<Delegation> = {
 const VALIDATOR: Column<Delegation> = {
   name: 'Validator',
   hasLabel: false,
-  cell: ({ validator, validator_name, validator_status }) => (
-    <>
-      <Address value={validator} name={validator_name ?? ''} />{' '}
-      {validator_status !== 'active' && <span class="tag warn">{validator_status}</span>}
-    </>
-  ),
+  cell: (row) => <Address value={row.validator} name={row.validator_name ?? ''} status={inactiveStatusOf(row)} />,
 };
 const COLUMNS: readonly Column<Delegation>[] = [
   { name: 'Value', class: 'end', cell: ({ value }) => <Amount value={value} /> },

@@ -1,13 +1,16 @@
-import { useRef } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { getHolding, REWARD_CHANGES } from '#api/routes/holders/explorer.ts';
 import type { ResponseOf } from '#api/routes/route.ts';
-import { useQuery } from '../../data/api.ts';
-import { summaryCount } from '../../data/live.ts';
+import { isPoolAddress } from '#api/text/recipient.ts';
+import { api, useQuery } from '../../data/api.ts';
+import { networkId, summaryCount } from '../../data/live.ts';
 import { formatNumber } from '../../text/format.ts';
 import { type Entry, Properties } from '../properties.tsx';
 import { QueryResult } from '../results/query-result.tsx';
 import { Amount } from '../values.tsx';
 import { Earned } from './earned.tsx';
+import { Pool } from './pool.tsx';
+import { Proof } from './proof.tsx';
 import { OwnedValidators } from './validators.tsx';
 
 const LOCKED_PARTS = [
@@ -17,28 +20,61 @@ const LOCKED_PARTS = [
   ['Referendum deposits', 'deposits'],
 ] as const;
 
-/** What an account owns, and what staking has earned it. */
-export function Holding({ address, balance }: { address: string; balance: string }) {
+type Figures = ResponseOf<typeof getHolding>;
+
+interface HoldingProps {
+  readonly address: string;
+  readonly balance: string;
+}
+
+/** What an address owns, and what staking has earned it. */
+export function Holding(props: HoldingProps) {
+  return isPoolAddress(props.address) ? (
+    <Pool address={props.address} />
+  ) : (
+    <AccountHolding key={props.address} {...props} />
+  );
+}
+
+function AccountHolding({ address, balance }: HoldingProps) {
   // It costs the node far more than a balance, so it is not read for every block. Rewards can change a balance that often.
   const isRewarded = useRef(false);
   const query = useQuery(getHolding, { address }, `${summaryCount.value} ${isRewarded.current || balance}`);
   isRewarded.current = (query.value?.proposer_rewards.amount ?? '0') !== '0';
+  const [refreshed, setRefreshed] = useState<Figures | null>(null);
+  async function refresh(): Promise<Figures> {
+    const holding = await api.call(getHolding, { address });
+    setRefreshed(holding);
+    return holding;
+  }
   return (
     <>
       {query.value === undefined && query.error !== undefined && (
         <Properties entries={[['Balance', <Amount key="balance" value={balance} />]]} />
       )}
       <QueryResult query={query} what="holding">
-        {(holding) => <Figures address={address} holding={holding} />}
+        {(loaded) => {
+          const shown = refreshed !== null && refreshed.height > loaded.height ? refreshed : loaded;
+          return (
+            <>
+              <Parts address={address} holding={shown} />
+              {networkId.value !== null && (
+                <Proof networkId={networkId.value} address={address} shown={shown} refresh={refresh} />
+              )}
+            </>
+          );
+        }}
       </QueryResult>
       {(query.value?.staked ?? '0') !== '0' && <OwnedValidators address={address} />}
     </>
   );
 }
 
-function Figures({ address, holding }: { address: string; holding: ResponseOf<typeof getHolding> }) {
-  const { total, balance, delegated, staked, delegation_rewards: gain, proposer_rewards: paid } = holding;
+function Parts({ address, holding }: { address: string; holding: Figures }) {
+  const { balance, delegated, staked, delegation_rewards: gain, proposer_rewards: paid } = holding;
   const locked = LOCKED_PARTS.filter(([, field]) => holding[field] !== '0');
+  // The node's own total could differ from the balance that a seal is about.
+  const total = String(locked.reduce((sum, [, field]) => sum + BigInt(holding[field]), BigInt(balance)));
   const entries: (Entry | false)[] = [
     locked.length > 0 && ['Balance', <Amount key="balance" value={balance} />],
     ...locked.map(([name, field]): Entry => [name, <Amount key={field} value={holding[field]} />]),

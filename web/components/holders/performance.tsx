@@ -1,7 +1,9 @@
+import type { StakedActor } from '#api/routes/actors.ts';
 import { getParam, listParamChanges } from '#api/routes/governance/governance.ts';
 import { listValidatorPerformance, PERFORMANCE_DAYS, type ValidatorPerformance } from '#api/routes/holders/explorer.ts';
 import type { ResponseOf } from '#api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
+import { isEarning } from '../../data/holders/validators.ts';
 import { isYieldRising } from '../../data/holders/yield.ts';
 import { summaryCount } from '../../data/live.ts';
 import type { QueryState } from '../../data/query.ts';
@@ -42,13 +44,20 @@ export function useIsYieldRising({ value }: PerformanceQuery): boolean {
 }
 
 export function Uptime({ performance, address }: FigureProps) {
-  const { uptime = null, uptime_estimated } = findPerformance(performance, address) ?? {};
+  const { uptime = null, uptime_estimated, last_pause } = findPerformance(performance, address) ?? {};
   if (uptime === null) return UNKNOWN;
-  return uptime_estimated ? formatEstimatedUptime(uptime) : formatUptime(uptime);
+  return (
+    <>
+      {uptime_estimated ? formatEstimatedUptime(uptime) : formatUptime(uptime)}{' '}
+      {last_pause?.end_height && <span class="tag">was paused</span>}
+    </>
+  );
 }
 
-export function Yield({ performance, address }: FigureProps) {
-  const found = findPerformance(performance, address);
+/** What a validator has earned before a pause would pass for what a delegation earns now. */
+export function Yield({ performance, validator }: { performance: PerformanceQuery; validator: StakedActor }) {
+  if (!isEarning(validator)) return 'none now';
+  const found = findPerformance(performance, validator.address);
   if (found === undefined) return UNKNOWN;
   const { annual_yield, yield_duration_ms, slashes } = found;
   const isPartial = annual_yield !== null && yield_duration_ms < performance.value!.duration_ms;

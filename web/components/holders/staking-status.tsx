@@ -3,7 +3,7 @@ import { formatNumber } from '../../text/format.ts';
 import { Deadline } from '../deadline.tsx';
 
 /** The status of a staked actor. */
-export function StakingStatus({ actor: { unstaking_height, paused_height } }: { actor: StakedActor }) {
+export function StakingStatus({ actor: { unstaking_height, paused_height, voting_power } }: { actor: StakedActor }) {
   if (unstaking_height >= 0)
     return (
       <span class="tag warn">
@@ -11,5 +11,6 @@ export function StakingStatus({ actor: { unstaking_height, paused_height } }: { 
       </span>
     );
   if (paused_height >= 0) return <span class="tag warn">paused since block {formatNumber(paused_height)}</span>;
+  if (voting_power === '0') return <span class="tag">not in the set</span>;
   return <span class="tag up">active</span>;
 }

@@ -1,5 +1,5 @@
 import { type RankedValidator, stakeOf } from '../../data/holders/ranking.ts';
-import { acceptsDelegations, useValidators } from '../../data/holders/validators.ts';
+import { acceptsDelegations, isEarning, useValidators } from '../../data/holders/validators.ts';
 import { acceptsWallets } from '../../data/live.ts';
 import { openWallet } from '../../data/wallet.ts';
 import { formatNumber, formatShare, orUnknown } from '../../text/format.ts';
@@ -27,8 +27,9 @@ const LEADING_COLUMNS: readonly ValidatorColumn[] = [
     sort: { key: 'name', isDescending: false, read: ({ name }) => name || null },
     cell: (actor) => (
       <>
-        <Address value={actor.address} name={actor.name ?? ''} /> {actor.canHalt && <HaltingMark />}
-        <Absence {...actor} />
+        <Address value={actor.address} name={actor.name ?? ''} status="" />{' '}
+        {actor.canHalt && <HaltingMark isAlone={actor.canHaltAlone} />}
+        {!isEarning(actor) && <StakingStatus actor={actor} />}
       </>
     ),
   },
@@ -58,7 +59,8 @@ const DELEGATE: ValidatorColumn = {
   class: 'end action',
   hasLabel: false,
   cell: (actor) =>
-    acceptsDelegations(actor) && (
+    acceptsDelegations(actor) &&
+    actor.paused_height < 0 && (
       <button type="button" onClick={() => openWallet({ kind: 'delegate', validator: actor.address })}>
         Delegate
       </button>
@@ -82,24 +84,24 @@ export function validatorColumns(
   const annualYield: ValidatorColumn = {
     name: 'Annual yield',
     class: 'end',
-    sort: { key: 'yield', isDescending: true, read: figure('annual_yield') },
-    cell: ({ address }) => <Yield performance={performance} address={address} />,
+    sort: { key: 'yield', isDescending: true, read: (one) => (isEarning(one) ? figure('annual_yield')(one) : null) },
+    cell: (validator) => <Yield performance={performance} validator={validator} />,
   };
   return [...LEADING_COLUMNS, uptime, COMMISSION, annualYield, ...(acceptsWallets.value ? [DELEGATE] : [])];
 }
 
-export function HaltingMark() {
+export function HaltingMark({ isAlone }: { isAlone: boolean }) {
+  if (isAlone)
+    return (
+      <span class="tag warn" title="It has at least a third of the voting power">
+        can halt the chain
+      </span>
+    );
   return (
     <span class="tag warn" title="One of the largest validators, which together can halt the chain">
       top third
     </span>
   );
-}
-
-/** Why a validator earns nothing, if so. */
-function Absence(actor: RankedValidator) {
-  if (actor.paused_height >= 0 || actor.unstaking_height >= 0) return <StakingStatus actor={actor} />;
-  return actor.rank === null && <span class="tag">not in the set</span>;
 }
 
 /** Some of the validators. */

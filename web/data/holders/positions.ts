@@ -13,3 +13,8 @@ export function withoutWithdrawable(position: Delegation, height: number): Deleg
   if (position.validator_status === 'retired') return { ...position, value: '0', entries: [] };
   return { ...position, entries: position.entries.filter(({ release_height }) => release_height > height) };
 }
+
+/** Why a position earns nothing. Undefined if its validator is neither paused nor leaving. */
+export function inactiveStatusOf({ validator_status }: Delegation): string | undefined {
+  return validator_status === 'active' ? undefined : validator_status;
+}

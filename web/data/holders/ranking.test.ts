@@ -18,11 +18,12 @@ test('validators are ranked by power, then by stake, and those outside the set h
   );
 });
 
-test('the fewest validators with a third of the power can halt the chain', () => {
-  assert.deepEqual([halting(), halting(0), halting(5), halting(1, 1, 1), halting(1, 1, 1, 1)], [0, 0, 1, 1, 2]);
+test('the fewest validators with a third of the power can halt the chain, and so can each that has a third', () => {
+  assert.deepEqual([halting(), halting(0), halting(5), halting(1, 1, 1), halting(1, 1, 1, 1)], [0, 0, 1, 3, 2]);
+  assert.deepEqual([halting(516, 484), halting(70, 30)], [2, 1]);
   assert.equal(halting(...Array(100).fill(1)), 34);
   const large = 2n ** 60n;
-  assert.deepEqual([halting(large, large, large), halting(large, large, large, 1n)], [1, 2]);
+  assert.deepEqual([halting(large, large, large), halting(large, large, large, 1n)], [3, 2]);
 });
 
 test('rows without a value are last in both directions', () => {

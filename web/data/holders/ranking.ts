@@ -5,8 +5,9 @@ export interface RankedValidator extends StakedActor {
   readonly rank: number | null;
   /** From 0 to 1. Null outside the validator set. */
   readonly powerShare: number | null;
-  /** Whether it is one of the fewest validators that halt the chain by going offline together. */
+  /** Whether it halts the chain by going offline, alone or as one of the fewest that do so together. */
   readonly canHalt: boolean;
+  readonly canHaltAlone: boolean;
 }
 
 /** The self-stake and the delegations, also those that count only from the next epoch. */
@@ -23,10 +24,11 @@ export function rankValidators(validators: readonly StakedActor[]): RankedValida
   return validators
     .toSorted((a, b) => Number(powerOf(b) - powerOf(a) || stakeOf(b) - stakeOf(a)))
     .map((one, index) => {
-      const canHalt = 3n * above < total;
+      const canHaltAlone = total > 0n && 3n * powerOf(one) >= total;
+      const canHalt = canHaltAlone || 3n * above < total;
       above += powerOf(one);
-      if (powerOf(one) === 0n) return { ...one, rank: null, powerShare: null, canHalt };
-      return { ...one, rank: index + 1, powerShare: Number(powerOf(one)) / Number(total), canHalt };
+      if (powerOf(one) === 0n) return { ...one, rank: null, powerShare: null, canHalt, canHaltAlone };
+      return { ...one, rank: index + 1, powerShare: Number(powerOf(one)) / Number(total), canHalt, canHaltAlone };
     });
 }
 

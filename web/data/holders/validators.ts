@@ -44,3 +44,8 @@ export async function readDelegators(validator: string): Promise<Delegation[] | 
 export function acceptsDelegations({ commission, unstaking_height, slashed_until }: StakedActor): boolean {
   return commission !== undefined && unstaking_height < 0 && slashed_until === undefined;
 }
+
+/** False while it is paused, unstaking, or too small for a full set. */
+export function isEarning({ voting_power }: StakedActor): boolean {
+  return voting_power !== '0';
+}

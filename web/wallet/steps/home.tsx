@@ -8,7 +8,7 @@ import { Properties } from '../../components/properties.tsx';
 import { QueryResult } from '../../components/results/query-result.tsx';
 import { Address, Amount, ChainText } from '../../components/values.tsx';
 import { useQuery } from '../../data/api.ts';
-import { isBonded } from '../../data/holders/positions.ts';
+import { inactiveStatusOf, isBonded } from '../../data/holders/positions.ts';
 import { networkId, summaryCount } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';
 import { fieldName } from '../../text/message.ts';
@@ -49,7 +49,7 @@ export function Home({ address, onIntent }: Starting & { address: string }) {
         <Start intent={{ kind: 'delegate' }} onIntent={onIntent} />
         {isLocalNetwork(networkId.value!) && isLocalOrigin(location.origin) && (
           <button type="button" disabled={isBusy} onClick={() => run(() => requestTestFunds(address))}>
-            Get test funds
+            {isBusy ? 'Getting test funds…' : 'Get test funds'}
           </button>
         )}
         <button type="button" onClick={disconnect}>
@@ -83,7 +83,7 @@ function Rewards({ address, hasPositions }: { address: string; hasPositions: boo
           <Earned address={address} holding={holding} field="delegation_rewards" />
         </p>
         <small class="soft">
-          They are added to your delegations, less any slashes and rounding. There is nothing to claim.
+          Active validators add them to your delegations, less any slashes and rounding. There is nothing to claim.
         </small>
       </div>
     </section>
@@ -113,9 +113,13 @@ function Votes({ votes }: Pick<Delegation, 'votes'>) {
 function Position({ position, onIntent }: Starting & { position: Delegation }) {
   const { delegator, validator, validator_name, value, entries, withdrawable } = position;
   const canLeave = isBonded(position);
+  const status = inactiveStatusOf(position);
   return (
     <section class="position">
-      <Address value={validator} name={validator_name ?? ''} />
+      <Address value={validator} name={validator_name ?? ''} status={status} />
+      {canLeave && status !== undefined && (
+        <p class="notice warn">This delegation earns nothing while its validator is {status}.</p>
+      )}
       <Properties
         entries={[
           canLeave && ['Delegated', <Amount key="value" value={value} />],

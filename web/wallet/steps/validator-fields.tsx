@@ -1,8 +1,9 @@
 import type { StakedActor } from '#api/routes/actors.ts';
 import { type PerformanceQuery, usePerformance, Yield } from '../../components/holders/performance.tsx';
+import { StakingStatus } from '../../components/holders/staking-status.tsx';
 import { ChainText, formatAddress } from '../../components/values.tsx';
 import { stakeOf } from '../../data/holders/ranking.ts';
-import { acceptsDelegations, useValidators } from '../../data/holders/validators.ts';
+import { acceptsDelegations, isEarning, useValidators } from '../../data/holders/validators.ts';
 import { powerShareOf } from '../../data/labels.ts';
 import {
   escapeInvisible,
@@ -16,14 +17,14 @@ import {
 /** Twice the largest validator set. */
 const MAX_CHOICES = 200;
 
-/** The validators that accept delegations, largest first, with what a holder compares. */
+/** The validators that accept delegations, earning and large ones first, with what a holder compares. */
 export function ValidatorField({ label, except }: { label: string; except?: string }) {
   const { value, error } = useValidators();
   const performance = usePerformance();
   if (value === undefined) return <MissingValidators text={error && 'The validators cannot be loaded'} />;
   const open = value
     .filter((one) => acceptsDelegations(one) && one.address !== except)
-    .sort((a, b) => Number(stakeOf(b) - stakeOf(a)));
+    .sort((a, b) => Number(isEarning(b)) - Number(isEarning(a)) || Number(stakeOf(b) - stakeOf(a)));
   if (open.length === 0)
     return <MissingValidators text={`No ${except ? 'other ' : ''}validator accepts delegations`} />;
   return (
@@ -42,7 +43,7 @@ export function ValidatorField({ label, except }: { label: string; except?: stri
 }
 
 function Choice({ validator, performance }: { validator: StakedActor; performance: PerformanceQuery }) {
-  const { address, name = '', commission = 0, pending_commission: next, paused_height } = validator;
+  const { address, name = '', commission = 0, pending_commission: next } = validator;
   const share = powerShareOf(address);
   return (
     <label class="check">
@@ -52,7 +53,7 @@ function Choice({ validator, performance }: { validator: StakedActor; performanc
           <ChainText value={name} />
         </strong>
         <code class="soft">{shortenBech32(formatAddress(address))}</code>
-        {paused_height >= 0 && <span class="tag warn">paused</span>}
+        {!isEarning(validator) && <StakingStatus actor={validator} />}
         {share !== null && 3 * share >= 1 && <span class="tag warn">can halt the chain</span>}
       </span>
       <span class="facts">
@@ -61,7 +62,7 @@ function Choice({ validator, performance }: { validator: StakedActor; performanc
           {next !== undefined && `, soon ${formatBasisPoints(next)}`}
         </span>
         <span>
-          <small class="soft">Annual yield</small> <Yield performance={performance} address={address} />
+          <small class="soft">Annual yield</small> <Yield performance={performance} validator={validator} />
         </span>
         <span>
           <small class="soft">Voting power</small> {orUnknown(share, formatShare)}
