@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { Page } from 'playwright-core';
+import { getHeight } from '#api/routes/height.ts';
+import { getSupply } from '#api/routes/holders/accounts.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { Client, messages } from '#sdk/client.ts';
 import { potoroo } from '#test/support/command.ts';
@@ -11,6 +13,8 @@ import { commit, keyFileOf, MARKUP } from './examples.ts';
 import { PHONE, type Site } from './site.ts';
 
 const LOCALE = { locale: 'en-GB' };
+/** No other test reads its balance. */
+const PAYEE = '7a'.repeat(20);
 
 const property = (page: Page, name: string) => page.locator(`dt:text-matches("^${name}") + dd`);
 const pokt = (upokt: bigint) => `${(Number(upokt) / 1e6).toLocaleString('en-GB', { maximumFractionDigits: 6 })} POKT`;
@@ -94,6 +98,45 @@ export async function testHolders(suite: TestContext, { network, url, open }: Si
     await page.getByRole('button', { name: 'Add earlier rewards' }).click();
     await property(page, 'Validator rewards').filter({ hasText: '3 POKT since genesis, up to block' }).waitFor();
     await page.unrouteAll({ behavior: 'wait' });
+  });
+
+  await suite.test('a seal stands only under the proved balance, and a false one is an alarm', async (t) => {
+    const page = await open(t, `#/account/${PAYEE}`, { ...LOCALE, tolerated: /ERR_CONNECTION_REFUSED/ });
+    const verify = () => page.getByRole('button', { name: /^Verify (this balance|again)/ }).click();
+    const seal = page.locator('.seal');
+    const pay = () => commit(network, 0, ({ address: from }) => messages.send({ from, to: PAYEE, amount: 1_000_000n }));
+    await verify();
+    await seal.waitFor();
+    await pay();
+    await page.getByText('The balance above is not verified').waitFor();
+    assert.equal(await seal.count(), 0);
+
+    await page.route('**/v1/query/holding', async (route) => {
+      const real = await (await route.fetch()).json();
+      await route.fulfill({ json: { ...real, balance: '777000000', total: '777000000' } });
+    });
+    await pay();
+    await region(page, 'Holding').getByText('777').waitFor();
+    await verify();
+    const hasText = `signed ${pokt(await client.balance(PAYEE))} at block`;
+    await page.getByRole('alert').filter({ hasText }).getByText('This node reports a false balance').waitFor();
+    assert.equal(await seal.count(), 0);
+    await page.unrouteAll({ behavior: 'wait' });
+
+    await page.route('**/v1/query/holding', (route) => route.abort('connectionrefused'));
+    await verify();
+    await page.getByText('Nothing was checked').waitFor();
+  });
+
+  await suite.test("the treasury's address shows the treasury", async (t) => {
+    const { height } = await client.call(getHeight);
+    const { address, amount } = (await client.call(getSupply, { height })).pools.find(({ name }) => name === 'DAO')!;
+    const { stdout } = await potoroo('query', 'balance', address, '--height', `${height}`, '--node', url);
+    assert.match(stdout, new RegExp(`^balance +${amount}$`, 'm'));
+    const page = await open(t, `#/account/${address}`, LOCALE);
+    await region(page, 'Pool')
+      .filter({ hasText: /In this pool[1-9]/ })
+      .waitFor();
   });
 
   await suite.test('an ended referendum shows who voted, and what it changed', async (t) => {

@@ -123,9 +123,15 @@ export async function testValidators(suite: TestContext, { network, url, open }:
     await show('staked/validators');
     const row = (number: number, address: string) =>
       page.locator(`tbody tr:nth-child(${number}):has(${linkTo(address)})`);
-    await row(1, first).getByText('top third').waitFor();
+    await row(1, first).getByText('can halt the chain').waitFor();
     await row(2, second).waitFor();
-    assert.equal(await page.locator('td').getByText('top third').count(), 1);
+    assert.equal(
+      await page
+        .locator('td')
+        .getByText(/can halt the chain|top third/)
+        .count(),
+      1,
+    );
     await page.getByRole('link', { name: 'Stake', exact: true }).click();
     await page.locator('[aria-sort="descending"]').getByText('Stake').click();
     await row(4, first).getByRole('button', { name: 'Delegate' }).click();
@@ -138,6 +144,31 @@ export async function testValidators(suite: TestContext, { network, url, open }:
     await region(page, 'Delegators')
       .locator(`tbody tr:first-child ${linkTo(large)}`)
       .waitFor();
+  });
+
+  await suite.test('a paused validator keeps its name, and its pause is on record afterwards', async () => {
+    const { home, address } = network.node(2);
+    const { validatorKey } = homeLayout(home);
+    const fields = { actorType: 'validator', signer: address } as const;
+    const paused = await commit(network, validatorKey, () => messages.pause(fields));
+    await show('transactions');
+    await page
+      .locator(`.sentence .named:has(${linkTo(address)})`, { hasText: /Acme Staking\s*paused/ })
+      .first()
+      .waitFor();
+    await show('staked/validators');
+    const row = page.locator(`tbody tr:has(${linkTo(address)})`);
+    await row.filter({ hasText: /paused since.*none now/ }).waitFor();
+    assert.equal(await row.getByRole('button', { name: 'Delegate' }).count(), 0);
+
+    await network.advance(Number((await network.client(1).params()).get('validator_minimum_pause_blocks')));
+    const unpaused = await commit(network, validatorKey, () => messages.unpause(fields));
+    assert.equal(unpaused.error, '');
+    await show(`validator/${address}`);
+    const hasText = new RegExp(
+      `paused in block ${paused.height}, by its operator.*unpaused in block ${unpaused.height}`,
+    );
+    await region(page, 'Key figures').filter({ hasText }).waitFor();
   });
 
   await suite.test('no view clips its content at 390 px', async () => {

@@ -30,6 +30,8 @@ export async function stakeInGerman({ holder, extension, network, client }: Stor
 
   await holder.press('Delegate');
   await holder.choose('Node 2');
+  await holder.review({ Amount: '1.125' });
+  await holder.sees('is ambiguous');
   await holder.review({ Amount: '1.000' });
   await holder.sees('Write 1000acme or 1acme');
   await holder.review({ Amount: '1000' });

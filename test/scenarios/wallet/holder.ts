@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import type { TestNetwork } from '#test/support/networks/test-network.ts';
 import { findCutContent } from '../page/browser.ts';
-import { PHONE } from '../page/site.ts';
 import { findAccessibilityViolations } from '../page/views.ts';
 import type { Extension } from './extension.ts';
 
@@ -40,6 +39,25 @@ export class Holder {
 
   async sees(text: string | RegExp): Promise<void> {
     await this.dialog.getByText(text).filter({ visible: true }).first().waitFor();
+  }
+
+  /** The text is on the screen without scrolling, and nothing lies over it. */
+  async seesUncovered(text: string | RegExp): Promise<void> {
+    const isOnTop = await this.dialog
+      .getByText(text)
+      .evaluate((element) =>
+        [...element.getClientRects()].every(({ left, top, width, height }) =>
+          element.contains(document.elementFromPoint(left + width / 2, top + height / 2)),
+        ),
+      );
+    assert.ok(isOnTop, `${text} is covered`);
+  }
+
+  /** Another tab of the same browser. It has no wallet. */
+  async openTab(): Promise<Holder> {
+    const page = await this.page.context().newPage();
+    await page.goto(new URL('#/supply', this.page.url()).href);
+    return new Holder(page);
   }
 
   /** Fills in fields by their labels, and asks for the dry run. */
@@ -99,8 +117,9 @@ export class Holder {
   /** With POTOROO_PICTURES=DIRECTORY, it saves screenshots, and checks accessibility in both themes. */
   async picture(name: string): Promise<void> {
     if (screenshots === '') return;
+    const own = this.page.viewportSize()!;
     const fullPage = !(await this.dialog.isVisible());
-    for (const [size, viewport] of Object.entries({ desktop: LAPTOP, phone: PHONE })) {
+    for (const [size, viewport] of Object.entries({ desktop: LAPTOP, phone: own })) {
       await this.page.setViewportSize(viewport);
       await this.page.evaluate(() => scrollTo(0, 0));
       for (const colorScheme of ['dark', 'light'] as const) {

@@ -19,13 +19,14 @@ import { Extension } from './extension.ts';
 import { leaveInGerman, stakeInGerman } from './german.ts';
 import { Holder } from './holder.ts';
 import { PAYING } from './paying.ts';
+import { RECONSIDERING } from './reconsidering.ts';
 import { LEAVING, STAKING } from './staking.ts';
 import type { Story } from './story.ts';
 
 const directory = temporaryDirectory();
 const mnemonic = createMnemonic();
 
-async function recover(index: number): Promise<string> {
+async function recover(index: number): Promise<{ address: string; path: string }> {
   const words = join(directory, 'words');
   writeFileSync(words, mnemonic, { mode: 0o600 });
   const options = [
@@ -37,7 +38,8 @@ async function recover(index: number): Promise<string> {
     '--keys-dir',
     join(directory, 'keys'),
   ];
-  return String((await potorooJson('keys', 'recover', '--solana', ...options)).address);
+  const { address, path } = await potorooJson('keys', 'recover', '--solana', ...options);
+  return { address: String(address), path: String(path) };
 }
 
 async function play(story: Story, steps: Record<string, (story: Story) => Promise<void>>): Promise<void> {
@@ -51,7 +53,7 @@ async function play(story: Story, steps: Record<string, (story: Story) => Promis
 }
 
 test('a wallet in the browser', { skip }, async (t) => {
-  const [own, second] = [await recover(0), await recover(1)];
+  const [{ address: own, path: ownKey }, { address: second }] = [await recover(0), await recover(1)];
   const browser = await launchBrowser();
   t.after(() => browser.close());
   const network = await TestNetwork.start(join(directory, 'net'), {
@@ -65,10 +67,18 @@ test('a wallet in the browser', { skip }, async (t) => {
   await t.test('the story of a holder', async (suite) => {
     const client = new Client(network.node(1).rpc_url);
     const storyIn = async (locale: string): Promise<Story> => {
-      // One step cuts the page off from its node.
+      // Some steps cut the page off from its node.
       const options = { viewport: PHONE, locale, tolerated: /ERR_CONNECTION_REFUSED/ };
       const page = await siteOf(browser, network).open(suite, '', options);
-      return { network, client, holder: new Holder(page), extension: new Extension(page, mnemonic), own, second };
+      return {
+        network,
+        client,
+        holder: new Holder(page),
+        extension: new Extension(page, mnemonic),
+        own,
+        second,
+        ownKey,
+      };
     };
     const english = await storyIn('en-GB');
     await play(english, PAYING);
@@ -77,5 +87,6 @@ test('a wallet in the browser', { skip }, async (t) => {
     // The blocks that unbonding takes would end the referendum, so both have voted by now.
     await Promise.all([play(english, LEAVING), play(german, { 'a holder in German leaves': leaveInGerman })]);
     await play(english, EXPLORING);
+    await play(english, RECONSIDERING);
   });
 });

@@ -6,7 +6,7 @@ import { addressToBech32, messages } from '#sdk/client.ts';
 import { shortenBech32 } from '#web/text/format.ts';
 import type { Story } from './story.ts';
 
-const BROADCASTS = '**/v1/client/broadcast_tx_*';
+export const BROADCASTS = '**/v1/client/broadcast_tx_*';
 const bech32 = (address: string): string => addressToBech32(address, 'acme');
 
 export const PAYING = {

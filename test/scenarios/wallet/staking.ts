@@ -78,6 +78,7 @@ export const STAKING = {
     await holder.picture('inherited-vote');
     await holder.start('Vote no');
     await holder.review();
+    await holder.sees(/^Your vote counts with your 996\.\d+ ACME/);
     await holder.send();
     assert.ok((await client.referendum(1))!.tally.no > 990_000_000n);
     await holder.press('Close');

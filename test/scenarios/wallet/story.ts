@@ -12,4 +12,6 @@ export interface Story {
   /** The wallet's two accounts in hex, as `keys recover --solana` gives them. */
   readonly own: string;
   readonly second: string;
+  /** The key file of the first account. */
+  readonly ownKey: string;
 }
