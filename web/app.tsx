@@ -1,4 +1,3 @@
-import { signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { acceptingBech32 } from './components/address-forms.tsx';
@@ -10,7 +9,8 @@ import { Problems } from './components/frame/problems.tsx';
 import { Title } from './components/frame/title.tsx';
 import { Loading } from './components/results/query-result.tsx';
 import { hasDiagnostics } from './data/live.ts';
-import { HOME, parseRoute, type Route, toHref } from './data/route.ts';
+import { currentRoute } from './data/location.ts';
+import { HOME, type Route, toHref } from './data/route.ts';
 import { findLink } from './data/tabs.ts';
 import { Account } from './views/account.tsx';
 import { Balances } from './views/balances.tsx';
@@ -67,13 +67,8 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
 /** The views that show only diagnostics, which a public node does not serve. */
 const OPERATOR_VIEWS: readonly string[] = ['node', 'crash', 'broadcasts'];
 
-const route = signal(parseRoute(location.hash));
-addEventListener('hashchange', () => {
-  route.value = parseRoute(location.hash);
-});
-
 export function App() {
-  const { value: current } = route;
+  const { value: current } = currentRoute;
   const View = Object.hasOwn(VIEWS, current.view) ? VIEWS[current.view]! : NotFound;
   const link = findLink(current);
   const isServed = hasDiagnostics.value === true || !OPERATOR_VIEWS.includes(current.view);

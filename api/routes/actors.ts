@@ -3,11 +3,11 @@ import { actorOptionsSchema, epochSchema } from '#chain/state/record-schema.ts';
 import {
   addressHeightRequest,
   amount,
+  continued,
   heightRequest,
   hex,
   integer,
   lenient,
-  paged,
   sortedListRequest,
 } from './fields.ts';
 import { defineRoute, toPascalCase } from './route.ts';
@@ -86,7 +86,7 @@ function routesOf<Many extends string>(
       path: `/v1/query/${many}`,
       summary: `List actors of type ${type} at a height, in any status.`,
       request: sortedListRequest,
-      response: z.object({ ...shape, ...paged }).describe('Actors of any status, sorted by address.'),
+      response: z.object({ ...shape, ...continued }).describe('Actors of any status, sorted by address.'),
     }),
   };
 }

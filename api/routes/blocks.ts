@@ -1,10 +1,11 @@
 import * as z from 'zod';
 import {
+  continued,
+  cursorFields,
   hashField,
   heightField,
   hex,
   integer,
-  paged,
   pageFields,
   prunedBelow,
   queryHeight,
@@ -122,9 +123,10 @@ export const listBlocks = defineRoute({
     page: pageFields.page,
     per_page: z.int().min(1).max(MAX_BLOCKS_PER_PAGE).default(30).describe('Items per page.'),
     sort: sortField,
+    ...cursorFields,
   }),
   response: z
-    .object({ blocks: z.array(blockSummary), total_blocks: z.int(), pruned_below: prunedBelow, ...paged })
+    .object({ blocks: z.array(blockSummary), total_blocks: z.int(), pruned_below: prunedBelow, ...continued })
     .describe('Committed blocks. Extension of V1.'),
 });
 

@@ -60,6 +60,18 @@ export const pageFields = {
   page: z.int().min(1).default(1).describe('Page number, starting at 1.'),
   per_page: z.int().min(1).max(MAX_PER_PAGE).default(30).describe('Items per page.'),
 };
+/** A cursor names the gap after an item, so the same one leads forwards and backwards. */
+export const cursorFields = {
+  cursor: z
+    .string()
+    .regex(/^[0-9A-Za-z.]{1,200}$/, 'must be the next_cursor of an earlier response')
+    .optional()
+    .describe('The `next_cursor` of another page. Unlike with `page`, new items shift nothing. Extension of V1.'),
+  reverse: z
+    .boolean()
+    .optional()
+    .describe('Lists the items before the cursor, the nearest first. Without a cursor, it begins with the last item.'),
+};
 export const sortField = z.enum(['asc', 'desc']).default('desc').describe('Sort order.').meta({ title: 'SortOrder' });
 
 /** The effects of a batch take up to a few hundred rows, so a page with them is shorter. */
@@ -86,7 +98,7 @@ export const addressHeightRequest = z
     height: heightField,
   })
   .meta({ title: 'AddressHeightRequest' });
-export const listRequest = heightRequest.extend(pageFields).meta({ title: 'ListRequest' });
+export const listRequest = heightRequest.extend({ ...pageFields, ...cursorFields }).meta({ title: 'ListRequest' });
 export const sortedListRequest = listRequest
   .extend({ sort: sortField, ...effectsField })
   .check(shortWithEffects)
@@ -98,20 +110,24 @@ const cursorField = z
   .regex(/^\d{1,15}-\d{1,8}$/, 'must be the next_cursor of an earlier response')
   .describe('The `next_cursor` of the previous page. Unlike `page`, it reaches the whole history.');
 
-export const latestRequest = z.strictObject({
-  ...pageFields,
-  sort: z
-    .literal('desc', 'must be desc: only newest first is supported')
-    .default('desc')
-    .describe('Always newest first.'),
-});
-export const historyRequest = latestRequest
-  .extend({ address: addressField('Address of the account.'), cursor: cursorField.optional(), ...effectsField })
+export const latestRequest = z
+  .strictObject({
+    ...pageFields,
+    sort: z
+      .literal('desc', 'must be desc: only newest first is supported')
+      .default('desc')
+      .describe('Always newest first.'),
+    cursor: cursorField.optional(),
+    reverse: cursorFields.reverse,
+    ...effectsField,
+  })
   .check(shortWithEffects)
   .refine(({ page, cursor }) => page === 1 || cursor === undefined, {
     error: 'set either page or cursor, not both',
     path: ['cursor'],
-  })
+  });
+export const historyRequest = latestRequest
+  .safeExtend({ address: addressField('Address of the account.') })
   .meta({ title: 'HistoryRequest' });
 
 /** Describing a schema copies it and keeps the original, at 1 kB each. So hundreds of fields share these originals. */
@@ -131,14 +147,13 @@ export const paged = {
   total_pages: z.int().describe('Number of pages.'),
 };
 
-export const historyCursor = z
-  .string()
-  .optional()
-  .describe('In the history of an account: send it as `cursor` to get the next page. Absent on the last page.');
 export const nextCursor = z
   .string()
   .optional()
   .describe('Send it as `cursor` to get the next page. Absent on the last page.');
+
+/** The fields of a list that has both page numbers and cursors. */
+export const continued = { next_cursor: nextCursor, ...paged };
 
 /** Present only on a node that lacks the first blocks. */
 export const prunedBelow = integer(

@@ -12,11 +12,11 @@ export function acceptingBech32(View: ComponentType<Route>): ComponentType<Route
   return (route) => (looksLikeBech32(route.id) ? <RedirectToHex {...route} /> : <View {...route} />);
 }
 
-function RedirectToHex({ view, id, page, params }: Route) {
+function RedirectToHex({ view, id, params }: Route) {
   const { value, error } = useQuery(getAddress, { address: id });
   useEffect(() => {
-    if (value !== undefined) location.replace(toHref(view, value.address, page, params));
-  }, [view, value, page, params]);
+    if (value !== undefined) location.replace(toHref(view, value.address, params));
+  }, [view, value, params]);
   return (
     <>
       <Title>Account</Title>

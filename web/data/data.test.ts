@@ -15,18 +15,16 @@ import { layOutTree } from './tree-layout.ts';
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const HASH = 'ab'.repeat(32);
 
-test('a route encodes the view, the ID and the page number', () => {
-  assert.deepEqual(parseRoute(''), { view: 'explore', id: '', page: 1, params: {} });
-  assert.deepEqual(parseRoute(toHref('account', ADDRESS, 3, { to: 'a&b?', from: '' })), {
+test('a route encodes the view, the ID and the parameters', () => {
+  assert.deepEqual(parseRoute(''), { view: 'explore', id: '', params: {} });
+  assert.deepEqual(parseRoute(toHref('account', ADDRESS, { to: 'a&b?', from: '' })), {
     view: 'account',
     id: ADDRESS,
-    page: 3,
     params: { to: 'a&b?' },
   });
-  assert.deepEqual(parseRoute(`#/account/0x${ADDRESS.toUpperCase()}?page=x`), {
+  assert.deepEqual(parseRoute(`#/account/0x${ADDRESS.toUpperCase()}?from=`), {
     view: 'account',
     id: ADDRESS,
-    page: 1,
     params: {},
   });
   const name = 'a/b c?<i>.json';
@@ -50,7 +48,7 @@ test('search recognizes heights, addresses and hashes in any notation', () => {
 
 test('any other search term is a name, whose imitations match too', () => {
   for (const text of ['hello', '0x12', `${HASH}00`, '<b>', 'Node1Staking', 'my_node', 'a/b?c&d=#%', 'CAFE'])
-    assert.deepEqual(parseRoute(resolveSearch(text)!), { view: 'search', id: '', page: 1, params: { name: text } });
+    assert.deepEqual(parseRoute(resolveSearch(text)!), { view: 'search', id: '', params: { name: text } });
   assert.equal(resolveSearch('"812"'), '#/search?name=812');
   for (const name of ['The ACME One', 'Ácme\u200b one', 'ａｃｍｅone']) assert.ok(isNameMatch(name, 'acme one'), name);
   for (const term of ['acne', '.*', '\u200b']) assert.ok(!isNameMatch('Acme', term), term);

@@ -3,16 +3,14 @@ import { HEX_ADDRESS, looksLikeBech32 } from '#chain/encoding/address-text.ts';
 import { normalizeHex } from '#chain/encoding/hex.ts';
 
 /**
- * Routes have the form `#/VIEW/ID?page=N`. They use the URL fragment, so the page works under any path prefix of a
+ * Routes have the form `#/VIEW/ID?NAME=VALUE`. They use the URL fragment, so the page works under any path prefix of a
  * proxy and never collides with an API route.
  */
 export interface Route {
   readonly view: string;
   /** A height, hash, address or name; empty: none. */
   readonly id: string;
-  /** Counts from 1. */
-  readonly page: number;
-  /** The other parameters, such as filters. None is empty. */
+  /** Filters, and the places in lists. None is empty. */
   readonly params: Params;
 }
 
@@ -26,19 +24,13 @@ const MIN_BECH32_LENGTH = 30;
 export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#?\/?/, '').split('?', 2);
   const [view = '', id = ''] = path.split('/', 2);
-  const { page: text, ...params } = Object.fromEntries([...new URLSearchParams(query)].filter(([, value]) => value));
-  const page = Number(text);
-  return {
-    view: view || HOME,
-    id: normalizeHex(decoded(id)),
-    page: Number.isSafeInteger(page) && page > 0 ? page : 1,
-    params,
-  };
+  const params = Object.fromEntries([...new URLSearchParams(query)].filter(([, value]) => value));
+  return { view: view || HOME, id: normalizeHex(decoded(id)), params };
 }
 
-export function toHref(view: string, id: string | number | bigint = '', page = 1, params: Params = {}): string {
+export function toHref(view: string, id: string | number | bigint = '', params: Params = {}): string {
   const path = id === '' ? `#/${view}` : `#/${view}/${encodeURIComponent(String(id))}`;
-  const set = Object.entries({ ...params, page: page === 1 ? '' : String(page) }).filter(([, value]) => value);
+  const set = Object.entries(params).filter((entry): entry is [string, string] => !!entry[1]);
   return set.length === 0 ? path : `${path}?${new URLSearchParams(set)}`;
 }
 
@@ -63,5 +55,5 @@ export function resolveSearch(typed: string): string | null {
   // A transaction or block hash. The view asks the node which.
   if (/^[0-9a-f]{64}$/.test(hex)) return toHref('find', hex);
   if (paramMeaning(text) !== '') return toHref('parameters', text);
-  return toHref('search', '', 1, { name: text.replace(/^"(.+)"$/, '$1') });
+  return toHref('search', '', { name: text.replace(/^"(.+)"$/, '$1') });
 }

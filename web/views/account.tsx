@@ -16,36 +16,37 @@ import { Properties } from '../components/properties.tsx';
 import { Claims } from '../components/relays/claims.tsx';
 import { OpenReports, ReportCards } from '../components/relays/reports.tsx';
 import { Session } from '../components/relays/session.tsx';
-import { PagedResult } from '../components/results/paged-result.tsx';
+import { List } from '../components/results/list.tsx';
 import { Loading, QueryResult } from '../components/results/query-result.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, Amount, ChainText, Hex } from '../components/values.tsx';
 import { useLoaded, useQuery } from '../data/api.ts';
 import { followChanges } from '../data/changes/change-rows.ts';
 import { isPayee } from '../data/labels.ts';
+import { routeSource } from '../data/lists/route-sources.ts';
+import { isBlank, useList } from '../data/lists/use-list.ts';
 import { networkId, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { command } from '../text/commands.ts';
 import { formatBasisPoints } from '../text/format.ts';
 import { Validator } from './validator.tsx';
 
-const PER_PAGE = 25;
 /** The number of balance changes shown next to the transactions. The full history has its own view. */
 const PREVIEW_ROWS = 10;
 
 /** An address. That of a validator gets the validator's page, under either route. */
-export function Account({ id: address, page }: Route) {
+export function Account({ id: address, params }: Route) {
   const { value: validator, error } = useQuery(ACTOR_ROUTES.validator.get, { address }, refreshCount.value);
-  const [firstPage] = useState(page);
+  const [isPaged] = useState(params.txs !== undefined);
   if (validator !== undefined)
     return (
       <>
         <Validator {...validator} />
         {/* With another output address, the signing key's account holds little more than fees. */}
-        <details class="own-account" open={validator.output_addr === address || firstPage > 1}>
+        <details class="own-account" open={validator.output_addr === address || isPaged}>
           <summary>Account of the signing key</summary>
           <div>
-            <Contents address={address} page={page} isValidator />
+            <Contents address={address} isValidator />
           </div>
         </details>
       </>
@@ -62,19 +63,18 @@ export function Account({ id: address, page }: Route) {
           <Hex value={address} what="hex address" isWhole />
         </p>
       </section>
-      <Contents address={address} page={page} isValidator={false} />
+      <Contents address={address} isValidator={false} />
     </>
   );
 }
 
 interface AccountProps {
   readonly address: string;
-  readonly page: number;
   readonly isValidator: boolean;
 }
 
 /** An account's holding, roles and history. */
-function Contents({ address, page, isValidator }: AccountProps) {
+function Contents({ address, isValidator }: AccountProps) {
   const account = useQuery(getAccount, { address }, refreshCount.value);
   return (
     <QueryResult query={account} what="account">
@@ -97,7 +97,7 @@ function Contents({ address, page, isValidator }: AccountProps) {
               ]}
             />
           )}
-          <History address={address} page={page} isValidator={isValidator} />
+          <History address={address} isValidator={isValidator} />
           <RecentChanges address={address} />
         </>
       )}
@@ -115,29 +115,28 @@ function RecentChanges({ address }: { address: string }) {
         <a href={toHref('balances', address)}>Show all, filter and export</a>
       </header>
       <QueryResult query={query} what="balance changes">
-        {(page) => <ChangeTable page={page} of={address} />}
+        {({ rows }) => <ChangeTable rows={rows} of={address} />}
       </QueryResult>
     </section>
   );
 }
 
-function History({ address, page, isValidator }: AccountProps) {
-  const query = useQuery(
-    listAccountTxs,
-    { address, page, per_page: PER_PAGE, with_effects: true },
-    page === 1 ? refreshCount.value : 0,
+function History({ address, isValidator }: AccountProps) {
+  const list = useList(
+    'txs',
+    routeSource(listAccountTxs, { address, with_effects: true }, ({ txs }) => txs),
   );
   // A delegation is in its delegator's history only, so "No transactions" would mislead.
-  if (isValidator && query.value?.total_txs === 0) return null;
+  if (isValidator && isBlank(list)) return null;
   return (
     <section aria-label="Transactions">
       <header class="title">
         <h2>Transactions</h2>
         <a href={toHref('balances', address)}>Filter and export</a>
       </header>
-      <PagedResult query={query} what="transactions" view="account" id={address} page={page}>
-        {({ txs }) => <Transactions transactions={txs} of={address} />}
-      </PagedResult>
+      <List list={list} what="transactions">
+        {(txs) => <Transactions transactions={txs} of={address} />}
+      </List>
     </section>
   );
 }

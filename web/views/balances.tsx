@@ -2,16 +2,14 @@ import { ChangeTable, readChanges } from '../components/changes/change-table.tsx
 import { CsvExport } from '../components/changes/csv-export.tsx';
 import { Filters } from '../components/changes/filters.tsx';
 import { Title } from '../components/frame/title.tsx';
-import { CursorResult } from '../components/results/paged-result.tsx';
+import { List } from '../components/results/list.tsx';
 import { Empty, Loading } from '../components/results/query-result.tsx';
 import { Address } from '../components/values.tsx';
-import { useLoaded } from '../data/api.ts';
-import { loadChanges } from '../data/changes/change-rows.ts';
+import { changeSource } from '../data/changes/change-rows.ts';
 import { type ChangeRequest, toChangeRequest } from '../data/changes/changes.ts';
+import { useList } from '../data/lists/use-list.ts';
 import { blocks } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-
-const PER_PAGE = 25;
 
 /** The balance changes of an account, or without an ID those of all accounts. */
 export function Balances(route: Route) {
@@ -37,21 +35,20 @@ function Matches(route: Route) {
   if (latest === undefined) return <Loading what="balance changes" />;
   const request = toChangeRequest(route.id, route.params, latest.timestamp_ms);
   if (request === null) return <Empty>No block was committed on these days.</Empty>;
-  return <List key={JSON.stringify(request)} route={route} request={request} />;
+  return <Changes key={JSON.stringify(request)} route={route} request={request} />;
 }
 
 /** It does not refresh, because a filter can take a long search. */
-function List({ route, request }: { route: Route; request: ChangeRequest }) {
-  const { cursor } = route.params;
-  const query = useLoaded(cursor ?? '', () => loadChanges(readChanges, request, PER_PAGE, cursor));
+function Changes({ route, request }: { route: Route; request: ChangeRequest }) {
+  const list = useList('changes', changeSource(readChanges, request), { refreshKey: 0 });
   return (
     <section>
       <div class="end">
         <CsvExport request={request} />
       </div>
-      <CursorResult query={query} what="balance changes" route={route}>
-        {(page) => <ChangeTable page={page} of={route.id} />}
-      </CursorResult>
+      <List list={list} what="balance changes">
+        {(rows) => <ChangeTable rows={rows} of={route.id} />}
+      </List>
     </section>
   );
 }

@@ -2,19 +2,19 @@ import { type BlockSummary, type Block as CommittedBlock, getBlock, listBlocks }
 import { listBlockTxs } from '#api/routes/transactions/transactions.ts';
 import { Title } from '../components/frame/title.tsx';
 import { Properties } from '../components/properties.tsx';
-import { PagedResult } from '../components/results/paged-result.tsx';
+import { List } from '../components/results/list.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, ChainText, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
+import { routeSource } from '../data/lists/route-sources.ts';
+import { useList } from '../data/lists/use-list.ts';
 import { blocks } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
 
-const PER_PAGE = 25;
-
 /** A block by its height. */
-export function Block({ id, page }: Route) {
+export function Block({ id }: Route) {
   const requested = Number(id);
   const isFirst = requested === 0;
   // The API reads height 0 as the latest block, so the node's first block, usually genesis, is found by hash.
@@ -46,7 +46,7 @@ export function Block({ id, page }: Route) {
       <QueryResult query={query} what="block">
         {(block) => <BlockProperties committed={block} summary={listed.value?.blocks[0]} />}
       </QueryResult>
-      {height > 0 && query.value && <Contents height={height} page={page} />}
+      {height > 0 && query.value && <Contents height={height} />}
     </>
   );
 }
@@ -118,14 +118,15 @@ function Validators({ summary, addresses }: { summary: string; addresses: readon
   );
 }
 
-function Contents({ height, page }: { height: number; page: number }) {
-  const query = useQuery(listBlockTxs, { height, page, per_page: PER_PAGE, sort: 'asc', with_effects: true });
+function Contents({ height }: { height: number }) {
+  const source = routeSource(listBlockTxs, { height, sort: 'asc', with_effects: true }, (page) => page.transactions);
+  const list = useList('txs', source, { refreshKey: 0 });
   return (
     <section>
       <h2>Transactions</h2>
-      <PagedResult query={query} what="transactions" view="block" id={String(height)} page={page}>
-        {({ transactions }) => <Transactions transactions={transactions} hasHeights={false} />}
-      </PagedResult>
+      <List list={list} what="transactions">
+        {(transactions) => <Transactions transactions={transactions} hasHeights={false} />}
+      </List>
     </section>
   );
 }

@@ -2,33 +2,31 @@ import { listBlocks } from '#api/routes/blocks.ts';
 import { listTxs } from '#api/routes/transactions/transactions.ts';
 import { BlockTable } from '../components/block-table.tsx';
 import { Title } from '../components/frame/title.tsx';
-import { PagedResult } from '../components/results/paged-result.tsx';
+import { List } from '../components/results/list.tsx';
 import { Transactions } from '../components/transactions.tsx';
-import { useQuery } from '../data/api.ts';
-import { refreshCount } from '../data/live.ts';
-import { type Route, toHref } from '../data/route.ts';
+import { routeSource } from '../data/lists/route-sources.ts';
+import { useList } from '../data/lists/use-list.ts';
+import { toHref } from '../data/route.ts';
 
-/** Rows per page. */
-const PER_PAGE = 25;
-
-export function Blocks({ page }: Route) {
-  // New blocks appear only on the first page.
-  const query = useQuery(listBlocks, { page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
+export function Blocks() {
+  const list = useList(
+    'blocks',
+    routeSource(listBlocks, {}, ({ blocks }) => blocks),
+  );
   return (
     <>
       <Title>Blocks</Title>
-      <PagedResult query={query} what="blocks" view="blocks" page={page}>
-        {(found) => <BlockTable blocks={found.blocks} />}
-      </PagedResult>
+      <List list={list} what="blocks">
+        {(blocks) => <BlockTable blocks={blocks} />}
+      </List>
     </>
   );
 }
 
-export function LatestTransactions({ page }: Route) {
-  const query = useQuery(
-    listTxs,
-    { page, per_page: PER_PAGE, with_effects: true },
-    page === 1 ? refreshCount.value : 0,
+export function LatestTransactions() {
+  const list = useList(
+    'txs',
+    routeSource(listTxs, { with_effects: true }, ({ txs }) => txs),
   );
   return (
     <>
@@ -36,9 +34,9 @@ export function LatestTransactions({ page }: Route) {
         <Title>Transactions</Title>
         <a href={toHref('balances')}>Filter and export</a>
       </header>
-      <PagedResult query={query} what="transactions" view="transactions" page={page}>
-        {({ txs }) => <Transactions transactions={txs} />}
-      </PagedResult>
+      <List list={list} what="transactions">
+        {(txs) => <Transactions transactions={txs} />}
+      </List>
     </>
   );
 }

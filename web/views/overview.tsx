@@ -89,7 +89,7 @@ function MedianYield() {
   return (
     <Tile
       name="Annual yield"
-      href={toHref('staked', 'validators', 1, { sort: 'yield' })}
+      href={toHref('staked', 'validators', { sort: 'yield' })}
       note={median === null ? performance.value && 'Not measured yet' : note}
     >
       {orUnknown(median, formatShare)} {isRising && median !== null && <span class="tag up">still rising</span>}

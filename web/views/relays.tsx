@@ -4,33 +4,36 @@ import { Title } from '../components/frame/title.tsx';
 import { Claims } from '../components/relays/claims.tsx';
 import { Gateway, Servicer } from '../components/relays/relay-roles.tsx';
 import { Session } from '../components/relays/session.tsx';
+import { List } from '../components/results/list.tsx';
 import { Empty, QueryResult } from '../components/results/query-result.tsx';
 import { Address } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
+import { routeSource } from '../data/lists/route-sources.ts';
+import { useList } from '../data/lists/use-list.ts';
 import { hasDiagnostics, nowMs } from '../data/live.ts';
-import type { Route } from '../data/route.ts';
 
-/** The number of applications whose sessions are shown. */
+/** The number of applications on a page of sessions. Each of their services takes a request. */
 const SESSIONS = 6;
 /** Each refresh makes the node collect its metrics. It is timed, because backends also fail while no blocks arrive. */
 const REFRESH_MS = 3_000;
 
 /** This node's servicer and gateway, and the network's claims and sessions. */
-export function Relays({ page }: Route) {
-  const applications = useQuery(listApplications, { per_page: SESSIONS });
+export function Relays() {
+  const source = routeSource(listApplications, {}, ({ apps }) => apps);
+  const applications = useList('sessions', source, { perPage: SESSIONS });
   return (
     <>
       <Title>Relays</Title>
       {hasDiagnostics.value && <OwnRoles />}
       <section>
         <h2>Open claims of the network</h2>
-        <Claims page={page} />
+        <Claims />
       </section>
       <section>
         <h2>Sessions</h2>
-        <QueryResult query={applications} what="applications">
-          {({ apps }) => <Sessions apps={apps} />}
-        </QueryResult>
+        <List list={applications} what="sessions">
+          {(apps) => <Sessions apps={apps} />}
+        </List>
       </section>
     </>
   );

@@ -1,15 +1,14 @@
 import { Title } from '../components/frame/title.tsx';
 import { OpenReports, ReportCards } from '../components/relays/reports.tsx';
-import type { Route } from '../data/route.ts';
 
 /** How fishermen have scored the servicers. */
-export function Reports({ page }: Route) {
+export function Reports() {
   return (
     <>
       <Title>Report cards</Title>
-      <ReportCards page={page} />
+      <ReportCards />
       <section>
-        <h2>Next reports to settle</h2>
+        <h2>Open reports</h2>
         <OpenReports />
       </section>
     </>

@@ -1,12 +1,11 @@
 import { listServices } from '#api/routes/relays/services.ts';
 import type { ServiceJson } from '#chain/state/record-json.ts';
 import { Title } from '../components/frame/title.tsx';
-import { PagedResult } from '../components/results/paged-result.tsx';
+import { List } from '../components/results/list.tsx';
 import { type Column, Table } from '../components/table.tsx';
 import { Address, ChainText } from '../components/values.tsx';
-import { useQuery } from '../data/api.ts';
-import { refreshCount } from '../data/live.ts';
-import type { Route } from '../data/route.ts';
+import { routeSource } from '../data/lists/route-sources.ts';
+import { useList } from '../data/lists/use-list.ts';
 import { formatNumber, formatShare } from '../text/format.ts';
 
 const PER_PAGE = 50;
@@ -43,14 +42,15 @@ const COLUMNS: readonly Column<ServiceJson>[] = [
 ];
 
 /** The services, with their prices and difficulty. */
-export function Services({ page }: Route) {
-  const query = useQuery(listServices, { page, per_page: PER_PAGE }, refreshCount.value);
+export function Services() {
+  const source = routeSource(listServices, {}, ({ services }) => services);
+  const list = useList('services', source, { perPage: PER_PAGE });
   return (
     <>
       <Title>Services</Title>
-      <PagedResult query={query} what="services" view="services" page={page}>
-        {({ services }) => <Table rows={services} columns={COLUMNS} keyOf={({ id }) => id} empty={EMPTY} />}
-      </PagedResult>
+      <List list={list} what="services">
+        {(services) => <Table rows={services} columns={COLUMNS} keyOf={({ id }) => id} empty={EMPTY} />}
+      </List>
     </>
   );
 }

@@ -1,18 +1,18 @@
 import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '#api/routes/actors.ts';
 import { Title } from '../components/frame/title.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
-import { PagedResult, Pager } from '../components/results/paged-result.tsx';
+import { List } from '../components/results/list.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
-import { useLoaded, useQuery } from '../data/api.ts';
+import { useLoaded } from '../data/api.ts';
 import { readTopHolders } from '../data/holders/top-holders.ts';
-import { refreshCount } from '../data/live.ts';
+import { routeSource } from '../data/lists/route-sources.ts';
+import { listOf, useList } from '../data/lists/use-list.ts';
 import type { Route } from '../data/route.ts';
 import { Validators } from './validators.tsx';
 
 const PER_PAGE = 50;
-const HOLDERS_PER_PAGE = 25;
 
 /** The lists of relay roles, by the ID in their route. */
 const LISTS: Readonly<Record<string, readonly [type: ActorTypeName, title: string]>> = {
@@ -46,22 +46,21 @@ export function Staked(route: Route) {
   return Object.hasOwn(LISTS, route.id) ? <RelayActors {...route} /> : <Validators {...route} />;
 }
 
-function RelayActors({ id, page }: Route) {
+function RelayActors({ id }: Route) {
   const [type, title] = LISTS[id]!;
-  const query = useQuery(ACTOR_ROUTES[type].list, { page, per_page: PER_PAGE, sort: 'asc' }, refreshCount.value);
+  const source = routeSource(ACTOR_ROUTES[type].list, { sort: 'asc' }, (page) => actorsOn(type, page));
+  const list = useList('actors', source, { perPage: PER_PAGE });
   return (
     <>
       <Title>{title}</Title>
-      <PagedResult query={query} what={title.toLowerCase()} view="staked" id={id} page={page}>
-        {(found) => (
-          <Table rows={actorsOn(type, found)} columns={COLUMNS} keyOf={(row) => row.address} empty="None are staked." />
-        )}
-      </PagedResult>
+      <List list={list} what={title.toLowerCase()}>
+        {(rows) => <Table rows={rows} columns={COLUMNS} keyOf={(row) => row.address} empty="None are staked." />}
+      </List>
     </>
   );
 }
 
-export function TopHolders({ view, page }: Route) {
+export function TopHolders({ view }: Route) {
   const query = useLoaded(view, readTopHolders);
   return (
     <>
@@ -78,21 +77,29 @@ export function TopHolders({ view, page }: Route) {
                 This network has more delegations than the page reads. Those to smaller validators are left out.
               </p>
             )}
-            <Table
-              rows={holders
-                .map((account, index) => ({ ...account, rank: index + 1 }))
-                .slice((page - 1) * HOLDERS_PER_PAGE, page * HOLDERS_PER_PAGE)}
-              columns={[
-                { name: 'Rank', cell: ({ rank }) => rank },
-                { name: 'Account', hasLabel: false, cell: ({ address }) => <Address value={address} /> },
-                { name: 'Balance', class: 'end', cell: ({ balance }) => <Amount value={String(balance)} /> },
-                { name: 'Staked', class: 'end', cell: ({ staked }) => <Amount value={String(staked)} /> },
-                { name: 'Total', class: 'end total', cell: ({ total }) => <Amount value={String(total)} /> },
-              ]}
-              keyOf={({ address }) => address}
-              empty="No accounts."
-            />
-            <Pager view={view} page={page} pages={Math.ceil(holders.length / HOLDERS_PER_PAGE)} />
+            <List
+              list={listOf(
+                'holders',
+                holders.map((account, index) => ({ ...account, rank: index + 1 })),
+                ({ address }) => address,
+              )}
+              what="holders"
+            >
+              {(rows) => (
+                <Table
+                  rows={rows}
+                  columns={[
+                    { name: 'Rank', cell: ({ rank }) => rank },
+                    { name: 'Account', hasLabel: false, cell: ({ address }) => <Address value={address} /> },
+                    { name: 'Balance', class: 'end', cell: ({ balance }) => <Amount value={String(balance)} /> },
+                    { name: 'Staked', class: 'end', cell: ({ staked }) => <Amount value={String(staked)} /> },
+                    { name: 'Total', class: 'end total', cell: ({ total }) => <Amount value={String(total)} /> },
+                  ]}
+                  keyOf={({ address }) => address}
+                  empty="No accounts."
+                />
+              )}
+            </List>
           </section>
         )}
       </QueryResult>

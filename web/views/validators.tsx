@@ -1,12 +1,13 @@
 import { Title } from '../components/frame/title.tsx';
 import { PerformanceNote, usePerformance } from '../components/holders/performance.tsx';
 import { HaltingMark, validatorColumns } from '../components/holders/validators.tsx';
-import { Pager } from '../components/results/paged-result.tsx';
+import { List } from '../components/results/list.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { type Sorting, Table } from '../components/table.tsx';
 import { useLoaded } from '../data/api.ts';
 import { type RankedValidator, sortRows } from '../data/holders/ranking.ts';
 import { readValidators } from '../data/holders/validators.ts';
+import { listOf } from '../data/lists/use-list.ts';
 import { summaryCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
@@ -24,7 +25,7 @@ export function Validators(route: Route) {
           <>
             <Halting validators={validators} />
             {!isComplete && <p class="notice">Only {formatNumber(validators.length)} validators were read.</p>}
-            <List validators={validators} route={route} />
+            <Ranking validators={validators} route={route} />
           </>
         )}
       </QueryResult>
@@ -44,7 +45,7 @@ function Halting({ validators }: { validators: readonly RankedValidator[] }) {
   );
 }
 
-function List({ validators, route: { page, params } }: { validators: readonly RankedValidator[]; route: Route }) {
+function Ranking({ validators, route: { params } }: { validators: readonly RankedValidator[]; route: Route }) {
   const performance = usePerformance();
   const columns = validatorColumns(validators, performance);
   const sortBy = (wanted = '') => columns.find(({ sort }) => sort?.key === wanted)?.sort;
@@ -52,27 +53,23 @@ function List({ validators, route: { page, params } }: { validators: readonly Ra
   const sorting: Sorting = {
     key: sort.key,
     isDescending: params.order === undefined ? sort.isDescending : params.order === 'desc',
-    hrefOf: (key, isDescending) =>
-      toHref('staked', 'validators', 1, { sort: key, order: isDescending ? 'desc' : 'asc' }),
+    hrefOf: (key, isDescending) => toHref('staked', 'validators', { sort: key, order: isDescending ? 'desc' : 'asc' }),
   };
-  const rows = sortRows(validators, sort.read, sorting.isDescending).slice((page - 1) * PER_PAGE, page * PER_PAGE);
+  const sorted = sortRows(validators, sort.read, sorting.isDescending);
   return (
     <>
-      <Table
-        class="ranking"
-        rows={rows}
-        columns={columns}
-        sorting={sorting}
-        keyOf={({ address }) => address}
-        empty="This page has no validators."
-      />
-      <Pager
-        view="staked"
-        id="validators"
-        page={page}
-        params={params}
-        pages={Math.ceil(validators.length / PER_PAGE)}
-      />
+      <List list={listOf('validators', sorted, ({ address }) => address, PER_PAGE)} what="validators">
+        {(rows) => (
+          <Table
+            class="ranking"
+            rows={rows}
+            columns={columns}
+            sorting={sorting}
+            keyOf={({ address }) => address}
+            empty="No validators."
+          />
+        )}
+      </List>
       <PerformanceNote performance={performance} />
     </>
   );

@@ -9,6 +9,7 @@ import { parseStateProof } from '#chain/proofs/parse-state-proof.ts';
 import { signerOf } from '#chain/transactions/message-codecs.ts';
 import type { Message } from '#chain/transactions/messages.ts';
 import { pruneAll, type RealLedger } from '#test/support/real-ledger.ts';
+import { assertCursorsWork } from './testing/cursors.ts';
 import { signedBy, startLedgerApi, tipHashOf } from './testing/ledger-api.ts';
 import { refused } from './testing/node.ts';
 
@@ -81,6 +82,7 @@ test('groups and proposals reach the API and SQL, and survive a restart, a snaps
     groups: [{ address: WALLET.hex, members: 2, threshold: 2, balance: '300', proposals }],
   });
   assert.deepEqual(await summaries({ has_proposals: true, height: 13 }), { groups: [] });
+  await assertCursorsWork(node, 'groups', 'groups');
   const ofCarol = async (height: number) => (await post('query/groups', { member: CAROL.hex, height })).total_groups;
   assert.deepEqual([await ofCarol(7), await ofCarol(8), (await post('query/groups', {})).total_groups], [1, 0, 2]);
   for (const [path, body, code] of [

@@ -13,6 +13,7 @@ import { collect } from '#sdk/client/testing/collect.ts';
 import { addressToBech32, Client, fromHex, type Message, messages, type Trust, toHex } from '#sdk/client.ts';
 import { until } from '#test/support/command.ts';
 import { pruneAll } from '#test/support/real-ledger.ts';
+import { assertCursorsWork } from './testing/cursors.ts';
 import { signedBy, startLedgerApi } from './testing/ledger-api.ts';
 import { healthyPeers, refused, startNode } from './testing/node.ts';
 
@@ -250,6 +251,7 @@ test('referenda keep their results, and are filtered by their status at a height
     referenda: [await post('query/referendum', { id: 1 })],
     total_pages: 2,
   });
+  await assertCursorsWork(node, 'referenda', 'referenda');
   refused(await node.post('/v1/query/referenda', { status: 'all' }), 400, 'INVALID_REQUEST');
   assert.equal((await client.verifiedReferendum(1, await trustAt())).referendum, null);
   assert.deepEqual((await delegationsOf({ delegator: BOB.hex }))[0]!.votes, []);
@@ -259,9 +261,9 @@ test('an ended referendum keeps its votes, and names the block that closed it', 
   const { votes, ...rest } = await post('query/referendum_votes', { id: 1 });
   assert.deepEqual(rest, {});
   assert.deepEqual(votes, [
-    { height: 5, voter: BOB.hex, validator: '', option: 'no', replaced: false },
-    { height: 5, voter: BOB.hex, validator: '', option: 'yes', replaced: true },
-    { height: 5, voter: A.hex, validator: A.hex, option: 'yes', replaced: false },
+    { height: 5, index: 2, voter: BOB.hex, validator: '', option: 'no', replaced: false },
+    { height: 5, index: 1, voter: BOB.hex, validator: '', option: 'yes', replaced: true },
+    { height: 5, index: 0, voter: A.hex, validator: A.hex, option: 'yes', replaced: false },
   ]);
   const first = await post('query/referendum_votes', { id: 1, per_page: 1 });
   const second = await post('query/referendum_votes', { id: 1, per_page: 2, cursor: first.next_cursor });

@@ -20,6 +20,7 @@ import { potoroo } from '#test/support/command.ts';
 import type { RpcConfig } from './config.ts';
 import { Database } from './io/database.ts';
 import { rpcMetrics } from './metrics.ts';
+import { assertCursorsWork } from './testing/cursors.ts';
 import { HEALTH, healthyPeers, nodesOfEachTest, refused, type TestNode } from './testing/node.ts';
 
 const SEED = new Uint8Array(32).fill(7);
@@ -305,6 +306,26 @@ test('cursors walk the whole history of an account, across and within blocks', a
   assert.match(rest.stdout, /^4 .*\n +2023-11-14T22:13:22Z /m);
   const wide = await potoroo('query', 'txs', address, '--node', node.url, '--all', '--wide');
   assert.match(wide.stdout, /^4 .* 2023-11-14T22:13:22\.000Z$/m);
+});
+
+test('a cursor leads forwards and backwards through blocks, transactions and actors', async () => {
+  const node = await start();
+  for (const sort of ['asc', 'desc']) {
+    await assertCursorsWork(node, 'blocks', 'blocks', { sort });
+    await assertCursorsWork(node, 'block_txs', 'transactions', { sort, height: 2 });
+    await assertCursorsWork(node, 'validators', 'validators', { sort, height: 2 });
+  }
+  await assertCursorsWork(node, 'txs', 'txs');
+  await assertCursorsWork(node, 'account_txs', 'txs', { address: toHex(ALICE) });
+  for (const [name, field] of [
+    ['blocks', 'blocks'],
+    ['block_txs', 'transactions'],
+  ] as const) {
+    assert.deepEqual((await node.query(name, { cursor: '999999999999999', sort: 'asc' }))[field], []);
+    assert.deepEqual((await node.query(name, { cursor: '999999999999999', reverse: true }))[field], []);
+    refused(await node.post(`/v1/query/${name}`, { cursor: 'x' }), 400, 'INVALID_REQUEST');
+  }
+  refused(await node.post('/v1/query/balances', { address: toHex(ALICE), reverse: true }), 400, 'INVALID_REQUEST');
 });
 
 test('a command refuses height 0, which the node would take for the latest', async () => {

@@ -4,6 +4,7 @@ import { genesisText, type TestKey, testKey } from '#actors/pocket/utility/testi
 import { claimOf, serve } from '#actors/pocket/utility/testing/relays.ts';
 import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import { parseStateProof } from '#chain/proofs/parse-state-proof.ts';
+import { assertCursorsWork } from './testing/cursors.ts';
 import { signedBy, startLedgerApi } from './testing/ledger-api.ts';
 import { refused } from './testing/node.ts';
 
@@ -54,6 +55,7 @@ test('sessions, claims and actors can be queried, the first two with proofs', as
 
   const claims = await node.query('claims', { servicer: assigned.hex });
   assert.deepEqual([claims.total_claims, claims.claims[0].amount, claims.claims[0].proved], [1, String(7 * 42), false]);
+  await assertCursorsWork(node, 'claims', 'claims');
   assert.equal((await node.query('claims', { application: servicer.hex })).total_claims, 0);
   assert.deepEqual(await node.query('supported_chains'), { supported_chains: ['0001'] });
   const param = await node.query('param', { param_name: 'blocks_per_session' });

@@ -26,6 +26,7 @@ import { createKey } from '#keys/keystore.ts';
 import { temporaryDirectory } from '#runtime/testing/temporary-directory.ts';
 import { codeBlocks } from '#test/support/pages.ts';
 import { checkAndRollBack, type RealLedger } from '#test/support/real-ledger.ts';
+import { assertCursorsWork } from './testing/cursors.ts';
 import { signedBy, startLedgerApi, tipHashOf } from './testing/ledger-api.ts';
 
 const [SERVICER, , LEAVER] = SERVICERS;
@@ -106,6 +107,9 @@ test('services, reports and cards reach the API, and survive a restart, a snapsh
   assert.deepEqual(await totals('reports', [10, 11, 20, 21]), [0, 1, 1, 0]);
   assert.deepEqual(await totals('report_cards', [20, 21, 27, 28]), [1, 2, 2, 1]);
   assert.deepEqual([await totals('services', [1, 0]), await totals('gateways', [0])], [[1, 1], [1]]);
+  await assertCursorsWork(node, 'services', 'services');
+  await assertCursorsWork(node, 'reports', 'reports', { height: 11 });
+  await assertCursorsWork(node, 'report_cards', 'report_cards', { height: 21 });
   const { report_cards: cards } = await post('query/report_cards', { servicer: SERVICER.hex });
   assert.deepEqual(cards, [
     {

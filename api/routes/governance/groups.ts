@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { groupSchema, proposalSchema } from '#chain/state/groups/group-schema.ts';
-import { addressField, addressHeightRequest, heightField, lenient, listRequest, paged } from '../fields.ts';
+import { addressField, addressHeightRequest, continued, heightField, lenient, listRequest } from '../fields.ts';
 import { defineRoute } from '../route.ts';
 import { proposedMessage } from '../transactions/messages.ts';
 
@@ -24,7 +24,7 @@ export const listGroups = defineRoute({
     member: addressField('Only the groups of this member.').optional(),
   }),
   response: z
-    .object({ groups: z.array(group), total_groups: z.int(), ...paged })
+    .object({ groups: z.array(group), total_groups: z.int(), ...continued })
     .describe('Groups, sorted by address. Extension of V1.'),
 });
 
@@ -58,6 +58,6 @@ export const listProposals = defineRoute({
   summary: "List a group's open proposals.",
   request: listRequest.extend({ group: addressField('Group address.') }),
   response: z
-    .object({ proposals: z.array(proposal), total_proposals: z.int(), ...paged })
+    .object({ proposals: z.array(proposal), total_proposals: z.int(), ...continued })
     .describe("A group's open proposals, sorted by ID. Extension of V1."),
 });

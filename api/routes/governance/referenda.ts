@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { referendumSchema, tallySchema } from '#chain/state/referenda/referendum-schema.ts';
 import {
+  continued,
   heightRequest,
   hex,
   integer,
   listRequest,
   nextCursor,
   openEnum,
-  paged,
   pageFields,
   prunedBelow,
 } from '../fields.ts';
@@ -84,13 +84,14 @@ export const listReferenda = defineRoute({
       .describe('Only those with this status. `open` selects those that await their tally or execution.'),
   }),
   response: z
-    .object({ referenda: z.array(referendum), total_referenda: z.int(), pruned_below: prunedBelow, ...paged })
+    .object({ referenda: z.array(referendum), total_referenda: z.int(), pruned_below: prunedBelow, ...continued })
     .describe('Referenda, newest first.'),
 });
 
 const castVote = z
   .object({
     height: integer('Height of its block.'),
+    index: z.int().describe('Counts the votes of that block.'),
     voter: hex('The signer.'),
     validator: hex("The validator for which it voted. Empty for a delegator's vote."),
     option: voteOption,

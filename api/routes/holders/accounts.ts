@@ -4,14 +4,13 @@ import {
   addressHeightRequest,
   amount,
   coin,
+  continued,
   heightField,
   heightRequest,
   hex,
-  historyCursor,
   historyRequest,
   integer,
   listField,
-  paged,
   prunedBelow,
 } from '../fields.ts';
 import { defineRoute } from '../route.ts';
@@ -80,9 +79,8 @@ export const listBalances = defineRoute({
     .object({
       balances: z.array(balanceChange),
       total_balances: z.int().describe('Capped at 10000.'),
-      next_cursor: historyCursor,
       pruned_below: prunedBelow,
-      ...paged,
+      ...continued,
     })
     .describe('Balances, newest first. Extension of V1.'),
 });

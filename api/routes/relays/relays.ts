@@ -4,6 +4,7 @@ import { stakedActor } from '../actors.ts';
 import {
   addressField,
   amount,
+  continued,
   heightField,
   hex,
   integer,
@@ -115,6 +116,6 @@ export const listClaims = defineRoute({
       path: ['servicers'],
     }),
   response: z
-    .object({ claims: z.array(claim), total_claims: z.int(), ...paged })
+    .object({ claims: z.array(claim), total_claims: z.int(), ...continued })
     .describe('Open claims, in order of settlement. Extension of V1.'),
 });

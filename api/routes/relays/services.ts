@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { reportCardSchema, reportSchema, serviceSchema } from '#chain/state/record-schema.ts';
-import { addressField, heightField, hex, lenient, listRequest, paged, serviceField } from '../fields.ts';
+import { addressField, continued, heightField, hex, lenient, listRequest, serviceField } from '../fields.ts';
 import { defineRoute } from '../route.ts';
 
 /** Routes for services, reports and report cards. */
@@ -26,7 +26,7 @@ export const listServices = defineRoute({
   summary: 'List the services that have an owner or were paid for recently.',
   request: listRequest,
   response: z
-    .object({ services: z.array(service), total_services: z.int(), ...paged })
+    .object({ services: z.array(service), total_services: z.int(), ...continued })
     .describe('Services, sorted by ID. Extension of V1.'),
 });
 
@@ -39,7 +39,7 @@ export const listReports = defineRoute({
   summary: "List the fishermen's unsettled reports.",
   request: servicerListRequest.extend({ fisherman: addressField('Only this fisherman.').optional() }),
   response: z
-    .object({ reports: z.array(lenient(reportSchema)), total_reports: z.int(), ...paged })
+    .object({ reports: z.array(lenient(reportSchema)), total_reports: z.int(), ...continued })
     .describe('Unsettled reports, in the order in which they are settled. Extension of V1.'),
 });
 
@@ -55,7 +55,7 @@ export const listReportCards = defineRoute({
   summary: "List the servicers' report cards.",
   request: servicerListRequest,
   response: z
-    .object({ report_cards: z.array(reportCard), total_report_cards: z.int(), ...paged })
+    .object({ report_cards: z.array(reportCard), total_report_cards: z.int(), ...continued })
     .describe(
       'Report cards, sorted by servicer and service. A servicer without a card is paid in full. Extension of V1.',
     ),

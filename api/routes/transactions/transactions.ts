@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import {
   coin,
+  continued,
   effectsField,
   errorResponse,
   hashField,
   hex,
-  historyCursor,
   historyRequest,
   integer,
   latestRequest,
@@ -13,7 +13,6 @@ import {
   pageFields,
   prunedBelow,
   searchedHeights,
-  shortWithEffects,
   sortedListRequest,
 } from '../fields.ts';
 import { defineRoute } from '../route.ts';
@@ -102,7 +101,7 @@ export const listBlockTxs = defineRoute({
   summary: 'List the transactions of a block.',
   request: sortedListRequest,
   response: z
-    .object({ transactions: z.array(committedTx), total_txs: z.int(), ...paged })
+    .object({ transactions: z.array(committedTx), total_txs: z.int(), ...continued })
     .describe('Transactions of a block.'),
 });
 
@@ -110,9 +109,8 @@ const history = z
   .object({
     txs: z.array(committedTx),
     total_txs: z.int().describe('Capped at 10000.'),
-    next_cursor: historyCursor,
     pruned_below: prunedBelow,
-    ...paged,
+    ...continued,
   })
   .describe('Committed transactions, newest first.')
   .meta({ title: 'TxHistory' });
@@ -122,7 +120,7 @@ export const listTxs = defineRoute({
   method: 'POST',
   path: '/v1/query/txs',
   summary: 'List committed transactions, newest first. Extension of V1.',
-  request: latestRequest.extend(effectsField).check(shortWithEffects),
+  request: latestRequest,
   response: history,
 });
 

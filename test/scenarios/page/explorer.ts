@@ -77,13 +77,6 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
       .locator('tr', { hasText: /^message_send_fee.*Owner referenda/ })
       .waitFor();
     await page.locator('tr', { hasText: /^validator_allow_list.*none/ }).waitFor();
-    await network.advanceTo(26);
-    await page.goto(`${url}#/blocks`);
-    await page.getByRole('spinbutton', { name: 'Page' }).fill('2');
-    await page.keyboard.press('Enter');
-    await page.getByRole('link', { name: 'First' }).click();
-    await page.getByRole('link', { name: 'Last' }).click();
-    await page.waitForURL(/blocks\?page=/);
   });
 
   await suite.test('on a phone, a balance history is filtered, paged and exported', async (t) => {

@@ -1,6 +1,6 @@
 import { listBalanceChanges, type RewardDay } from '#api/routes/holders/balance-changes.ts';
 import { api } from '../../data/api.ts';
-import { type ChangePage, type ChangeRow, dayOf, isRewardDay } from '../../data/changes/change-rows.ts';
+import { type ChangeRow, dayOf, isRewardDay } from '../../data/changes/change-rows.ts';
 import type { ChangeRequest } from '../../data/changes/changes.ts';
 import { toHref } from '../../data/route.ts';
 import { formatCount, formatNumber } from '../../text/format.ts';
@@ -37,7 +37,7 @@ const BALANCE: Column<ChangeRow> = {
 };
 
 /** @param of the account, or empty for all accounts */
-export function ChangeTable({ page: { rows, next_cursor }, of }: { page: ChangePage; of: string }) {
+export function ChangeTable({ rows, of }: { rows: readonly ChangeRow[]; of: string }) {
   const reason: Column<ChangeRow> = {
     name: 'Reason',
     hasLabel: false,
@@ -58,7 +58,7 @@ export function ChangeTable({ page: { rows, next_cursor }, of }: { page: ChangeP
         rows={rows}
         columns={[...WHEN, reason, ...(of ? [] : [ACCOUNT]), ...EFFECT, ...(rows[0]?.balance ? [BALANCE] : [])]}
         keyOf={(row) => (isRewardDay(row) ? dayOf(row) : row.cursor)}
-        empty={next_cursor === undefined ? 'No balance changes.' : 'None found yet. The next page searches further.'}
+        empty="No balance changes."
       />
     </div>
   );
@@ -72,7 +72,7 @@ function Rewards({ day, of }: { day: RewardDay; of: string }) {
     <>
       Validator rewards, {utcDay.format(timestamp_ms)} (UTC)
       <small class="soft folded">
-        <a href={toHref('balances', of, 1, filter)}>{formatCount(count, 'reward')}</a>
+        <a href={toHref('balances', of, filter)}>{formatCount(count, 'reward')}</a>
         {count > 1 && ` since block ${formatNumber(first_height)}`}
       </small>
     </>

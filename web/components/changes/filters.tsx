@@ -21,7 +21,7 @@ const DAYS = [
 export function Filters({ view, id, params }: Route) {
   const onChange = (event: Event): void => {
     const { name, value } = event.currentTarget as HTMLInputElement;
-    location.replace(toHref(view, id, 1, { ...parseRoute(location.hash).params, [name]: value, cursor: undefined }));
+    location.replace(toHref(view, id, { ...parseRoute(location.hash).params, [name]: value, changes: undefined }));
   };
   return (
     <div class="filters">

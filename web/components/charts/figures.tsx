@@ -48,7 +48,7 @@ export function Figures({ minutes }: { minutes: number }) {
         {spans.map((span) => (
           <a
             key={span}
-            href={toHref('network', '', 1, { minutes: String(span) })}
+            href={toHref('network', '', { minutes: String(span) })}
             aria-current={span === shown || undefined}
           >
             {formatSpan(span * MINUTE_MS)}

@@ -1,4 +1,3 @@
-import { useState } from 'preact/hooks';
 import {
   type CastVote,
   getReferendum,
@@ -7,17 +6,17 @@ import {
 } from '#api/routes/governance/referenda.ts';
 import type { ResponseOf } from '#api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
+import { isOlder } from '../../data/lists/read-back.ts';
+import { forwardSource } from '../../data/lists/route-sources.ts';
+import { listOf, useList } from '../../data/lists/use-list.ts';
 import { refreshCount } from '../../data/live.ts';
 import type { QueryState } from '../../data/query.ts';
-import { formatNumber } from '../../text/format.ts';
-import { CursorButton } from '../results/cursor-button.tsx';
+import { List } from '../results/list.tsx';
 import { QueryResult } from '../results/query-result.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address, Height } from '../values.tsx';
 
 type Referendum = ResponseOf<typeof getReferendum>;
-
-const PER_PAGE = 25;
 
 const VALIDATOR_COLUMNS: readonly Column<ValidatorVote>[] = [
   { name: 'Validator', hasLabel: false, cell: ({ validator, name }) => <Address value={validator} name={name} /> },
@@ -51,8 +50,17 @@ export function ValidatorVotes(referendum: Referendum) {
     <section aria-label="Votes of validators">
       <h2>Votes of validators</h2>
       <QueryResult query={query} what="votes">
-        {({ validator_votes: rows = [] }) => (
-          <Table rows={rows} columns={VALIDATOR_COLUMNS} keyOf={({ validator }) => validator} empty="None has voted." />
+        {({ validator_votes: all = [] }) => (
+          <List list={listOf('validators', all, ({ validator }) => validator)} what="votes of validators">
+            {(rows) => (
+              <Table
+                rows={rows}
+                columns={VALIDATOR_COLUMNS}
+                keyOf={({ validator }) => validator}
+                empty="None has voted."
+              />
+            )}
+          </List>
         )}
       </QueryResult>
       <p class="soft">A validator also votes for those of its delegators who do not.</p>
@@ -61,31 +69,23 @@ export function ValidatorVotes(referendum: Referendum) {
 }
 
 export function AllVotes({ id, status }: Referendum) {
-  const [cursor, setCursor] = useState<string>();
-  const query = useQuery(
+  const cursorOf = ({ height, index }: CastVote): string => `${height}-${index}`;
+  const source = forwardSource(
     listReferendumVotes,
-    { id, cursor, per_page: PER_PAGE },
-    status === 'voting' && refreshCount.value,
+    (paging) => ({ id, ...paging }),
+    ({ votes }) => votes,
+    { cursorOf, isAfter: isOlder },
   );
+  const list = useList('votes', source, { refreshKey: status === 'voting' && refreshCount.value });
   return (
     <section aria-label="All votes">
-      <header class="title">
-        <h2>All votes</h2>
-        <CursorButton current={cursor} next={query.value?.next_cursor} onChange={setCursor} />
-      </header>
-      <QueryResult query={query} what="votes">
-        {({ votes, pruned_below }) => (
-          <>
-            {pruned_below !== undefined && (
-              <p class="notice">
-                This node lacks the blocks before {formatNumber(pruned_below)}, so their votes may be missing. The tally
-                is complete.
-              </p>
-            )}
-            <Table rows={votes} columns={COLUMNS} keyOf={(_, index) => index} empty="No votes found." />
-          </>
-        )}
-      </QueryResult>
+      <h2>All votes</h2>
+      {list.query.value?.pruned_below !== undefined && (
+        <p class="notice">Early votes may be missing from this list. The tally is complete.</p>
+      )}
+      <List list={list} what="votes">
+        {(votes) => <Table rows={votes} columns={COLUMNS} keyOf={cursorOf} empty="No votes found." />}
+      </List>
     </section>
   );
 }

@@ -1,19 +1,21 @@
 import { listReferenda, type Referendum } from '#api/routes/governance/referenda.ts';
-import { useQuery } from '../../data/api.ts';
+import { routeSource } from '../../data/lists/route-sources.ts';
+import { useList } from '../../data/lists/use-list.ts';
 import { summaryCount } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';
 import { UNKNOWN } from '../../text/format.ts';
-import { QueryResult } from '../results/query-result.tsx';
+import { List } from '../results/list.tsx';
 import { type Column, Table } from '../table.tsx';
 import { QUESTION_COLUMNS } from './referendum-table.tsx';
 import { useValidatorVotes } from './votes.tsx';
 
 /** Each takes a request. */
-const SHOWN = 8;
+const PER_PAGE = 8;
 
-/** How a validator voted on the latest referenda. */
+/** How a validator voted on each referendum. */
 export function VotingRecord({ validator }: { validator: string }) {
-  const query = useQuery(listReferenda, { per_page: SHOWN }, summaryCount.value);
+  const source = routeSource(listReferenda, {}, ({ referenda }) => referenda);
+  const list = useList('referenda', source, { perPage: PER_PAGE, refreshKey: summaryCount.value });
   const vote: Column<Referendum> = {
     name: 'Its vote',
     class: 'end',
@@ -25,11 +27,11 @@ export function VotingRecord({ validator }: { validator: string }) {
         <h2>Votes</h2>
         <a href={toHref('referenda')}>All referenda</a>
       </header>
-      <QueryResult query={query} what="referenda">
-        {({ referenda }) => (
+      <List list={list} what="referenda">
+        {(referenda) => (
           <Table rows={referenda} columns={[...QUESTION_COLUMNS, vote]} keyOf={({ id }) => id} empty="No referenda." />
         )}
-      </QueryResult>
+      </List>
     </section>
   );
 }

@@ -1,19 +1,15 @@
-import { useState } from 'preact/hooks';
 import { type Delegation, listDelegations } from '#api/routes/holders/delegations.ts';
-import { useQuery } from '../../data/api.ts';
 import { withoutWithdrawable } from '../../data/holders/positions.ts';
-import { refreshCount } from '../../data/live.ts';
+import { forwardSource } from '../../data/lists/route-sources.ts';
+import { isBlank, useList } from '../../data/lists/use-list.ts';
 import { toHref } from '../../data/route.ts';
 import { command } from '../../text/commands.ts';
 import { shortenBech32, UNKNOWN } from '../../text/format.ts';
 import { type Action, Commands } from '../commands.tsx';
-import { CursorButton } from '../results/cursor-button.tsx';
-import { Failure } from '../results/query-result.tsx';
+import { List } from '../results/list.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address, Amount, formatAddress } from '../values.tsx';
 import { Unbonding } from './unbonding.tsx';
-
-const PER_PAGE = 25;
 
 const DELEGATOR: Column<Delegation> = {
   name: 'Delegator',
@@ -48,27 +44,30 @@ export const DELEGATOR_COLUMNS: readonly Column<Delegation>[] = [DELEGATOR, ...C
 
 /** The delegations in which an address has this side. It shows nothing if there are none. */
 export function Delegations({ address, side }: { address: string; side: 'delegator' | 'validator' }) {
-  const [cursor, setCursor] = useState<string>();
-  const { value, error } = useQuery(
+  const source = forwardSource(
     listDelegations,
-    { [side]: address, cursor, per_page: PER_PAGE },
-    refreshCount.value,
+    (paging) => ({ [side]: address, ...paging }),
+    ({ delegations, height }) => delegations.map((one) => withoutWithdrawable(one, height)),
+    { cursorOf: ({ delegator, validator }) => delegator + validator },
   );
-  if (value === undefined && error !== undefined) return <Failure error={error} />;
-  const rows = value?.delegations.map((one) => withoutWithdrawable(one, value.height)) ?? [];
-  if (rows.length === 0 && (cursor ?? value?.next_cursor) === undefined) return null;
+  const name = side === 'delegator' ? 'delegations' : 'delegators';
+  const list = useList(name, source);
+  if (isBlank(list)) return null;
   return (
     <section>
-      <header class="title">
-        <h2>{side === 'delegator' ? 'Delegations' : 'Delegators'}</h2>
-        <CursorButton current={cursor} next={value?.next_cursor} onChange={setCursor} />
-      </header>
-      <Table
-        rows={rows}
-        keyOf={(row) => row.delegator + row.validator}
-        columns={side === 'delegator' ? [VALIDATOR, ...COLUMNS] : DELEGATOR_COLUMNS}
-      />
-      {side === 'delegator' && <Commands actions={rows.map(toWithdrawal)} />}
+      <h2>{side === 'delegator' ? 'Delegations' : 'Delegators'}</h2>
+      <List list={list} what={name}>
+        {(rows) => (
+          <>
+            <Table
+              rows={rows}
+              keyOf={(row) => row.delegator + row.validator}
+              columns={side === 'delegator' ? [VALIDATOR, ...COLUMNS] : DELEGATOR_COLUMNS}
+            />
+            {side === 'delegator' && <Commands actions={rows.map(toWithdrawal)} />}
+          </>
+        )}
+      </List>
     </section>
   );
 }

@@ -1,21 +1,20 @@
-import { useState } from 'preact/hooks';
 import type { StakedActor } from '#api/routes/actors.ts';
 import type { Delegation } from '#api/routes/holders/delegations.ts';
 import { useLoaded } from '../../data/api.ts';
 import { MAX_RANKED_DELEGATORS, readDelegators } from '../../data/holders/validators.ts';
+import { listOf } from '../../data/lists/use-list.ts';
 import { refreshCount } from '../../data/live.ts';
-import { formatNumber, formatShare } from '../../text/format.ts';
+import { formatShare } from '../../text/format.ts';
+import { List } from '../results/list.tsx';
 import { QueryResult } from '../results/query-result.tsx';
 import { type Column, Table } from '../table.tsx';
 import { DELEGATOR_COLUMNS, Delegations } from './delegations.tsx';
 
-const SHOWN_STEP = 25;
 /** A longer list is not read again with every block. */
 const MAX_REFRESHED = 100;
 
 /** A validator's delegators, largest first. The node lists them by address, so the page must read all to sort them. */
 export function Delegators({ address, delegators = 0 }: StakedActor) {
-  const [shown, setShown] = useState(SHOWN_STEP);
   const isRanked = delegators <= MAX_RANKED_DELEGATORS;
   const load = isRanked ? () => readDelegators(address) : null;
   const query = useLoaded(`${address} ${isRanked}`, load, delegators <= MAX_REFRESHED && refreshCount.value);
@@ -34,16 +33,9 @@ export function Delegators({ address, delegators = 0 }: StakedActor) {
       <h2>Delegators</h2>
       <QueryResult query={query} what="delegators">
         {(all) => (
-          <>
-            <Table rows={all!.slice(0, shown)} columns={columnsOf(all!)} keyOf={({ delegator }) => delegator} />
-            {all!.length > shown && (
-              <p>
-                <button type="button" onClick={() => setShown(2 * shown)}>
-                  Show more of {formatNumber(all!.length)}
-                </button>
-              </p>
-            )}
-          </>
+          <List list={listOf('delegators', all!, ({ delegator }) => delegator)} what="delegators">
+            {(rows) => <Table rows={rows} columns={columnsOf(all!)} keyOf={({ delegator }) => delegator} />}
+          </List>
         )}
       </QueryResult>
     </section>

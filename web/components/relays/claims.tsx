@@ -1,12 +1,11 @@
 import { type Claim, listClaims } from '#api/routes/relays/relays.ts';
-import { useQuery } from '../../data/api.ts';
-import { refreshCount } from '../../data/live.ts';
-import { PagedResult } from '../results/paged-result.tsx';
+import { routeSource } from '../../data/lists/route-sources.ts';
+import { useList } from '../../data/lists/use-list.ts';
+import { List } from '../results/list.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address, Amount, Height } from '../values.tsx';
 import { SERVICE, SERVICER, SETTLEMENT } from './columns.tsx';
 
-const PER_PAGE = 25;
 const EMPTY = 'No open claims. Servicers submit claims after each session in which they served relays.';
 
 const COLUMNS: readonly Column<Claim>[] = [
@@ -21,18 +20,20 @@ const COLUMNS: readonly Column<Claim>[] = [
 interface ClaimsProps {
   /** Filter; all claims if omitted. */
   readonly parties?: { readonly servicer?: string; readonly application?: string };
-  /** If omitted, only the first page is shown, without a pager. */
-  readonly page?: number;
 }
 
 /** Relay claims that are not settled yet. */
-export function Claims({ parties, page }: ClaimsProps) {
-  const request = { ...parties, page: page ?? 1, per_page: PER_PAGE };
-  const query = useQuery(listClaims, request, refreshCount.value);
+export function Claims({ parties = {} }: ClaimsProps) {
+  // An account can be both.
+  const name = parties.application === undefined ? 'claims' : 'app_claims';
+  const list = useList(
+    name,
+    routeSource(listClaims, parties, ({ claims }) => claims),
+  );
   const keyOf = (one: Claim): string => `${one.servicer} ${one.application} ${one.service} ${one.session_height}`;
   return (
-    <PagedResult query={query} what="claims" view="relays" page={page}>
-      {({ claims }) => <Table rows={claims} columns={COLUMNS} keyOf={keyOf} empty={EMPTY} />}
-    </PagedResult>
+    <List list={list} what="claims">
+      {(claims) => <Table rows={claims} columns={COLUMNS} keyOf={keyOf} empty={EMPTY} />}
+    </List>
   );
 }

@@ -1,15 +1,13 @@
 import { listReportCards, listReports, type ReportCard } from '#api/routes/relays/services.ts';
 import type { ReportJson } from '#chain/state/record-json.ts';
-import { useQuery } from '../../data/api.ts';
-import { refreshCount } from '../../data/live.ts';
+import { routeSource } from '../../data/lists/route-sources.ts';
+import { useList } from '../../data/lists/use-list.ts';
 import { formatNumber, formatShare } from '../../text/format.ts';
-import { PagedResult } from '../results/paged-result.tsx';
-import { QueryResult } from '../results/query-result.tsx';
+import { List } from '../results/list.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address } from '../values.tsx';
 import { SERVICE, SERVICER, SETTLEMENT } from './columns.tsx';
 
-const PER_PAGE = 25;
 const MILLION = 1_000_000;
 
 const CARD_COLUMNS: readonly Column<ReportCard>[] = [
@@ -27,20 +25,23 @@ const CARD_COLUMNS: readonly Column<ReportCard>[] = [
   },
 ];
 
-/** The report cards of one servicer, or of all. Without `page`, only the first page is shown. */
-export function ReportCards({ servicer, page }: { servicer?: string; page?: number }) {
-  const query = useQuery(listReportCards, { servicer, page, per_page: PER_PAGE }, refreshCount.value);
+/** The report cards of one servicer, or of all. */
+export function ReportCards({ servicer }: { servicer?: string }) {
+  const list = useList(
+    'cards',
+    routeSource(listReportCards, { servicer }, ({ report_cards }) => report_cards),
+  );
   return (
-    <PagedResult query={query} what="report cards" view="reports" page={page}>
-      {({ report_cards }) => (
+    <List list={list} what="report cards">
+      {(cards) => (
         <Table
-          rows={report_cards}
+          rows={cards}
           columns={CARD_COLUMNS}
           keyOf={(card) => `${card.servicer} ${card.service}`}
           empty="No report cards. A servicer without one is paid in full."
         />
       )}
-    </PagedResult>
+    </List>
   );
 }
 
@@ -53,12 +54,15 @@ const REPORT_COLUMNS: readonly Column<ReportJson>[] = [
   SETTLEMENT,
 ];
 
-/** The first of the unsettled reports of one fisherman, or of all. */
+/** The unsettled reports of one fisherman, or of all. */
 export function OpenReports({ fisherman }: { fisherman?: string }) {
-  const query = useQuery(listReports, { fisherman, per_page: PER_PAGE }, refreshCount.value);
+  const list = useList(
+    'reports',
+    routeSource(listReports, { fisherman }, ({ reports }) => reports),
+  );
   return (
-    <QueryResult query={query} what="reports">
-      {({ reports }) => (
+    <List list={list} what="reports">
+      {(reports) => (
         <Table
           rows={reports}
           columns={REPORT_COLUMNS}
@@ -66,6 +70,6 @@ export function OpenReports({ fisherman }: { fisherman?: string }) {
           empty="No open reports. Fishermen report after each session that they sampled."
         />
       )}
-    </QueryResult>
+    </List>
   );
 }

@@ -1,15 +1,15 @@
 import type { BalanceEntry, listBalanceChanges, RewardDay } from '#api/routes/holders/balance-changes.ts';
-import { endOfBlock, toCursor } from '#api/routes/holders/change-position.ts';
+import { CURSOR_PATTERN, endOfBlock, fromCursor, toCursor } from '#api/routes/holders/change-position.ts';
 import type { ResponseOf } from '#api/routes/route.ts';
+import { fillPage } from '../lists/fill-page.ts';
+import type { CursorPage, ListSource } from '../lists/source.ts';
 import type { ChangeRequest } from './changes.ts';
-import { type CursorPage, fillPage } from './fill-page.ts';
 
 /** A balance change, or the validator rewards of one day. */
 export type ChangeRow = BalanceEntry | RewardDay;
 
 export interface ChangePage extends CursorPage<ChangeRow> {
   readonly to_height: number;
-  readonly pruned_below?: number | undefined;
 }
 
 type Read = (request: ChangeRequest) => Promise<ResponseOf<typeof listBalanceChanges>>;
@@ -33,6 +33,24 @@ export function loadChanges(read: Read, request: ChangeRequest, size: number, cu
     return { ...rest, rows: arrange([...changes, ...reward_days]) };
   };
   return fillPage(size, cursor, readPage, arrange);
+}
+
+/** The list of the changes that match a request. */
+export function changeSource(read: Read, request: ChangeRequest): ListSource<ChangeRow> {
+  const step = request.sort === 'asc' ? 1n : -1n;
+  // The node continues after a cursor in either order, so the same gap has another cursor from its other side.
+  const move = (cursor: string | undefined, by: bigint) =>
+    cursor !== undefined && CURSOR_PATTERN.test(cursor) ? toCursor(fromCursor(cursor) + by) : cursor;
+  return {
+    key: JSON.stringify(request),
+    hasEnd: true,
+    async read({ per_page, cursor, reverse }) {
+      if (!reverse) return loadChanges(read, request, per_page, cursor);
+      const sort = request.sort === 'asc' ? 'desc' : 'asc';
+      const page = await loadChanges(read, { ...request, sort }, per_page, move(cursor, step));
+      return { ...page, next_cursor: move(page.next_cursor, -step) };
+    },
+  };
 }
 
 /**

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fillPage } from '../lists/fill-page.ts';
 import { collectCsv, toChangeRequest } from './changes.ts';
-import { fillPage } from './fill-page.ts';
 
 test('days are whole days in UTC, and no time after the latest block is requested', () => {
   const timesOf = (from: string, to: string) => {

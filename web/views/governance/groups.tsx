@@ -1,23 +1,22 @@
 import { type GroupSummary, listGroupSummaries } from '#api/routes/holders/explorer.ts';
 import { Deadline } from '../../components/deadline.tsx';
 import { Title } from '../../components/frame/title.tsx';
-import { CursorResult } from '../../components/results/paged-result.tsx';
+import { List } from '../../components/results/list.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { Address, Amount } from '../../components/values.tsx';
-import { api, useLoaded } from '../../data/api.ts';
-import { fillPage } from '../../data/changes/fill-page.ts';
-import { type Route, toHref } from '../../data/route.ts';
+import { forwardSource } from '../../data/lists/route-sources.ts';
+import { useList } from '../../data/lists/use-list.ts';
+import { toHref } from '../../data/route.ts';
 import { messageName } from '../../text/message.ts';
 
-const PER_PAGE = 25;
-
-function useGroups({ params: { cursor } }: Route, filter: { has_proposals?: true } = {}) {
-  return useLoaded(cursor ?? '', () =>
-    fillPage(PER_PAGE, cursor, async (paging) => {
-      const { groups, next_cursor } = await api.call(listGroupSummaries, { ...filter, ...paging });
-      return { rows: groups, next_cursor };
-    }),
+function useGroups(filter: { has_proposals?: true } = {}) {
+  const source = forwardSource(
+    listGroupSummaries,
+    (paging) => ({ ...filter, ...paging }),
+    ({ groups }) => groups,
+    { cursorOf: ({ address }) => address },
   );
+  return useList('groups', source);
 }
 
 const GROUP: Column<GroupSummary> = {
@@ -33,14 +32,14 @@ const GROUP_COLUMNS: readonly Column<GroupSummary>[] = [
   { name: 'Balance', class: 'end', cell: ({ balance }) => <Amount value={balance} /> },
 ];
 
-export function Groups(route: Route) {
-  const query = useGroups(route);
+export function Groups() {
+  const list = useGroups();
   return (
     <>
       <Title>Groups</Title>
-      <CursorResult query={query} what="groups" route={route}>
-        {({ rows }) => <Table rows={rows} columns={GROUP_COLUMNS} keyOf={(row) => row.address} empty="No groups." />}
-      </CursorResult>
+      <List list={list} what="groups">
+        {(rows) => <Table rows={rows} columns={GROUP_COLUMNS} keyOf={(row) => row.address} empty="No groups." />}
+      </List>
     </>
   );
 }
@@ -70,21 +69,21 @@ const PROPOSAL_COLUMNS: readonly Column<GroupSummary & GroupSummary['proposals']
   { name: 'Expires after block', class: 'end', cell: ({ last_height }) => <Deadline height={last_height} /> },
 ];
 
-export function Proposals(route: Route) {
-  const query = useGroups(route, { has_proposals: true });
+export function Proposals() {
+  const list = useGroups({ has_proposals: true });
   return (
     <>
       <Title>Open proposals of groups</Title>
-      <CursorResult query={query} what="proposals" route={route}>
-        {({ rows, next_cursor }) => (
+      <List list={list} what="proposals">
+        {(rows) => (
           <Table
             rows={rows.flatMap((group) => group.proposals.map((proposal) => ({ ...group, ...proposal })))}
             columns={PROPOSAL_COLUMNS}
             keyOf={({ address, id }) => `${address} ${id}`}
-            empty={next_cursor === undefined ? 'No open proposals.' : 'None found yet. The next page searches further.'}
+            empty="No open proposals."
           />
         )}
-      </CursorResult>
+      </List>
     </>
   );
 }

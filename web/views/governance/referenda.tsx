@@ -13,25 +13,28 @@ import { ReferendumTable, Status } from '../../components/governance/referendum-
 import { Tally } from '../../components/governance/tally.tsx';
 import { AllVotes, ValidatorVotes } from '../../components/governance/votes.tsx';
 import { Properties } from '../../components/properties.tsx';
-import { PagedResult } from '../../components/results/paged-result.tsx';
+import { List } from '../../components/results/list.tsx';
 import { QueryResult } from '../../components/results/query-result.tsx';
 import { Address, Amount, ChainText, Height } from '../../components/values.tsx';
 import { useQuery } from '../../data/api.ts';
+import { routeSource } from '../../data/lists/route-sources.ts';
+import { useList } from '../../data/lists/use-list.ts';
 import { blocks, refreshCount } from '../../data/live.ts';
 import type { Route } from '../../data/route.ts';
 import { command } from '../../text/commands.ts';
 import { escapeInvisible, formatMinute, formatNumber } from '../../text/format.ts';
 
-const PER_PAGE = 25;
-
-export function Referenda({ page }: Route) {
-  const query = useQuery(listReferenda, { page, per_page: PER_PAGE }, refreshCount.value);
+export function Referenda() {
+  const list = useList(
+    'referenda',
+    routeSource(listReferenda, {}, ({ referenda }) => referenda),
+  );
   return (
     <>
       <Title>Referenda</Title>
-      <PagedResult query={query} what="referenda" view="referenda" page={page}>
-        {({ referenda }) => <ReferendumTable referenda={referenda} />}
-      </PagedResult>
+      <List list={list} what="referenda">
+        {(referenda) => <ReferendumTable referenda={referenda} />}
+      </List>
     </>
   );
 }

@@ -24,8 +24,12 @@ export function paginate({ page, per_page }: PageRequest, total: number): { page
 export function pageOf<Name extends string, Item>(
   name: Name,
   request: PageRequest,
-  list: { items: Item[]; total: number },
+  { items, total, ...next }: { items: Item[]; total: number; next_cursor?: string },
 ) {
-  const fields = { [name]: list.items, [`total_${name}`]: list.total };
-  return { ...(fields as Record<Name, Item[]> & Record<`total_${Name}`, number>), ...paginate(request, list.total) };
+  const fields = { [name]: items, [`total_${name}`]: total };
+  return {
+    ...(fields as Record<Name, Item[]> & Record<`total_${Name}`, number>),
+    ...next,
+    ...paginate(request, total),
+  };
 }

@@ -1,8 +1,8 @@
 import type { FastifyInstance } from 'fastify';
 import { getReferendum, listReferenda, listReferendumVotes } from '#api/routes/governance/referenda.ts';
 import { listDelegations } from '#api/routes/holders/delegations.ts';
-import { cursorRangeOf, cutPage } from '../../core/cursor.ts';
-import { pageOf, rangeOf } from '../../core/paging.ts';
+import { cursorRangeOf, cutPage, keyRangeOf } from '../../core/cursor.ts';
+import { pageOf } from '../../core/paging.ts';
 import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';
 
@@ -21,15 +21,14 @@ export function registerHolderRoutes(app: FastifyInstance, queries: Queries): vo
   register(app, listReferendumVotes, async ({ id, ...request }) => {
     const tip = await queries.tip();
     const { submit_height } = await queries.referendum(id, tip);
-    const { cursor, limit } = cursorRangeOf({ ...request, page: 1 });
-    const { votes: found, pruned_below = 0n } = await queries.referendumVotes(id, tip, limit, cursor);
-    const { items, ...next } = cutPage(found, request.per_page);
-    const votes = items.map(({ index: _, ...vote }) => vote);
+    const range = cursorRangeOf({ ...request, page: 1 });
+    const { votes: found, pruned_below = 0n } = await queries.referendumVotes(id, tip, range.limit, range.cursor);
+    const { items: votes, ...next } = cutPage(found, range);
     return { votes, ...next, ...(pruned_below > submit_height && { pruned_below }) };
   });
   register(app, listReferenda, async (request) => {
     const height = await queries.resolve(request.height);
-    const { items, total, ...pruned } = await queries.referenda(height, request.status, rangeOf(request));
-    return { ...pageOf('referenda', request, { items, total }), ...pruned };
+    const { pruned_below, ...list } = await queries.referenda(height, request.status, keyRangeOf(request));
+    return { ...pageOf('referenda', request, list), ...(pruned_below !== undefined && { pruned_below }) };
   });
 }

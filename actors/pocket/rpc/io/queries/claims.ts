@@ -1,6 +1,8 @@
 import type { Claim } from '#api/routes/relays/relays.ts';
+import type { CursorRange } from '../../core/cursor.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Database, Sql } from '../database.ts';
+import { cutKeyed, keyedPage, keyPart, type Listed } from './list-rows.ts';
 import { firstRow } from './rows.ts';
 
 /** Selects open claims. A party that is left out matches all. */
@@ -15,14 +17,17 @@ export interface ClaimFilter {
 export function claimQueries(database: Database) {
   return {
     /** A page of claims, in the order in which they are settled. */
-    async claims(filter: ClaimFilter, page: { offset: number; limit: number }): Promise<Serializable<Claim>[]> {
-      return database.query(
+    async claims(filter: ClaimFilter, page: CursorRange): Promise<Omit<Listed<Serializable<Claim>>, 'total'>> {
+      const rows = await database.query(
         'claims',
-        (sql) => sql<Serializable<Claim>[]>`
-        select servicer, application, service, session_height, root, amount::text as amount, proved, settle_height
-        from (${matching(sql, filter)}) c
-        order by settle_height, session_height, servicer, application, service limit ${page.limit} offset ${page.offset}`,
+        (sql) => sql<(Serializable<Claim> & { cursor: string })[]>`
+        select * from (
+          select servicer, application, service, session_height, root, amount::text as amount, proved, settle_height,
+            concat_ws('.', ${keyPart(sql, 'settle_height')}, ${keyPart(sql, 'session_height')},
+              servicer, application, service) as cursor
+          from (${matching(sql, filter)}) c) k ${keyedPage(sql, page)}`,
       );
+      return cutKeyed<Serializable<Claim>>(rows, page);
     },
 
     async claimCount(filter: ClaimFilter): Promise<number> {

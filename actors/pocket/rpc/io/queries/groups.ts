@@ -1,13 +1,14 @@
 import type { GroupJson, ProposalJson } from '#chain/state/groups/group-json.ts';
 import { CodedError } from '#runtime/errors.ts';
+import { type CursorRange, keyRangeOf } from '../../core/cursor.ts';
 import type { Database, Sql } from '../database.ts';
-import { type Listed, listRows, type PageRange } from './list-rows.ts';
+import { keyPart, type Listed, listRows } from './list-rows.ts';
 
-const FIRST = { offset: 0, limit: 1 };
+const FIRST = keyRangeOf({ page: 1, per_page: 1 });
 
 /** The SQL for groups and their open proposals. */
 export function groupQueries(database: Database) {
-  const proposals = (group: string, height: bigint, page: PageRange, id?: number): Promise<Listed<ProposalJson>> =>
+  const proposals = (group: string, height: bigint, page: CursorRange, id?: number): Promise<Listed<ProposalJson>> =>
     listRows(
       database,
       'proposals',
@@ -15,7 +16,7 @@ export function groupQueries(database: Database) {
         select group_address as "group", id, proposer, message_type, encode(message_bytes, 'hex') as message_bytes, approvals,
           executable_height, last_height
         from proposals_of(${group}, ${height}) where ${id === undefined ? sql`true` : sql`id = ${id}::bigint`}`,
-      (sql) => sql`id`,
+      (sql) => keyPart(sql, 'id'),
       page,
     );
 
@@ -28,14 +29,14 @@ export function groupQueries(database: Database) {
       throw new CodedError('GROUP_UNKNOWN', `there is no group ${address} at height ${height}`, { group: address });
     },
 
-    groups: (height: bigint, member: string | undefined, page: PageRange): Promise<Listed<GroupJson>> =>
+    groups: (height: bigint, member: string | undefined, page: CursorRange): Promise<Listed<GroupJson>> =>
       listRows(
         database,
         'groups',
         (sql) => sql`
           select ${groupColumns(sql)} from groups_at(${height})
           where ${member === undefined ? sql`true` : sql`${member} = any (members)`}`,
-        (sql) => sql`address collate "C"`,
+        (sql) => sql`address`,
         page,
       ),
 

@@ -4,14 +4,14 @@ import { decodeHeader, type Header } from '#chain/blocks/block.ts';
 import { min } from '#chain/encoding/bigint.ts';
 import { toHex } from '#chain/encoding/hex.ts';
 import { checkPageSize, MAX_PAGE_IBC_BYTES } from '#chain/transactions/page-limit.ts';
-import type { Position } from '../../core/cursor.ts';
+import type { CursorRange, Position } from '../../core/cursor.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Fees, IndexedTransaction } from '../../core/render.ts';
 import { summarizeSigners } from '../../core/signers.ts';
 import type { Database, Sql } from '../database.ts';
 import { ANY_HEIGHT } from '../pool.ts';
 import { prunedBelow } from './heights.ts';
-import type { Listed, PageRange } from './list-rows.ts';
+import type { Listed } from './list-rows.ts';
 import { firstRow } from './rows.ts';
 import { isIbcRow, type TransactionRow, toIndexedTransaction, transactionColumns } from './transactions.ts';
 
@@ -23,10 +23,7 @@ import { isIbcRow, type TransactionRow, toIndexedTransaction, transactionColumns
 /** Numbered pages stop after this many items. A cursor goes on. */
 const MAX_HISTORY = 10_000;
 
-interface Page extends PageRange {
-  /** In the history of an account: only items before this position. */
-  readonly cursor?: Position | undefined;
-}
+type Page = CursorRange<Position>;
 
 /** A page, with the length of its list up to MAX_HISTORY. One statement reads both, because each block changes them. */
 type History<Item> = Listed<Item> & { readonly pruned_below?: bigint };
@@ -68,7 +65,7 @@ export function createHistoryQueries(database: Database) {
       order: 'asc' | 'desc',
     ): Promise<Serializable<BlockSummary>[]> {
       // A node that has just restored a snapshot has no block yet.
-      if (from > latest) return [];
+      if (from > min(to, latest)) return [];
       const rows = await database.query(
         'blocks',
         (sql) => sql<BlockRow[]>`
@@ -91,13 +88,14 @@ export function createHistoryQueries(database: Database) {
      * @throws PAGE_TOO_LARGE
      */
     async transactions(address: string | null, page: Page): Promise<History<IndexedTransaction & { fees: Fees }>> {
+      const order = (sql: Sql) => (page.isReversed ? sql`height, index` : sql`height desc, index desc`);
       const rows = await database.query(
         'latest_txs',
         (sql) => sql<(HistoryRow & TransactionRow & { ibc_bytes: number; fees: string | null })[]>`
         with recursive wanted as materialized (
-          select array_agg(height order by height desc, index desc) as heights,
-            array_agg(index order by height desc, index desc) as indexes
-          from (select * from ${latestPositions(sql, address, page)} offset ${page.offset}) l),
+          select array_agg(height order by ${order(sql)}) as heights,
+            array_agg(index order by ${order(sql)}) as indexes
+          from (select * from ${latestPositions(sql, address, page)} p (height, index) offset ${page.offset}) l),
         walk (n, ibc_bytes, found) as (
           select 0, 0, null::v_transactions
           union all
@@ -154,11 +152,21 @@ function countTransactions(sql: Sql, address: string | null) {
   return sql`select count(*) from latest_of(${address}, ${MAX_HISTORY})`;
 }
 
-/** The call that lists the positions of the latest transactions, up to the end of a page. */
+/** The call that lists the positions of the transactions from the cursor on, up to the end of a page. */
 function latestPositions(sql: Sql, address: string | null, page: Page) {
   const { cursor } = page;
   const most = endOf(page);
-  if (address === null) return sql`latest_transactions(${most})`;
-  if (cursor === undefined) return sql`latest_of(${address}, ${most})`;
+  if (page.isReversed) return earliestPositions(sql, address, cursor ?? { height: 0n, index: 0 }, most);
+  if (cursor === undefined)
+    return address === null ? sql`latest_transactions(${most})` : sql`latest_of(${address}, ${most})`;
+  if (address === null) return sql`scan_positions(0, ${cursor.height}, ${cursor.index - 1}, 0, false, ${most})`;
   return sql`latest_before(${address}, ${cursor.height}, ${cursor.index}, ${most})`;
+}
+
+/** Oldest first, from a position on. The index can still list blocks that are pruned. */
+function earliestPositions(sql: Sql, address: string | null, { height, index }: Position, most: number) {
+  const range = sql`(select greatest(blocks_from, ${height}) from v_extent),
+    (select case when blocks_from > ${height} then 0 else ${index}::integer end from v_extent), (select latest from v_extent)`;
+  if (address === null) return sql`scan_positions(0, ${range}, true, ${most})`;
+  return sql`index_positions_from(decode(${`01${address}`}, 'hex'), 0, ${range}, ${most})`;
 }

@@ -2,12 +2,12 @@ import type { CastVote, Referendum, ValidatorVote } from '#api/routes/governance
 import { REFERENDUM_INDEX_KEY } from '#chain/state/referenda/referendum.ts';
 import type { ReferendumIndexJson } from '#chain/state/referenda/referendum-json.ts';
 import { CodedError } from '#runtime/errors.ts';
-import type { Position } from '../../core/cursor.ts';
+import { type CursorRange, cutRows, type Position, parseNumberCursor } from '../../core/cursor.ts';
 import { type ReferendumRow, renderReferendum } from '../../core/referenda.ts';
 import type { Database, Sql } from '../database.ts';
 import { ANY_HEIGHT } from '../pool.ts';
 import { prunedBelow } from './heights.ts';
-import type { Listed, PageRange } from './list-rows.ts';
+import type { Listed } from './list-rows.ts';
 import { firstRow } from './rows.ts';
 
 /** The SQL for referenda. A node that started from a snapshot lacks those that had ended before it. */
@@ -43,15 +43,17 @@ export function referendumQueries(database: Database) {
     async referenda(
       height: bigint,
       status: string | undefined,
-      page: PageRange,
+      page: CursorRange,
     ): Promise<Listed<Referendum> & { pruned_below?: bigint }> {
       const matches = (sql: Sql) =>
         status === undefined ? sql`true` : status === 'open' ? sql`is_open` : sql`status = ${status}`;
+      const cursor = parseNumberCursor(page.cursor);
       const rows = await database.query(
         'referenda',
         (sql) => sql<ReferendumRow[]>`
         select ${columns(sql)} from referenda_at(${height}) where ${matches(sql)}
-        order by id desc limit ${page.limit} offset ${page.offset}`,
+          and ${cursor === undefined ? sql`true` : sql`(id < ${cursor}::bigint) <> ${page.isReversed}`}
+        order by id ${page.isReversed ? sql`asc` : sql`desc`} limit ${page.limit} offset ${page.offset}`,
       );
       const counts = await database.query(
         'referendum_count',
@@ -62,7 +64,11 @@ export function referendumQueries(database: Database) {
       const { total, stored, ...extent } = firstRow(counts);
       const isInState = status === 'open' || status === 'voting';
       const isComplete = isInState || stored === (await referendumIndex(height)).last_id;
-      return { items: rows.map(renderReferendum), total, ...(!isComplete && prunedBelow(extent)) };
+      return {
+        ...cutRows(rows.map(renderReferendum), page, ({ id }) => String(id)),
+        total,
+        ...(!isComplete && prunedBelow(extent)),
+      };
     },
 
     /**

@@ -1,8 +1,9 @@
 import type { ReportCard } from '#api/routes/relays/services.ts';
 import type { ReportJson, ServiceJson } from '#chain/state/record-json.ts';
 import { CodedError } from '#runtime/errors.ts';
+import type { CursorRange } from '../../core/cursor.ts';
 import type { Database, Sql } from '../database.ts';
-import { type Listed, listRows, type PageRange } from './list-rows.ts';
+import { keyPart, type Listed, listRows } from './list-rows.ts';
 
 /** Selects reports or cards by hex address. A party that is left out matches all. */
 interface Parties {
@@ -24,16 +25,16 @@ export function serviceQueries(database: Database) {
       throw new CodedError('SERVICE_UNKNOWN', `there is no service ${id} at height ${height}`, { id });
     },
 
-    services: (height: bigint, page: PageRange): Promise<Listed<ServiceJson>> =>
+    services: (height: bigint, page: CursorRange): Promise<Listed<ServiceJson>> =>
       listRows(
         database,
         'services',
         (sql) => sql`select ${serviceColumns(sql)} from services_at(${height})`,
-        (sql) => sql`id collate "C"`,
+        (sql) => sql`id`,
         page,
       ),
 
-    reports: (height: bigint, { servicer, fisherman }: Parties, page: PageRange): Promise<Listed<ReportJson>> =>
+    reports: (height: bigint, { servicer, fisherman }: Parties, page: CursorRange): Promise<Listed<ReportJson>> =>
       listRows(
         database,
         'reports',
@@ -43,18 +44,19 @@ export function serviceQueries(database: Database) {
           from reports_at(${height})
           where ${servicer === undefined ? sql`true` : sql`servicer = ${servicer}`}
             and ${fisherman === undefined ? sql`true` : sql`fisherman = ${fisherman}`}`,
-        (sql) => sql`settle_height, session_height, fisherman, servicer, application, service`,
+        (sql) => sql`concat_ws('.', ${keyPart(sql, 'settle_height')}, ${keyPart(sql, 'session_height')},
+          fisherman, servicer, application, service)`,
         page,
       ),
 
-    reportCards: (height: bigint, { servicer }: Parties, page: PageRange): Promise<Listed<ReportCard>> =>
+    reportCards: (height: bigint, { servicer }: Parties, page: CursorRange): Promise<Listed<ReportCard>> =>
       listRows(
         database,
         'report_cards',
         (sql) => sql`
           select servicer, service, reports, samples, correct, score_ppm, pay_ppm
           from ${servicer === undefined ? sql`report_cards_at(${height})` : sql`report_cards_of(${servicer}, ${height})`}`,
-        (sql) => sql`servicer, service collate "C"`,
+        (sql) => sql`concat_ws('.', servicer, service)`,
         page,
       ),
   };

@@ -4,12 +4,13 @@ import { fromHex } from '#chain/encoding/hex.ts';
 import { actorOptionsJson, parseActorOptionsJson } from '#chain/state/actor-options.ts';
 import type { Param } from '#chain/state/state-values.ts';
 import { CodedError } from '#runtime/errors.ts';
+import { type CursorRange, cutRows } from '../../core/cursor.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Fees } from '../../core/render.ts';
 import type { Balances } from '../../core/tip/balance-copy.ts';
 import type { Database, Sql } from '../database.ts';
 import type { HeightQueries } from './heights.ts';
-import type { SortedPage } from './list-rows.ts';
+import type { Listed } from './list-rows.ts';
 import { firstRow } from './rows.ts';
 import type { TipMemory } from './tip-memory.ts';
 
@@ -96,14 +97,23 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
     },
 
     /** A page of the actors of a type at a height, by address. */
-    async actors(type: string, height: bigint, page: SortedPage): Promise<Serializable<StakedActor>[]> {
+    async actors(
+      type: string,
+      height: bigint,
+      sort: 'asc' | 'desc',
+      page: CursorRange,
+    ): Promise<Omit<Listed<Serializable<StakedActor>>, 'total'>> {
+      const { cursor, isReversed } = page;
+      const isAfter = (sql: Sql, key: string) =>
+        sort === 'asc' ? sql`address collate "C" > ${key}` : sql`address collate "C" < ${key}`;
       const rows = await database.query(
         'actors',
         (sql) => sql<ActorRow[]>`
-        select ${actorColumns(sql)} from actors_of(${type}, ${height}, ${page.sort === 'desc'})
+        select ${actorColumns(sql)} from actors_of(${type}, ${height}, ${(sort === 'desc') !== isReversed})
+        where ${cursor === undefined ? sql`true` : sql`(${isAfter(sql, cursor)}) <> ${isReversed}`}
         limit ${page.limit} offset ${page.offset}`,
       );
-      return rows.map(toStakedActor);
+      return cutRows(rows.map(toStakedActor), page, ({ address }) => address);
     },
 
     async actorCount(type: string, height: bigint): Promise<number> {

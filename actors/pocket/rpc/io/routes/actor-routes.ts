@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { ACTOR_ROUTES, getEpoch, listSupportedChains } from '#api/routes/actors.ts';
-import { pageOf, paginate, rangeOf } from '../../core/paging.ts';
+import { keyRangeOf } from '../../core/cursor.ts';
+import { pageOf, paginate } from '../../core/paging.ts';
 import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';
 
@@ -12,8 +13,8 @@ export function registerActorRoutes(app: FastifyInstance, queries: Queries): voi
       const total = await queries.actorCount(type, height);
       // A page past the end is refused before it is read.
       paginate(request, total);
-      const items = await queries.actors(type, height, { ...rangeOf(request), sort: request.sort });
-      return pageOf(field, request, { items: await queries.withValidatorFields(items, height), total });
+      const { items, ...next } = await queries.actors(type, height, request.sort, keyRangeOf(request));
+      return pageOf(field, request, { items: await queries.withValidatorFields(items, height), total, ...next });
     });
     register(app, get, async (request) => {
       const height = await queries.resolve(request.height);

@@ -4,8 +4,9 @@ import { listBalances } from '#api/routes/holders/accounts.ts';
 import { listBalanceChanges } from '#api/routes/holders/balance-changes.ts';
 import { listAccountTxs, listTxs } from '#api/routes/transactions/transactions.ts';
 import { checkTypeFilter } from '#chain/transactions/message-codecs.ts';
-import { type CursorRequest, cursorRangeOf, cutPage } from '../../core/cursor.ts';
-import { paginate, rangeOf } from '../../core/paging.ts';
+import { CodedError } from '#runtime/errors.ts';
+import { type CursorRequest, cursorRangeOf, cutPage, numberRangeOf } from '../../core/cursor.ts';
+import { paginate } from '../../core/paging.ts';
 import type { ApiContext } from '../context.ts';
 import { prunedBelow } from '../queries/heights.ts';
 import { createHistoryQueries } from '../queries/history.ts';
@@ -19,13 +20,14 @@ export function registerHistoryRoutes(app: FastifyInstance, { database, queries 
     address: string | null,
     request: CursorRequest & { with_effects?: boolean | undefined },
   ) => {
-    const { items: found, total, ...pruned } = await history.transactions(address, cursorRangeOf(request));
+    const range = cursorRangeOf(request);
+    const { items: found, total, ...pruned } = await history.transactions(address, range);
     const page = paginate(request, total);
-    const { items: rows, ...next } = cutPage(found, request.per_page);
+    const { items: rows, ...next } = cutPage(found, range);
     return {
       txs: await queries.renderTransactions(rows, request.with_effects),
       total_txs: total,
-      ...(address !== null && next),
+      ...next,
       ...pruned,
       ...page,
     };
@@ -35,10 +37,9 @@ export function registerHistoryRoutes(app: FastifyInstance, { database, queries 
     const { blocks_from, latest } = await queries.extent();
     const total = Number(latest - blocks_from) + 1;
     const page = paginate(request, total);
-    const [first, others] = [BigInt(rangeOf(request).offset), BigInt(request.per_page - 1)];
-    const from = request.sort === 'asc' ? blocks_from + first : latest - first - others;
-    const blocks = await history.blocks(from < blocks_from ? blocks_from : from, from + others, latest, request.sort);
-    return { blocks, total_blocks: total, ...prunedBelow({ blocks_from }), ...page };
+    const { low, high, sort, ...next } = numberRangeOf(request, blocks_from, latest);
+    const blocks = await history.blocks(low, high, latest, sort);
+    return { blocks, total_blocks: total, ...prunedBelow({ blocks_from }), ...next, ...page };
   });
   register(app, listTxs, (request) => transactions(null, request));
   register(app, listAccountTxs, (request) => transactions(request.address, request));
@@ -47,9 +48,12 @@ export function registerHistoryRoutes(app: FastifyInstance, { database, queries 
     return queries.balanceChanges(request);
   });
   register(app, listBalances, async (request) => {
-    const { items: found, total, ...pruned } = await history.balances(request.address, cursorRangeOf(request));
+    if (request.reverse)
+      throw new CodedError('INVALID_REQUEST', 'reverse: use /v1/query/balance_changes to read the oldest first');
+    const range = cursorRangeOf(request);
+    const { items: found, total, ...pruned } = await history.balances(request.address, range);
     const page = paginate(request, total);
-    const { items: balances, ...next } = cutPage(found, request.per_page);
+    const { items: balances, ...next } = cutPage(found, range);
     return { balances, total_balances: total, ...next, ...pruned, ...page };
   });
 }

@@ -6,7 +6,8 @@ import { getRetention } from '#api/routes/node.ts';
 import { getTx, listBlockTxs, listUnconfirmedTxs } from '#api/routes/transactions/transactions.ts';
 import { toBech32 } from '#chain/encoding/address-text.ts';
 import { upokt } from '#chain/transactions/rows/row.ts';
-import { paginate, rangeOf } from '../../core/paging.ts';
+import { numberRangeOf } from '../../core/cursor.ts';
+import { paginate } from '../../core/paging.ts';
 import { parsePlainAddress, parsePlainHash } from '../../core/plain-requests.ts';
 import { renderBlock, renderTransaction } from '../../core/render.ts';
 import { repeatIfPruned } from '../../core/repeat-if-pruned.ts';
@@ -35,9 +36,12 @@ export function registerChainRoutes(app: FastifyInstance, { queries, utility }: 
     const total = await queries.transactionCount(height);
     const page = paginate(request, total);
     const fees = await queries.fees(height);
-    const rows = await queries.blockTransactions(height, { ...rangeOf(request), sort: request.sort });
+    const { low, high, sort, ...next } = numberRangeOf(request, 0n, BigInt(total - 1));
+    const offset = sort === 'asc' ? Number(low) : total - 1 - Number(high);
+    const rows = await queries.blockTransactions(height, { offset, limit: Number(high - low) + 1, sort });
     const priced = rows.map((row) => ({ ...row, fees }));
-    return { transactions: await queries.renderTransactions(priced, request.with_effects), total_txs: total, ...page };
+    const transactions = await queries.renderTransactions(priced, request.with_effects);
+    return { transactions, total_txs: total, ...next, ...page };
   });
   register(
     app,

@@ -5,6 +5,7 @@ import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES, type Actor } from '#chain/state/actor.ts';
 import { actorOptionsJson } from '#chain/state/actor-options.ts';
 import { serviceSettingsJson } from '#chain/state/record-json.ts';
+import { keyRangeOf } from '../../core/cursor.ts';
 import type { Serializable } from '../../core/json.ts';
 import { pageOf, paginate, rangeOf } from '../../core/paging.ts';
 import type { ApiContext } from '../context.ts';
@@ -42,7 +43,8 @@ export function registerRelayRoutes(app: FastifyInstance, { queries, persistence
     };
     const total = await queries.claimCount(filter);
     const page = paginate(request, total);
-    return { claims: await queries.claims(filter, rangeOf(request)), total_claims: total, ...page };
+    const { items: claims, ...next } = await queries.claims(filter, keyRangeOf(request));
+    return { claims, total_claims: total, ...next, ...page };
   });
 }
 

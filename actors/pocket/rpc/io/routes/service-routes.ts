@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { getService, listReportCards, listReports, listServices } from '#api/routes/relays/services.ts';
-import { pageOf, rangeOf } from '../../core/paging.ts';
+import { keyRangeOf } from '../../core/cursor.ts';
+import { pageOf } from '../../core/paging.ts';
 import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';
 
@@ -9,14 +10,14 @@ export function registerServiceRoutes(app: FastifyInstance, queries: Queries): v
   register(app, getService, async ({ id, height }) => queries.service(id, await queries.resolve(height)));
   register(app, listServices, async (request) => {
     const height = await queries.resolve(request.height);
-    return pageOf('services', request, await queries.services(height, rangeOf(request)));
+    return pageOf('services', request, await queries.services(height, keyRangeOf(request)));
   });
   register(app, listReports, async (request) => {
     const height = await queries.resolve(request.height);
-    return pageOf('reports', request, await queries.reports(height, request, rangeOf(request)));
+    return pageOf('reports', request, await queries.reports(height, request, keyRangeOf(request)));
   });
   register(app, listReportCards, async (request) => {
     const height = await queries.resolve(request.height);
-    return pageOf('report_cards', request, await queries.reportCards(height, request, rangeOf(request)));
+    return pageOf('report_cards', request, await queries.reportCards(height, request, keyRangeOf(request)));
   });
 }

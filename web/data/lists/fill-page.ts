@@ -1,10 +1,7 @@
+import type { CursorPage } from './source.ts';
+
 /** The requests for one page. The user decides whether a longer search goes on. */
 const MAX_REQUESTS = 10;
-
-export interface CursorPage<Row> {
-  readonly rows: readonly Row[];
-  readonly next_cursor?: string | undefined;
-}
 
 /**
  * Joins the pages of a filtered list, which can be short or empty, until there are `size` rows.
