@@ -64,9 +64,11 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
       return (
         <>
           {change && <Change {...change} />}
-          <small class="fee soft">
-            {row.cost ? 'Fee' : 'Fixed fee'} {formatAmount(feeOf(row))}
-          </small>
+          {(of === undefined || of === row.signer_addr) && (
+            <small class="fee soft">
+              {row.cost ? 'Fee' : 'Fixed fee'} {formatAmount(feeOf(row))}
+            </small>
+          )}
         </>
       );
     },

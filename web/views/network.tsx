@@ -93,7 +93,7 @@ function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: t
   return (
     <tr>
       <td>
-        <Address value={validator.address} name={validator.name ?? ''} />{' '}
+        <Address value={validator.address} name={validator.name ?? ''} status="" />{' '}
         {state && <span class="tag warn">{state}</span>}
         {validator.leader_weight === '0' && validator.leads_from !== undefined && (
           <span class="tag">leads from {formatNumber(validator.leads_from)}</span>

@@ -47,7 +47,7 @@ export async function testHolders(suite: TestContext, { network, url, open }: Si
     await page.setViewportSize(PHONE);
     await page.goto(`${url}#/account/${holder}`);
     await page.locator('.transactions .change').first().waitFor();
-    const edges = await page.$$eval('.transactions td.sum:has(.change)', (cells) =>
+    const edges = await page.$$eval('.transactions td.sum:has(.change):has(.fee)', (cells) =>
       cells.map(({ children: [amount, fee] }) =>
         [amount!.getBoundingClientRect().right, fee!.getBoundingClientRect().left].map(Math.round).join(),
       ),
@@ -110,6 +110,8 @@ export async function testHolders(suite: TestContext, { network, url, open }: Si
     await pay();
     await page.getByText('The balance above is not verified').waitFor();
     assert.equal(await seal.count(), 0);
+    await region(page, 'Transactions').locator('.change').waitFor();
+    assert.equal(await page.locator('.transactions .fee').count(), 0, 'a payee pays no fee');
 
     await page.route('**/v1/query/holding', async (route) => {
       const real = await (await route.fetch()).json();

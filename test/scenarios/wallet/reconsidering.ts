@@ -56,7 +56,7 @@ export const RECONSIDERING = {
     await holder.page.route('**/v1/**', (route) => route.abort('connectionrefused'));
     await holder.press('Sign and send');
     await holder.seesUncovered('Nothing was sent, because the node does not respond.');
-    await holder.page.unrouteAll({ behavior: 'wait' });
+    await holder.page.unroute('**/v1/**');
     await holder.sees('The node responds again');
   },
 

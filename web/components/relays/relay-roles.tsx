@@ -129,7 +129,7 @@ function Earnings({ earnings: { settled, sessions } }: { earnings: EarningsSumma
       <header class="title">
         <h2>Earnings</h2>
         <p class="soft">
-          Relays settled: {formatNumber(settled.relays)}, lost: {formatNumber(settled.lost)}. Paid:{' '}
+          Relays paid: {formatNumber(settled.relays - settled.lost)}, lost: {formatNumber(settled.lost)}. Earned:{' '}
           <Amount value={settled.paid} />
         </p>
       </header>
