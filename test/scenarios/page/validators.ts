@@ -152,6 +152,8 @@ export async function testValidators(suite: TestContext, { network, url, open }:
     const fields = { actorType: 'validator', signer: address } as const;
     const paused = await commit(network, validatorKey, () => messages.pause(fields));
     await show('transactions');
+    // Labels and summaries would follow only after 15 seconds.
+    await page.reload();
     await page
       .locator(`.sentence .named:has(${linkTo(address)})`, { hasText: /Acme Staking\s*paused/ })
       .first()
@@ -165,6 +167,7 @@ export async function testValidators(suite: TestContext, { network, url, open }:
     const unpaused = await commit(network, validatorKey, () => messages.unpause(fields));
     assert.equal(unpaused.error, '');
     await show(`validator/${address}`);
+    await page.reload();
     const hasText = new RegExp(
       `paused in block ${paused.height}, by its operator.*unpaused in block ${unpaused.height}`,
     );

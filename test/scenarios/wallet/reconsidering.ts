@@ -117,12 +117,12 @@ export const RECONSIDERING = {
     await holder.dialog.getByRole('checkbox').check();
     await holder.send();
     await holder.sees('This delegation earns nothing while its validator is paused');
-    await holder.inspect('paused-position');
+    await holder.picture('paused-position');
     await holder.press('Close');
     await region(holder.page, 'Key figures')
       .filter({ hasText: /was paused in block.*Annual yieldnone now/ })
       .waitFor();
-    await holder.inspect('paused-validator');
+    await holder.picture('paused-validator');
   },
 
   async 'a vote needs delegated tokens'({ holder, network, client, ownKey, own }: Story) {
