@@ -1,3 +1,4 @@
+import { useRef } from 'preact/hooks';
 import { ChangeTable, readChanges } from '../components/changes/change-table.tsx';
 import { CsvExport } from '../components/changes/csv-export.tsx';
 import { Filters } from '../components/changes/filters.tsx';
@@ -5,11 +6,14 @@ import { Title } from '../components/frame/title.tsx';
 import { List } from '../components/results/list.tsx';
 import { Empty, Loading } from '../components/results/query-result.tsx';
 import { Address } from '../components/values.tsx';
-import { changeSource } from '../data/changes/change-rows.ts';
-import { type ChangeRequest, toChangeRequest } from '../data/changes/changes.ts';
+import { changeSource, isRewardDay } from '../data/changes/change-rows.ts';
+import { type ChangeRequest, isFiltered, toChangeRequest } from '../data/changes/changes.ts';
 import { useList } from '../data/lists/use-list.ts';
-import { blocks } from '../data/live.ts';
+import { addressPrefix, blocks, refreshCount, summaryCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
+
+/** A page with more rewards is too costly to read again with each block. */
+const MAX_REFRESHED_REWARDS = 1_000;
 
 /** The balance changes of an account, or without an ID those of all accounts. */
 export function Balances(route: Route) {
@@ -23,7 +27,7 @@ export function Balances(route: Route) {
           </p>
         )}
       </section>
-      <Filters {...route} />
+      <Filters />
       <Matches {...route} />
     </>
   );
@@ -32,15 +36,20 @@ export function Balances(route: Route) {
 /** Apart from the filters, so that a new block does not disturb a user who is setting one. */
 function Matches(route: Route) {
   const latest = blocks.value[0];
-  if (latest === undefined) return <Loading what="balance changes" />;
-  const request = toChangeRequest(route.id, route.params, latest.timestamp_ms);
+  const prefix = addressPrefix.value;
+  if (latest === undefined || prefix === undefined) return <Loading what="balance changes" />;
+  const request = toChangeRequest(route.id, route.params, latest.timestamp_ms, prefix);
   if (request === null) return <Empty>No block was committed on these days.</Empty>;
   return <Changes key={JSON.stringify(request)} route={route} request={request} />;
 }
 
-/** It does not refresh, because a filter can take a long search. */
 function Changes({ route, request }: { route: Route; request: ChangeRequest }) {
-  const list = useList('changes', changeSource(readChanges, request), { refreshKey: 0 });
+  const rewards = useRef(0);
+  // A filter can take a long search.
+  const isCostly = isFiltered(request) || rewards.current > MAX_REFRESHED_REWARDS;
+  const refreshKey = isCostly ? summaryCount.value : refreshCount.value;
+  const list = useList('changes', changeSource(readChanges, request), { refreshKey });
+  rewards.current = list.query.value?.rows.filter(isRewardDay).reduce((sum, { count }) => sum + count, 0) ?? 0;
   return (
     <section>
       <div class="end">

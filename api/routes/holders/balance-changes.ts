@@ -10,6 +10,9 @@ export const CHANGE_REASONS: readonly string[] = [...Object.keys(BALANCE_REASONS
 /** The end of the year 9999, after which no block can be. */
 const MAX_TIME_MS = 253_402_300_799_999;
 
+/** No recorded memo or account of another chain is longer. */
+const MAX_TEXT = 2_048;
+
 export const changeCursorField = (what: string) =>
   z
     .string()
@@ -94,6 +97,9 @@ export const listBalanceChanges = defineRoute({
         .describe('Only changes with this reason.'),
       type: z.string().max(100).optional().describe('Only changes by transactions of this type, such as MessageSend.'),
       direction: z.enum(['in', 'out']).optional().describe('Only credits, or only debits.'),
+      counterparty: addressField('Only changes with this `counterparty`.').optional(),
+      foreign_address: z.string().min(1).max(MAX_TEXT).optional().describe('Only changes with this `foreign_address`.'),
+      memo: z.string().min(1).max(MAX_TEXT).optional().describe('Only changes with exactly this `memo`.'),
       sort: sortField,
       per_page: pageFields.per_page,
       cursor: changeCursorField('Continues after this cursor, in the order of `sort`.'),
@@ -101,8 +107,14 @@ export const listBalanceChanges = defineRoute({
       fold_rewards: z
         .boolean()
         .optional()
-        .describe('Moves the changes with the reason `block_reward` to `reward_days`, unless `reason` is set.'),
+        .describe(
+          'Moves the changes with the reason `block_reward` to `reward_days`, unless `reason`, a party or a memo is set.',
+        ),
       with_balances: z.boolean().optional().describe('Adds `balance`. It needs an `address`.'),
+      with_opening_balances: z
+        .boolean()
+        .optional()
+        .describe('Adds the opening balances to a list without an `address`, so that it adds up to all balances.'),
     })
     .refine(({ with_balances, address }) => !with_balances || address !== undefined, {
       error: 'needs an address',

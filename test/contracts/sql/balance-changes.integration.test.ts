@@ -9,6 +9,8 @@ import {
   NETWORK,
   SHORT_SESSIONS,
   stakedEntry,
+  type TestKey,
+  testKey,
   testKeys,
 } from '#actors/pocket/utility/testing/fixtures.ts';
 import { policyOf, propose, TestGroup } from '#actors/pocket/utility/testing/groups.ts';
@@ -29,8 +31,12 @@ const PATH = '/v1/query/balance_changes';
 const [VALIDATOR, ALICE, SHOP, OPERATOR, OTHER_OPERATOR] = testKeys(1, 2, 3, 4, 5);
 const GROUP = new TestGroup(ALICE, policyOf([ALICE], 1));
 const MEMO = '=1+1,"x"';
+/** Of the last two blocks that have transactions. Its length takes two bytes. */
+const LONG_MEMO = `${MEMO}${'ü'.repeat(70)}`;
 const [SNAPSHOT, LAST] = [6, 9];
-const GENESIS = genesisText([VALIDATOR], [[ALICE, 10n ** 12n]], {
+/** More than one page of a checkpoint holds. */
+const IDLE = Array.from({ length: 100 }, (_, n): [TestKey, bigint] => [testKey(100 + n), 1n]);
+const GENESIS = genesisText([VALIDATOR], [[ALICE, 10n ** 12n], ...IDLE], {
   protocol_version: 5,
   groups: [GROUP.entry],
   pools: [{ address: toHex(POOL_DAO), amount: '1000' }],
@@ -82,7 +88,7 @@ let partial: TestNode;
 before(async () => {
   const joined = await api.startLedger('joined');
   for (let height = 1; height <= LAST; height++) {
-    const terms = { networkId: NETWORK, validUntilHeight: BigInt(height), memo: MEMO };
+    const terms = { networkId: NETWORK, validUntilHeight: BigInt(height), memo: height > SNAPSHOT ? LONG_MEMO : MEMO };
     const sign = (message: Message, n: number) =>
       signTransaction({ message, nonce: String(n), ...terms }, ALICE.seed).bytes;
     const block = await api.ledger.advance(BLOCKS[height]?.map(sign));
@@ -147,7 +153,15 @@ test('every filter selects exactly its rows', async () => {
       [{ type: 'MessageSend' }, ({ message_type }) => message_type === 'utility.MessageSend'],
       [{ direction: 'in' }, ({ amount }) => BigInt(amount) > 0n],
       [{ reason: 'transfer', direction: 'out' }, ({ reason, amount }) => reason === 'transfer' && BigInt(amount) < 0n],
+      [{ counterparty: SHOP.hex }, ({ counterparty }) => counterparty === SHOP.hex],
+      [{ counterparty: GROUP.hex, reason: 'transfer' }, ({ counterparty }) => counterparty === GROUP.hex],
+      [{ memo: MEMO }, ({ memo }) => memo === MEMO],
+      [
+        { memo: LONG_MEMO, counterparty: SHOP.hex },
+        ({ memo, counterparty }) => memo === LONG_MEMO && counterparty === SHOP.hex,
+      ],
     ];
+    for (const memo of ['=1+1', '%', "'\u0000"]) assert.deepEqual(await readChanges(url, { address, memo }), []);
     for (const [filter, matches] of filters) {
       assert.ok(all.some(matches), JSON.stringify(filter));
       assert.deepEqual(await readChanges(url, { address, ...filter, per_page: 2 }), all.filter(matches));
@@ -176,6 +190,18 @@ test("one request finds an account's next transfer behind any number of rewards"
     const { changes } = await api.node.query('balance_changes', { address: SHOP.hex, reason: 'transfer', ...range });
     assert.equal(changes[0]?.amount, amount);
   }
+});
+
+test('the opening balances of all accounts are paged, also on a pruned node', async () => {
+  for (const node of [url, partial.url]) {
+    const request = { with_opening_balances: true, allow_pruned: true, reason: 'opening_balance' };
+    const all = await readChanges(node, request);
+    assert.ok(all.length > IDLE.length);
+    assert.deepEqual(await readChanges(node, { ...request, per_page: 9 }), all);
+    assert.deepEqual(await readChanges(node, { ...request, per_page: 9, sort: 'desc' }), all.toReversed());
+  }
+  const within = { with_opening_balances: true, allow_pruned: true, cursor: `${SNAPSHOT}-9999998-3` };
+  for (const sort of ['asc', 'desc']) refused(await partial.post(PATH, { ...within, sort }), 410, 'HEIGHT_PRUNED');
 });
 
 test('a node refuses the blocks that it lacks, and another node continues its cursor', async () => {

@@ -25,16 +25,32 @@ export async function assertApiEqualsView(url: string, sql: postgres.Sql, addres
         [height, index, timestamp_ms, hash, address, reason, amount, counterparty, detail, burned].join(),
       )
       .sort();
+  const withoutOpenings = rows.filter(({ reason }) => reason !== 'opening_balance');
+  assert.deepEqual(lines(await readChanges(url, { allow_pruned: true })), lines(withoutOpenings));
   for (const address of [undefined, ...addresses]) {
-    const expected = rows.filter((row) => (address ? row.address === address : row.reason !== 'opening_balance'));
-    const request = { address, per_page: Math.ceil((expected.length + 1) / 12), allow_pruned: true };
+    const expected = rows.filter((row) => address === undefined || row.address === address);
+    const per_page = Math.ceil((expected.length + 1) / 12);
+    const request = { address, per_page, allow_pruned: true, with_opening_balances: true };
     const changes = await readChanges(url, request);
     assert.deepEqual(lines(changes), lines(expected), address);
     assert.deepEqual(await readChanges(url, { ...request, sort: 'desc' }), changes.toReversed(), address);
-    for (const reason of ['fee', 'transfer'] as const) {
-      const wanted = changes.filter((change) => change.reason === reason);
-      assert.deepEqual(await readChanges(url, { ...request, reason }), wanted, address);
-      assert.deepEqual(await readChanges(url, { ...request, reason, sort: 'desc' }), wanted.toReversed(), address);
+    const filters: [field: 'reason' | 'counterparty' | 'foreign_address' | 'memo', value: string | null | undefined][] =
+      [
+        ['reason', 'fee'],
+        ['reason', 'transfer'],
+        ['counterparty', changes.findLast((change) => change.counterparty)?.counterparty],
+        ['foreign_address', changes.findLast((change) => change.foreign_address)?.foreign_address],
+        ['memo', changes.findLast((change) => change.memo)?.memo],
+      ];
+    for (const [field, value] of filters.filter(([, value]) => value)) {
+      const wanted = changes.filter((change) => change[field] === value);
+      const filtered = { ...request, [field]: value };
+      assert.deepEqual(await readChanges(url, filtered), wanted, `${address} ${field}`);
+      assert.deepEqual(
+        await readChanges(url, { ...filtered, sort: 'desc' }),
+        wanted.toReversed(),
+        `${address} ${field}`,
+      );
     }
   }
 }

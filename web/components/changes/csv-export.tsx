@@ -36,8 +36,18 @@ export function CsvExport({ request }: { request: ChangeRequest }) {
   return (
     <p>
       <span role="status">{status}</span>{' '}
-      <button type="button" onClick={() => (running ? running.abort() : void start())}>
-        {running ? 'Cancel export' : 'Export CSV'}
+      {running && (
+        <button type="button" onClick={() => running.abort()}>
+          Cancel export
+        </button>
+      )}{' '}
+      {/* It keeps its place and its meaning, so the second click of a double click does nothing. */}
+      <button
+        type="button"
+        aria-disabled={running !== null}
+        onClick={({ detail }) => running === null && detail < 2 && void start()}
+      >
+        Export CSV
       </button>
     </p>
   );

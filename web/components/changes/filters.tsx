@@ -1,5 +1,6 @@
 import { CHANGE_REASONS } from '#api/routes/holders/balance-changes.ts';
-import { parseRoute, type Route, toHref } from '../../data/route.ts';
+import { currentRoute } from '../../data/location.ts';
+import { parseRoute, toHref } from '../../data/route.ts';
 import { MESSAGE_TYPES, messageName, reasonName } from '../../text/message.ts';
 
 const sortedChoices = (values: readonly string[], nameOf: (value: string) => string): Record<string, string> =>
@@ -17,14 +18,36 @@ const DAYS = [
   ['to', 'Last day (UTC)'],
 ] as const;
 
+const TEXTS = [
+  ['counterparty', 'Counterparty', 'Address'],
+  ['memo', 'Memo', 'Exact text'],
+] as const;
+
 /** The filters of a list of balance changes. They are kept in the URL. */
-export function Filters({ view, id, params }: Route) {
+export function Filters() {
+  const { view, id, params } = currentRoute.value;
   const onChange = (event: Event): void => {
     const { name, value } = event.currentTarget as HTMLInputElement;
     location.replace(toHref(view, id, { ...parseRoute(location.hash).params, [name]: value, changes: undefined }));
   };
   return (
     <div class="filters">
+      {TEXTS.map(([name, label, placeholder]) => (
+        <label key={name}>
+          <span>{label}</span>
+          <input
+            type="text"
+            name={name}
+            placeholder={placeholder}
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck={false}
+            enterKeyHint="search"
+            value={params[name] ?? ''}
+            onChange={onChange}
+          />
+        </label>
+      ))}
       {SELECTS.map(([name, label, choices]) => (
         <label key={name}>
           <span>{label}</span>

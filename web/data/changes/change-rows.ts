@@ -3,7 +3,7 @@ import { CURSOR_PATTERN, endOfBlock, fromCursor, toCursor } from '#api/routes/ho
 import type { ResponseOf } from '#api/routes/route.ts';
 import { fillPage } from '../lists/fill-page.ts';
 import type { CursorPage, ListSource } from '../lists/source.ts';
-import type { ChangeRequest } from './changes.ts';
+import { type ChangeRequest, isFiltered } from './changes.ts';
 
 /** A balance change, or the validator rewards of one day. */
 export type ChangeRow = BalanceEntry | RewardDay;
@@ -25,8 +25,8 @@ export function dayOf({ timestamp_ms }: ChangeRow): string {
 
 /** Reads a page whose rewards are folded. An account's list has balances, unless a filter leaves changes out. */
 export function loadChanges(read: Read, request: ChangeRequest, size: number, cursor?: string): Promise<ChangePage> {
-  const { address, reason, type, direction, sort } = request;
-  const options = { fold_rewards: true, with_balances: !!address && !(reason || type || direction) };
+  const { address, sort } = request;
+  const options = { fold_rewards: true, with_balances: !!address && !isFiltered(request) };
   const arrange = (rows: readonly ChangeRow[]) => arrangeRows(rows, sort === 'asc');
   const readPage = async (paging: object): Promise<ChangePage> => {
     const { changes, reward_days = [], ...rest } = await read({ ...request, ...options, ...paging });

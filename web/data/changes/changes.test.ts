@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { BalanceEntry } from '#api/routes/holders/balance-changes.ts';
 import { fillPage } from '../lists/fill-page.ts';
 import { collectCsv, toChangeRequest } from './changes.ts';
 
 test('days are whole days in UTC, and no time after the latest block is requested', () => {
   const timesOf = (from: string, to: string) => {
-    const request = toChangeRequest('', { from, to }, Date.UTC(2026, 2, 10, 12));
+    const request = toChangeRequest('', { from, to }, Date.UTC(2026, 2, 10, 12), 'poto');
     return request && [request.from_time_ms, request.to_time_ms];
   };
   assert.deepEqual(timesOf('2026-03-09', '2026-03-09'), [Date.UTC(2026, 2, 9), Date.UTC(2026, 2, 10)]);
@@ -13,6 +14,14 @@ test('days are whole days in UTC, and no time after the latest block is requeste
   assert.equal(timesOf('2026-03-11', ''), null);
   assert.equal(timesOf('2026-03-09', '2026-03-08'), null);
   assert.deepEqual(timesOf('x', 'y'), [Number.NaN, Number.NaN], 'the node refuses these, so they are not ignored');
+});
+
+test('a counterparty of another chain is searched as text, and all accounts have their opening balances', () => {
+  const requestOf = (counterparty: string) => toChangeRequest('', { counterparty }, 0, 'poto')!;
+  for (const own of ['poto1abc', 'POTO1ABC', `0x${'AB'.repeat(20)}`])
+    assert.equal(requestOf(` ${own} `).counterparty, own);
+  const { counterparty, foreign_address, with_opening_balances } = requestOf('cosmos1abc');
+  assert.deepEqual([counterparty, foreign_address, with_opening_balances], [undefined, 'cosmos1abc', true]);
 });
 
 test('short pages are joined, and a long search stops with a cursor', async () => {
@@ -26,10 +35,13 @@ test('short pages are joined, and a long search stops with a cursor', async () =
 });
 
 test('an export that is too long is refused, not cut', async () => {
-  async function* pages() {
-    for (let page = 0; page < 101; page++) yield { changes: [] };
+  const row = { timestamp_ms: 0, memo: '' } as BalanceEntry;
+  async function* pages(count: number, rows: number) {
+    for (let page = 0; page < count; page++) yield { changes: Array<BalanceEntry>(rows).fill(row) };
   }
-  await assert.rejects(collectCsv(pages(), String, String), { code: 'PAGE_TOO_LARGE' });
+  assert.equal((await collectCsv(pages(101, 1), String, String)).lines.length, 102);
+  for (const long of [pages(1_001, 0), pages(1, 250_001)])
+    await assert.rejects(collectCsv(long, String, String), { code: 'PAGE_TOO_LARGE' });
 });
 
 test('an export reports the blocks that the node lacks, also if only its first page says so', async () => {

@@ -6,7 +6,8 @@ import { switchedView } from './switched-views.ts';
 const AMOUNT = `(select amount_of(substr(p.data, ${balanceOffset('l.slot')} + 21, length(p.data) / p.items - 20))
       from committed_page p where p.height = l.height and p.kind = 1 and p.page = ${balancePage('l.slot')})`;
 
-const BASE = '(select min(c.height) from checkpoint c where c.is_ready)';
+/** The height of the checkpoint with which the history begins. */
+export const BASE = '(select min(c.height) from checkpoint c where c.is_ready)';
 
 /** The balances of accounts and pools. */
 export const BALANCES = `

@@ -44,6 +44,23 @@ export interface ChangeFilter {
   /** The message type of the transaction, with or without its package. */
   readonly type?: string | undefined;
   readonly direction?: 'in' | 'out' | undefined;
+  readonly counterparty?: string | undefined;
+  readonly foreign_address?: string | undefined;
+  readonly memo?: string | undefined;
+  readonly with_opening_balances?: boolean | undefined;
+}
+
+/** Whether a filter selects payments by their other party or their memo. Few rows match, so the scans skip more. */
+export function isSearch({ counterparty, foreign_address, memo }: ChangeFilter): boolean {
+  return (counterparty ?? foreign_address ?? memo) !== undefined;
+}
+
+/** The parts of a filter that need the transaction or the packet of a change. */
+export function matchesEntry(filter: ChangeFilter, entry: Serializable<BalanceEntry>): boolean {
+  if (filter.type !== undefined && !`.${entry.message_type}`.endsWith(`.${filter.type}`)) return false;
+  return (['counterparty', 'foreign_address', 'memo'] as const).every(
+    (field) => filter[field] === undefined || filter[field] === entry[field],
+  );
 }
 
 export function matchesChange({ address, reason, direction }: ChangeFilter, change: Change): boolean {

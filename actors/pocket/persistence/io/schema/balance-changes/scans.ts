@@ -6,6 +6,7 @@ import {
   SLOTS,
   TRANSACTION_KIND,
 } from '#actors/pocket/persistence/core/history/layout.ts';
+import { BASE } from '../balances.ts';
 import { addressKey, hex, IN_INDEX_ORDER, READY_SEGMENTS, SEND } from '../fragments.ts';
 import {
   balanceOffset,
@@ -115,6 +116,29 @@ create or replace function page_transactions(block_height bigint, block_page int
   language sql stable begin atomic
   select ${columns('s.time')} from committed_page p ${unpacked('unnest(slots) i')}
   where p.height = block_height and p.kind = 0 and p.page = block_page;
+end;
+
+-- Whether the page of a transaction has these bytes. That is far cheaper than unpacking its transactions.
+create or replace function page_contains(block_height bigint, tx_index integer, wanted bytea) returns boolean
+  language sql stable begin atomic
+  select position(wanted in p.data) > 0 from committed_page p
+  where p.height = block_height and p.kind = 0 and p.page = tx_index / ${PAGE_TRANSACTIONS};
+end;
+
+-- The balances with which the history begins, numbered by address. A page of a checkpoint has up to 90.
+create or replace function scan_opening_balances(low bigint, high bigint, is_ascending boolean, most bigint)
+  returns table (number bigint, address text, amount numeric) language sql stable begin atomic
+  ${inEitherDirection(
+    ({ order }) => `
+    select b.* from (
+      select * from (select c.first, row_number() over (order by c.first) - 1 as page from checkpoint_page c where c.height = ${BASE}) n
+      where n.page between low / 90 and high / 90 order by n.page ${order} ${FENCE}) p
+    cross join lateral (
+      select p.page * 90 + i as number, ${hex('substr(c.data, i * 44 + 1, 20)')}, amount_of(substr(c.data, i * 44 + 21, 16)) as amount
+      from checkpoint_page c, generate_series(0, length(c.data) / 44 - 1) i
+      where c.height = ${BASE} and c.first = p.first order by i ${order} ${FENCE}) b
+    where b.number between low and high and b.amount > 0 limit most`,
+  )};
 end;
 
 -- As unrecorded_changes, for one changed balance of a block.

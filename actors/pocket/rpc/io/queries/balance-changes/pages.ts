@@ -1,3 +1,5 @@
+import { isSearch } from '#actors/pocket/rpc/core/balance-changes/entries.ts';
+import { findOpening } from '#actors/pocket/rpc/core/balance-changes/openings.ts';
 import {
   after,
   contains,
@@ -54,7 +56,7 @@ export function balanceChangeQueries(database: Pick<Database, 'query'>): Balance
 async function readPage(sources: ChangeSources, request: Request): Promise<Page> {
   const bounds = await sources.bounds(request.from_time_ms, request.to_time_ms);
   const { wanted, stored, ...fields } = resolveRange(request, bounds);
-  const skipsRewards = request.fold_rewards === true && request.reason === undefined;
+  const skipsRewards = request.fold_rewards === true && request.reason === undefined && !isSearch(request);
   const terms = { filter: request, stateFrom: bounds.state_from, reasonsFrom: bounds.reasons_from, skipsRewards };
   const found: Serializable<BalanceEntry>[] = [];
   let reached = startOf(wanted) + (wanted.isAscending ? -1n : 1n);
@@ -123,9 +125,10 @@ function resolveRange(
   const whole = { low: positionAt(first), high: endOfBlock(last), isAscending: sort === 'asc' };
   const rest = cursor === undefined ? whole : after(whole, cursor);
   if (rest.low >= positionAt(blocks_from)) return { wanted: rest, stored: rest, to_height: last };
-  // After earlier pages, an opening balance would count their changes again.
-  const opens = allow_pruned && last >= blocks_from && (cursor === undefined || !rest.isAscending);
-  const stored = { ...rest, low: opens ? endOfBlock(state_from) : positionAt(blocks_from) };
+  const isOfAll = request.address === undefined && request.with_opening_balances === true;
+  const opening = findOpening(state_from, isOfAll, cursor, rest.isAscending);
+  const opens = allow_pruned && last >= blocks_from && opening !== null;
+  const stored = { ...rest, low: opens ? opening : positionAt(blocks_from) };
   if (isEmpty(stored) || (rest.isAscending && !opens))
     throw prunedHeight(splitPosition(max(startOf(rest), 0n)).height, blocks_from);
   return { wanted: opens ? stored : rest, stored, to_height: last, pruned_below: blocks_from };

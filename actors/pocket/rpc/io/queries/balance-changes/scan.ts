@@ -2,15 +2,19 @@ import {
   type Change,
   type ChangeFilter,
   type ChangeTransaction,
+  isSearch,
   matchesChange,
+  matchesEntry,
   renderChange,
   transferChanges,
 } from '#actors/pocket/rpc/core/balance-changes/entries.ts';
+import { openingsAt } from '#actors/pocket/rpc/core/balance-changes/openings.ts';
 import { after, contains, endOf, isEmpty, type Range, through } from '#actors/pocket/rpc/core/balance-changes/range.ts';
 import type { Serializable } from '#actors/pocket/rpc/core/json.ts';
 import type { BalanceEntry } from '#api/routes/holders/balance-changes.ts';
 import { endOfBlock, LAST_ORDINAL, positionAt, splitPosition } from '#api/routes/holders/change-position.ts';
 import { max, min } from '#chain/encoding/bigint.ts';
+import { findTransactions } from './search.ts';
 import type { ChangeSources } from './sources.ts';
 
 /** An unrecorded change takes two lookups in the index, and so costs as much as ten transfers. */
@@ -36,16 +40,35 @@ export async function scanChanges(
   const { range, filter, stateFrom } = scan;
   const blocks = { ...range, low: max(range.low, positionAt(stateFrom + 1n)) };
   const { changes, transactions, read } = await scanBlocks(sources, { ...scan, range: blocks });
-  const covered = endOf(read) === endOf(blocks) ? range : through(range, endOf(read));
-  if (filter.address !== undefined && contains(covered, endOfBlock(stateFrom)))
-    changes.push(...(await sources.opening(filter.address, stateFrom)));
+  const scanned = endOf(read) === endOf(blocks) ? range : through(range, endOf(read));
+  const { openings, covered } = await scanOpenings(sources, { ...scan, range: scanned });
+  changes.push(...openings);
   const byPosition = new Map(transactions.map((one) => [positionAt(one.height, one.index), one]));
   const entries = changes
     .filter((change) => contains(covered, change.position) && matchesChange(filter, change))
     .sort((a, b) => Number(range.isAscending ? a.position - b.position : b.position - a.position))
     .map((change) => renderChange(change, byPosition.get(startOfTransaction(change.position))))
-    .filter(({ message_type }) => filter.type === undefined || `.${message_type}`.endsWith(`.${filter.type}`));
+    .filter((entry) => matchesEntry(filter, entry));
   return { entries, reached: endOf(covered) };
+}
+
+/** The opening balances in a range, and the part of the range in which none is missing. */
+async function scanOpenings(
+  sources: ChangeSources,
+  { range, filter, most, stateFrom }: Scan,
+): Promise<{ openings: Change[]; covered: Range }> {
+  const { address, reason = 'opening_balance', type, direction } = filter;
+  const none = { openings: [], covered: range };
+  if (reason !== 'opening_balance' || type !== undefined || direction === 'out' || isSearch(filter)) return none;
+  if (address !== undefined)
+    return contains(range, endOfBlock(stateFrom))
+      ? { ...none, openings: await sources.opening(address, stateFrom) }
+      : none;
+  const all = openingsAt(stateFrom);
+  const wanted = { ...range, low: max(range.low, all.low), high: min(range.high, all.high) };
+  if (!filter.with_opening_balances || isEmpty(wanted)) return none;
+  const openings = await sources.openings(wanted, all.low, most);
+  return { openings, covered: openings.length === most ? through(range, openings.at(-1)!.position) : range };
 }
 
 /** A source that fills its limit may have more, so `read` ends at its last row. Within `read`, nothing is missing. */
@@ -58,18 +81,24 @@ async function scanBlocks(
   const { address, reason } = filter;
   const wants = (...reasons: string[]): boolean => reason === undefined || reasons.includes(reason);
 
-  const signed = wants('fee', 'transfer') ? await sources.transactionPositions(read, most, address) : [];
-  if (signed.length === most) read = through(read, signed.at(-1)! + BigInt(read.isAscending ? LAST_ORDINAL : 0));
+  const hasTransfers = wants('fee', 'transfer') && filter.foreign_address === undefined;
+  const { positions: signed, last } = hasTransfers
+    ? await findTransactions(sources, read, most, filter)
+    : { positions: [] };
+  if (last !== undefined) read = through(read, last + BigInt(read.isAscending ? LAST_ORDINAL : 0));
 
   // An account's fees and transfers belong to its transactions, so the rewards before the next one need not be read.
-  const isPayments = address !== undefined && (reason === 'fee' || reason === 'transfer');
+  const isPayments = hasTransfers && address !== undefined && (reason === 'fee' || reason === 'transfer');
   const searched = isPayments ? fromTransaction(read, signed[0]) : read;
-  const recorded = isEmpty(searched) ? null : await sources.recorded(searched, most, address, skipsRewards);
+  const recorded = isEmpty(searched) ? null : await sources.recorded(searched, most, filter, skipsRewards);
   if (recorded?.cutAt !== undefined) read = through(read, recorded.cutAt);
 
   const early = { ...read, high: min(read.high, positionAt(reasonsFrom) - 1n) };
   const limit = Math.min(most, MAX_UNRECORDED);
-  const balances = wants('unrecorded') && !isEmpty(early) ? await sources.balancePositions(early, limit, address) : [];
+  const balances =
+    wants('unrecorded') && !isSearch(filter) && !isEmpty(early)
+      ? await sources.balancePositions(early, limit, address)
+      : [];
   if (balances.length === limit) read = through(read, balances.at(-1)!);
 
   const kept = (recorded?.changes ?? []).filter(

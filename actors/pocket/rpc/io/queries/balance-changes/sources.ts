@@ -2,7 +2,9 @@ import { PAGE_TRANSACTIONS } from '#actors/pocket/persistence/protocol.ts';
 import {
   BLOCK_INDEX,
   type Change,
+  type ChangeFilter,
   type ChangeTransaction,
+  isSearch,
   TRANSFER_PARTS,
   UNRECORDED_INDEX,
 } from '#actors/pocket/rpc/core/balance-changes/entries.ts';
@@ -10,6 +12,7 @@ import { endOf, type Range, startOf } from '#actors/pocket/rpc/core/balance-chan
 import type { Serializable } from '#actors/pocket/rpc/core/json.ts';
 import type { RewardDay } from '#api/routes/holders/balance-changes.ts';
 import { endOfBlock, positionAt, splitPosition } from '#api/routes/holders/change-position.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import type { Database, Sql } from '../../database.ts';
 import { present } from '../heights.ts';
 import { firstRow } from '../rows.ts';
@@ -37,6 +40,13 @@ interface Slot {
   readonly slot: number;
 }
 
+/** Transactions in the order of a range, by their first positions. They may reach beyond the range. */
+export interface Candidates {
+  readonly positions: bigint[];
+  /** The last transaction that was examined, if a limit was reached and more may follow. */
+  readonly last?: bigint | undefined;
+}
+
 type ChangeRow = Omit<Change, 'position'>;
 
 /**
@@ -44,20 +54,12 @@ type ChangeRow = Omit<Change, 'position'>;
  * fails if pruning has reached its range, and so cannot return a part.
  */
 export function changeSources(database: Pick<Database, 'query'>) {
-  const slots = (kind: number, range: Range, slot: number, most: number, address: string | undefined) => {
-    const [start, end] = [splitPosition(startOf(range)).height, splitPosition(endOf(range)).height];
-    const source = (sql: Sql) => {
-      if (address === undefined)
-        return sql`scan_positions(${kind}, ${start}, ${slot}, ${end}, ${range.isAscending}, ${most})`;
-      const key = sql`decode(${`01${address}`}, 'hex')`;
-      if (range.isAscending) return sql`index_positions_from(${key}, ${kind}, ${start}, ${slot}, ${end}, ${most})`;
-      return sql`index_positions_before(${key}, ${kind}, ${start}, ${slot + 1}, ${most})`;
-    };
-    return database.query(
+  const slots = (kind: number, range: Range, slot: number, most: number, address: string | undefined) =>
+    database.query(
       'change_positions',
-      (sql) => sql<Slot[]>`select height, slot from ${source(sql)} where ${isKept(sql, range)}`,
+      (sql) => sql<Slot[]>`
+      select height, slot from ${scanSlots(sql, kind, range, slot, most, address)} where ${isKept(sql, range)}`,
     );
-  };
 
   const scanRecorded = (sql: Sql, range: Range, most: number, address: string | undefined) => {
     const { height, index, ordinal } = splitPosition(startOf(range));
@@ -87,7 +89,31 @@ export function changeSources(database: Pick<Database, 'query'>) {
       return found.map(({ height, slot }) => positionAt(height, slot));
     },
 
-    /** Likewise, where unrecorded changes can be. The first may lie before the range. */
+    /** Likewise, but of the next `scanned` transactions only those whose page has the bytes of a memo. */
+    async memoPositions(
+      range: Range,
+      most: number,
+      scanned: number,
+      address: string | undefined,
+      memo: string,
+    ): Promise<Candidates> {
+      const { index } = splitPosition(startOf(range));
+      const rows = await database.query(
+        'memo_positions',
+        (sql) => sql<(Slot & { is_last: boolean })[]>`
+        select height, slot, n = ${scanned} as is_last from (
+          select height, array_agg(slot order by ordinality) as slots, min(ordinality) as first
+          from ${scanSlots(sql, TRANSACTIONS, range, index, scanned, address)} with ordinality
+          group by height, slot / ${PAGE_TRANSACTIONS}::integer order by first offset 0) p
+        cross join lateral (select page_contains(height, slots[1], ${memoBytes(sql, memo)}) as is_match offset 0) m
+        cross join lateral (select slot, first + ordinality - 1 as n from unnest(slots) with ordinality slot) s
+        where (is_match or n = ${scanned}) and ${isKept(sql, range)} order by first, n limit ${most}`,
+      );
+      const positions = rows.map(({ height, slot }) => positionAt(height, slot));
+      return { positions, last: rows.length === most || rows.at(-1)?.is_last ? positions.at(-1) : undefined };
+    },
+
+    /** Like `transactionPositions`, where unrecorded changes can be. The first may lie before the range. */
     async balancePositions(range: Range, most: number, address: string | undefined): Promise<bigint[]> {
       const { index, ordinal } = splitPosition(startOf(range));
       // The index finds an account's balance only by its block.
@@ -101,15 +127,16 @@ export function changeSources(database: Pick<Database, 'query'>) {
     async recorded(
       range: Range,
       most: number,
-      address: string | undefined,
+      filter: ChangeFilter,
       skipsRewards: boolean,
     ): Promise<{ changes: Change[]; cutAt: bigint | undefined }> {
-      const scanned = skipsRewards ? FOLDED_ROWS : most;
+      const scanned = skipsRewards || isSearch(filter) ? FOLDED_ROWS : most;
       const rows = await database.query(
         'recorded_changes',
         (sql) => sql<(ChangeRow & ReturnType<typeof splitPosition> & { is_last: boolean })[]>`
-        select c.*, ordinality = ${scanned} as is_last from ${scanRecorded(sql, range, scanned, address)} with ordinality c
-        where (not ${skipsRewards} or reason <> 'block_reward' or ordinality = ${scanned}) and ${isKept(sql, range)}
+        select c.*, ordinality = ${scanned} as is_last from ${scanRecorded(sql, range, scanned, filter.address)} with ordinality c
+        where ((not ${skipsRewards} or reason <> 'block_reward') and ${mayMatch(sql, filter)} or ordinality = ${scanned})
+          and ${isKept(sql, range)}
         order by ordinality limit ${most}`,
       );
       const read = rows.map((row) => ({
@@ -193,9 +220,48 @@ export function changeSources(database: Pick<Database, 'query'>) {
       );
       return rows.map((row) => ({ ...row, address, position: endOfBlock(height) }));
     },
+
+    /** Up to `most` opening balances of all accounts. @param first the position of the lowest address */
+    async openings(range: Range, first: bigint, most: number): Promise<Change[]> {
+      const { height } = splitPosition(first);
+      const rows = await database.query(
+        'opening_balances',
+        (sql) => sql<(ChangeRow & { number: bigint })[]>`
+        select o.*, 'opening_balance' as reason, (select timestamp_ms from v_blocks b where b.height = ${height})
+        from scan_opening_balances(${range.low - first}, ${range.high - first}, ${range.isAscending}, ${most}) o
+        where require_state(${height})`,
+      );
+      return rows.map((row) => ({ ...row, position: first + row.number }));
+    },
   };
 }
 export type ChangeSources = ReturnType<typeof changeSources>;
+
+/** The call that lists positions in the packed index, from a slot in the first block of a range on. */
+function scanSlots(sql: Sql, kind: number, range: Range, slot: number, most: number, address: string | undefined) {
+  const [start, end] = [splitPosition(startOf(range)).height, splitPosition(endOf(range)).height];
+  if (address === undefined)
+    return sql`scan_positions(${kind}, ${start}, ${slot}, ${end}, ${range.isAscending}, ${most})`;
+  const key = sql`decode(${`01${address}`}, 'hex')`;
+  if (range.isAscending) return sql`index_positions_from(${key}, ${kind}, ${start}, ${slot}, ${end}, ${most})`;
+  return sql`index_positions_before(${key}, ${kind}, ${start}, ${slot + 1}, ${most})`;
+}
+
+/** The memo as a transaction holds it: the tag of field 6, the length as a varint, and the text. */
+function memoBytes(sql: Sql, memo: string) {
+  const text = new TextEncoder().encode(memo);
+  const length = text.length < 128 ? [text.length] : [128 | (text.length % 128), text.length >> 7];
+  return sql`decode(${toHex(Uint8Array.of(0x32, ...length, ...text))}, 'hex')`;
+}
+
+/** A condition that every recorded change meets if it matches the parties and the memo of a filter. */
+function mayMatch(sql: Sql, { counterparty, foreign_address, memo }: ChangeFilter) {
+  const hasMemo = (text: string) =>
+    sql`(packet is not null or index < ${BLOCK_INDEX} and page_contains(height, index, ${memoBytes(sql, text)}))`;
+  return sql`${counterparty === undefined ? sql`true` : sql`counterparty = ${counterparty}`}
+    and ${foreign_address === undefined ? sql`true` : sql`packet is not null`}
+    and ${memo === undefined ? sql`true` : hasMemo(memo)}`;
+}
 
 function isKept(sql: Sql, { low }: Range) {
   return sql`require_block(${splitPosition(low).height})`;
