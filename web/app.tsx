@@ -1,3 +1,4 @@
+import { useComputed } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { acceptingBech32 } from './components/address-forms.tsx';
@@ -8,13 +9,15 @@ import { Sections } from './components/frame/navigation.tsx';
 import { Problems } from './components/frame/problems.tsx';
 import { Title } from './components/frame/title.tsx';
 import { Loading } from './components/results/query-result.tsx';
-import { hasDiagnostics } from './data/live.ts';
+import { ChainText } from './components/values.tsx';
+import { freshness, hasDiagnostics } from './data/live.ts';
 import { currentRoute } from './data/location.ts';
-import { HOME, type Route, toHref } from './data/route.ts';
+import { findMistake, HOME, type Route, toHref } from './data/route.ts';
 import { findLink } from './data/tabs.ts';
 import { Account } from './views/account.tsx';
 import { Balances } from './views/balances.tsx';
 import { Block } from './views/block.tsx';
+import { Claim } from './views/claim.tsx';
 import { Find } from './views/find.tsx';
 import { Groups, Proposals } from './views/governance/groups.tsx';
 import { Parameters } from './views/governance/parameters.tsx';
@@ -56,6 +59,7 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   referendum: Referendum,
   services: Services,
   relays: Relays,
+  claim: Claim,
   reports: Reports,
   ibc: Ibc,
   supply: Supply,
@@ -69,9 +73,10 @@ const OPERATOR_VIEWS: readonly string[] = ['node', 'crash', 'broadcasts'];
 
 export function App() {
   const { value: current } = currentRoute;
-  const View = Object.hasOwn(VIEWS, current.view) ? VIEWS[current.view]! : NotFound;
+  const View = Object.hasOwn(VIEWS, current.view) && findMistake(current) === null ? VIEWS[current.view]! : NotFound;
   const link = findLink(current);
   const isServed = hasDiagnostics.value === true || !OPERATOR_VIEWS.includes(current.view);
+  const state = useComputed(() => freshness.value.state);
   const main = useRef<HTMLElement>(null);
   const path = `${current.view}/${current.id}`;
   const shown = useRef(path);
@@ -86,7 +91,7 @@ export function App() {
   return (
     <>
       <Bar current={link} onSkip={() => main.current?.focus()} />
-      <main ref={main} tabIndex={-1}>
+      <main ref={main} tabIndex={-1} data-freshness={state}>
         <Problems isForOperator={link?.view === 'node' && isServed} />
         <Sections current={link} />
         {isServed ? <View key={path} {...current} /> : <NotServed />}
@@ -111,12 +116,28 @@ function NotServed() {
   );
 }
 
-function NotFound({ view }: Route) {
+function NotFound(route: Route) {
+  const expected = findMistake(route);
   return (
     <>
       <Title>Page not found</Title>
-      <p class="lead">
-        There is no view named <code>{view}</code>. Go to the <a href={toHref(HOME)}>overview</a>.
+      <p class="lead written">
+        {expected === null ? (
+          <>
+            There is no view named <code>{route.view}</code>.
+          </>
+        ) : (
+          <>
+            This link needs {expected}
+            {route.id !== '' && (
+              <>
+                , which <ChainText value={`“${route.id}”`} /> is not
+              </>
+            )}
+            .
+          </>
+        )}{' '}
+        Check the link, or go to the <a href={toHref(HOME)}>overview</a>.
       </p>
     </>
   );

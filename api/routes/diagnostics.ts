@@ -25,6 +25,18 @@ export const actorStats = z
     uptime_s: figure('Time since the actor last started.'),
     recovery_ms: figure('Time from the last crash until the actor was ready again.'),
     last_death: death.nullable(),
+    outages: z
+      .array(
+        z
+          .object({
+            time: z.string().describe('When the actor died, RFC 3339.'),
+            code: z.string(),
+            recovery_ms: figure('Time until it was ready again. Null while it is down.'),
+          })
+          .meta({ title: 'ActorOutage' }),
+      )
+      .optional()
+      .describe('The last 20 times that it was down, oldest first. Absent before the first.'),
     mailbox: figure('Queued messages.'),
     delay_ms: figure('Maximum recent event loop delay.'),
     cpu: figure('CPU cores in use, averaged over the last ten seconds.'),

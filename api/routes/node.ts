@@ -95,6 +95,12 @@ const health = z
       .max(3_600_000)
       .optional()
       .describe('As in its genesis file; absent if that is 500.'),
+    empty_block_interval_ms: z
+      .int()
+      .optional()
+      .describe(
+        'As in its genesis file: the longest time between two blocks of a running chain. Absent if that is 1000.',
+      ),
     params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
     state_size: stateSize,
     diagnostics: z
@@ -118,6 +124,9 @@ const health = z
   .describe('Node health.')
   .meta({ title: 'Health' });
 export type Health = z.infer<typeof health>;
+
+/** What `empty_block_interval_ms` is if it is absent. */
+export const USUAL_EMPTY_INTERVAL_MS = 1_000;
 
 export type SignerRole = NonNullable<Health['signer_role']>;
 

@@ -92,6 +92,14 @@ export interface LastDeath {
   readonly report: string | null;
 }
 
+/** A time in which an actor was down. It begins with a death, and includes further ones before the actor runs again. */
+export interface ActorOutage {
+  readonly at_ms: number;
+  readonly code: string;
+  /** Null until the actor runs again. */
+  readonly recovery_ms: number | null;
+}
+
 /** The state of one actor, for operators. Statistics are those of the current incarnation, or null if it is down. */
 export interface ActorStatus {
   readonly name: string;
@@ -106,6 +114,8 @@ export interface ActorStatus {
   /** The time from the last death until it was running again. */
   readonly recovery_ms: number | null;
   readonly lastDeath: LastDeath | null;
+  /** The latest ones, oldest first. Absent before the first. */
+  readonly outages?: readonly ActorOutage[];
   /** The time since the last heartbeat. */
   readonly silent_ms: number | null;
   readonly cpu_s: number | null;

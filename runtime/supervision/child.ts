@@ -1,7 +1,7 @@
 import type { DeclaredActor, SlowHandler } from '../actor/control.ts';
 import { readThreadStats } from '../actor/vitals/flight-recorder.ts';
 import type { Random } from '../random.ts';
-import type { ActorPhase, ActorStatus, ChildSpec, GroupSpec, LastDeath } from './child-spec.ts';
+import type { ActorOutage, ActorPhase, ActorStatus, ChildSpec, GroupSpec, LastDeath } from './child-spec.ts';
 import { Watchdog, watchIntervalMs } from './limits/watchdog.ts';
 import { RestartBudget } from './restart-budget.ts';
 import type { ActorThread } from './threads/thread.ts';
@@ -36,8 +36,12 @@ export interface Child {
   lostMs: number | null;
   recoveryMs: number | null;
   lastDeath: LastDeath | null;
+  outages: readonly ActorOutage[];
   slowHandler: SlowHandler | undefined;
 }
+
+/** More do not fit a timeline. `incarnation` still counts the older ones. */
+const MAX_OUTAGES = 20;
 
 const NOTHING_DECLARED: DeclaredActor = {
   uses: [],
@@ -67,6 +71,7 @@ export function createChild(spec: ChildSpec, group: GroupSpec, random: Random): 
     lostMs: null,
     recoveryMs: null,
     lastDeath: null,
+    outages: [],
     slowHandler: undefined,
   };
 }
@@ -98,6 +103,15 @@ export function markRunning(child: Child, nowMs: number): void {
   child.phase = 'running';
   child.recoveryMs = child.lostMs === null ? null : nowMs - child.lostMs;
   child.lostMs = null;
+  const last = child.outages.at(-1);
+  if (last?.recovery_ms === null)
+    child.outages = child.outages.with(-1, { ...last, recovery_ms: child.recoveryMs ?? 0 });
+}
+
+export function markDead(child: Child, death: LastDeath): void {
+  child.lastDeath = death;
+  if (child.outages.at(-1)?.recovery_ms === null) return;
+  child.outages = [...child.outages, { at_ms: death.at_ms, code: death.code, recovery_ms: null }].slice(-MAX_OUTAGES);
 }
 
 export function statusOf(child: Child, nowMs: number): ActorStatus {
@@ -114,6 +128,7 @@ export function statusOf(child: Child, nowMs: number): ActorStatus {
     uptime_ms: thread ? nowMs - child.bornMs : null,
     recovery_ms: recoveryMs,
     lastDeath,
+    ...(child.outages.length > 0 && { outages: child.outages }),
     silent_ms: figures && figures.beats > 0 ? Math.max(0, nowMs - figures.beatMs) : null,
     cpu_s: figures?.cpuSeconds ?? null,
     heap_bytes: figures?.heapBytes ?? null,

@@ -1,7 +1,7 @@
 import { CodedError, toErrorRecord } from '../errors.ts';
 import type { LogLevel } from '../logging/logging.ts';
 import { remove } from '../util/remove.ts';
-import { type Child, detach, markRunning, statusOf } from './child.ts';
+import { type Child, detach, markDead, markRunning, statusOf } from './child.ts';
 import type { ActorStatus, ChildSpec, Fault, GroupSpec } from './child-spec.ts';
 import { ConnectionManager } from './connections.ts';
 import { type Decision, decide } from './decision.ts';
@@ -468,9 +468,10 @@ export class Supervisor {
     const { child } = incarnation;
     const { log } = this.#options;
     const decision = decide(child, death);
-    child.lastDeath = this.#records.record(incarnation, death, decision.description);
+    const recorded = this.#records.record(incarnation, death, decision.description);
+    markDead(child, recorded);
     const { code, message } = death.reason;
-    const { report } = child.lastDeath;
+    const { report } = recorded;
     const fields = { child: child.spec.name, code, reason: message, report, decision: decision.description };
     if (death.selfInflicted) log.error(fields, 'actor died');
     else log.warn(fields, 'actor was terminated');

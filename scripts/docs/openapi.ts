@@ -34,6 +34,7 @@ export async function openapiReference(built: string): Promise<string> {
     token: '',
     txWindowBlocks: 0,
     blockIntervalMs: 0,
+    emptyBlockIntervalMs: 0,
     crashes: '',
     home: '',
     log: pino({ level: 'silent' }),

@@ -3,6 +3,7 @@ import { useEffect } from 'preact/hooks';
 import { getAddress } from '#api/routes/holders/accounts.ts';
 import { looksLikeBech32 } from '#chain/encoding/address-text.ts';
 import { useQuery } from '../data/api.ts';
+import { FIXED } from '../data/refresh.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { Title } from './frame/title.tsx';
 import { Failure, Loading } from './results/query-result.tsx';
@@ -13,7 +14,7 @@ export function acceptingBech32(View: ComponentType<Route>): ComponentType<Route
 }
 
 function RedirectToHex({ view, id, params }: Route) {
-  const { value, error } = useQuery(getAddress, { address: id });
+  const { value, error } = useQuery(getAddress, { address: id }, FIXED);
   useEffect(() => {
     if (value !== undefined) location.replace(toHref(view, value.address, params));
   }, [view, value, params]);

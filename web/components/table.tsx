@@ -49,7 +49,7 @@ export function Table<Row>({ rows, columns, empty, isPlain, sorting, keyOf, ...t
         </thead>
         <tbody>
           {rows.map((row, index) => (
-            <tr key={keyOf(row, index)}>
+            <tr key={keyOf(row, index)} data-key={keyOf(row, index)}>
               {columns.map(({ name, hasLabel = true, cell, ...column }) => (
                 <td key={name} class={column.cellClass ?? column.class} data-label={hasLabel ? name : undefined}>
                   {cell(row)}

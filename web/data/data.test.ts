@@ -2,14 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
 import type { BlockSummary } from '#api/routes/blocks.ts';
-import type { ActorStats } from '#api/routes/diagnostics.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { isNameMatch } from '../text/names.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, measureIntervalMs, refreshBlocks } from './blocks.ts';
 import { Query, type QueryState } from './query.ts';
-import { parseRoute, resolveSearch, toHref } from './route.ts';
+import { findMistake, parseRoute, resolveSearch, toHref } from './route.ts';
 import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
-import { cpuPath, updateOutages } from './timeline.ts';
+import { cpuPath, listOutages } from './timeline.ts';
 import { layOutTree } from './tree-layout.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
@@ -30,6 +29,25 @@ test('a route encodes the view, the ID and the parameters', () => {
   const name = 'a/b c?<i>.json';
   assert.equal(parseRoute(toHref('crash', name)).id, name);
   assert.equal(parseRoute('#/crash/%zz').id, '%zz');
+});
+
+test('a mistyped ID is noticed before the node is asked', () => {
+  const mistakeOf = (path: string) => findMistake(parseRoute(`#/${path}`));
+  for (const path of [
+    'block/0',
+    'referendum/1',
+    `transaction/0x${HASH}`,
+    `account/${ADDRESS}`,
+    'balances',
+    'constructor/x',
+  ])
+    assert.equal(mistakeOf(path), null, path);
+  assert.deepEqual(['block/1.5', 'referendum/0', 'transaction/ab', 'account'].map(mistakeOf), [
+    'the height of a block',
+    'the number of a referendum',
+    'the hash of a transaction',
+    'an address',
+  ]);
 });
 
 test('search recognizes heights, addresses and hashes in any notation', () => {
@@ -166,37 +184,16 @@ test('history that arrives after live samples is merged before them', () => {
   assert.deepEqual(merged, [sample(1_000), sample(SPAN_MS + 500)]);
 });
 
-const actor = (fields: Partial<ActorStats>): ActorStats => ({
-  name: 'p2p',
-  group: 'chain',
-  live_heap_bytes: null,
-  phase: 'running',
-  restarts: 0,
-  uptime_s: 1,
-  recovery_ms: null,
-  last_death: null,
-  mailbox: 0,
-  delay_ms: 0,
-  cpu: 0.25,
-  memory_bytes: 0,
-  heap_bytes: 0,
-  external_bytes: 0,
-  ...fields,
-});
-const crash = (atMs: number) => ({ time: new Date(atMs).toISOString(), code: 'EXITED', message: '', report: null });
-
 test('a timeline has a gap where its actor was down, for the duration that the supervisor reports', () => {
-  let outages = updateOutages([], 11_000, actor({ phase: 'starting', last_death: crash(10_600) }));
-  assert.deepEqual(outages, [{ fromMs: 10_600, toMs: null, reason: 'EXITED' }]);
-  outages = updateOutages(outages, 12_000, actor({ last_death: crash(10_600), recovery_ms: 700 }));
-  assert.deepEqual(outages, [{ fromMs: 10_600, toMs: 11_300, reason: 'EXITED' }]);
-  outages = updateOutages(outages, 13_000, actor({ last_death: crash(12_100), recovery_ms: 300 }));
-  assert.deepEqual(
-    outages.map(({ toMs }) => toMs),
-    [11_300, 12_400],
-  );
-  outages = updateOutages(outages, 12_000 + SPAN_MS, actor({ last_death: crash(12_100), recovery_ms: 300 }));
-  assert.equal(outages.length, 1, 'old outages are dropped');
+  const outage = (atMs: number, recovery_ms: number | null) => ({
+    time: new Date(atMs).toISOString(),
+    code: 'EXITED',
+    recovery_ms,
+  });
+  const outages = [outage(10_600, 700), outage(12_100, null)];
+  const open = { fromMs: 12_100, toMs: null, reason: 'EXITED' };
+  assert.deepEqual(listOutages({ outages }, 13_000), [{ fromMs: 10_600, toMs: 11_300, reason: 'EXITED' }, open]);
+  assert.deepEqual(listOutages({ outages }, 12_000 + SPAN_MS), [open], 'old outages are dropped');
 });
 
 test('the path of a timeline shows CPU usage, with gaps where there are no samples', () => {

@@ -11,11 +11,14 @@ import { hasRule } from '#chain/governance/versions.ts';
 import type { CodedError } from '#runtime/errors.ts';
 import { api } from './api.ts';
 import { refreshBlocks } from './blocks.ts';
+import { assessFreshness, type Connection, type Freshness, isOverdue } from './freshness.ts';
 import { labelLoader } from './labels.ts';
 import { Query } from './query.ts';
+import { refreshCount, summaryCount } from './refresh.ts';
 import { mergeSamples, type Sample, toSample } from './samples.ts';
-import { type Outage, updateOutages } from './timeline.ts';
 import { usageLoader } from './usage.ts';
+
+export { refreshCount, summaryCount };
 
 /** Minimum time between two refreshes of the blocks, and therefore of the views. */
 const REFRESH_MS = 900;
@@ -40,7 +43,7 @@ health.subscribe((latest) => {
 /** Whether the chain accepts what a wallet signs. */
 export const acceptsWallets = signal(false);
 /** Whether `node` events arrive, or a public node answers its polls. */
-export const connection = signal<'opening' | 'open' | 'disconnected'>('opening');
+export const connection = signal<Connection>('opening');
 /** Why the node refuses live events; null if it sends them or does not respond. */
 export const refusal = signal<string | null>(null);
 /** Null until the node has named its network. */
@@ -49,14 +52,13 @@ export const networkId = computed(() => health.value?.network_id ?? null);
 export const node = signal<NodeEvent | null>(null);
 /** Samples of the last two minutes, oldest first. */
 export const samples = signal<readonly Sample[]>([]);
-/** By actor name. */
-export const outages = signal<Readonly<Record<string, readonly Outage[]>>>({});
 /** Recent blocks, newest first. */
 export const blocks = signal<readonly BlockSummary[]>([]);
-/** Incremented after each refresh of the blocks. Views reload their data when it changes. */
-export const refreshCount = signal(0);
-/** Likewise for data that changes slowly. */
-export const summaryCount = signal(0);
+/** Whether the height has stood still for longer than on a running chain. */
+export const isBlockOverdue = signal(false);
+const assessed = computed(() => JSON.stringify(assessFreshness(connection.value, health.value, isBlockOverdue.value)));
+/** The one answer to whether the page shows the present. It changes only with its content, not with each event. */
+export const freshness = computed((): Freshness => JSON.parse(assessed.value));
 /** Current time by the node's clock, which also dates the blocks. */
 export const nowMs = signal(Date.now());
 
@@ -68,6 +70,8 @@ let nextRefreshMs = 0;
 let nextSummaryMs = 0;
 let nextPollMs = 0;
 let lastEventMs = 0;
+/** When the node last reported another height. */
+let lastHeightMs = 0;
 let subscriptions = new AbortController();
 
 const blockLoader = new Query(
@@ -178,13 +182,22 @@ function onHeight(height: number): void {
 }
 
 function onContact(): void {
+  if (connection.value === 'disconnected') {
+    // Whatever failed or changed meanwhile is loaded again, also if no block follows.
+    nextSummaryMs = 0;
+    void blockLoader.refresh();
+  }
   connection.value = 'open';
   refusal.value = null;
   lastEventMs = performance.now();
 }
 
 function onHealth(latest: Health): void {
-  health.value = latest;
+  if (latest.height !== health.value?.height) lastHeightMs = performance.now();
+  batch(() => {
+    health.value = latest;
+    isBlockOverdue.value = isOverdue(latest, performance.now() - lastHeightMs);
+  });
   // A busy node omits the version.
   if (latest.protocol_version !== undefined) acceptsWallets.value = hasRule(latest.protocol_version, 'signedText');
   // After a rollback, the subscription to blocks waits for a height that is far ahead.
@@ -201,9 +214,6 @@ function onNodeEvent(event: NodeEvent): void {
   const actors = event.actors.length > 0 ? event.actors : (node.value?.actors ?? []);
   node.value = { ...event, actors };
   samples.value = mergeSamples(samples.value, [toSample(event)]);
-  outages.value = Object.fromEntries(
-    actors.map((actor) => [actor.name, updateOutages(outages.value[actor.name] ?? [], event.time_ms, actor)]),
-  );
 }
 
 /** Shows a crash immediately. Its details follow with the next `node` event. */

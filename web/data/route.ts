@@ -34,6 +34,26 @@ export function toHref(view: string, id: string | number | bigint = '', params: 
   return set.length === 0 ? path : `${path}?${new URLSearchParams(set)}`;
 }
 
+const isAddress = (id: string): boolean => HEX_ADDRESS.test(id) || looksLikeBech32(id);
+
+/** What the ID of a view must be, and whether a text is that. */
+const ID_FORMS: Readonly<Record<string, readonly [expected: string, isValid: (id: string) => boolean]>> = {
+  block: ['the height of a block', (id) => /^\d{1,15}$/.test(id)],
+  referendum: ['the number of a referendum', (id) => /^[1-9]\d{0,14}$/.test(id)],
+  transaction: ['the hash of a transaction', (id) => /^[0-9a-f]{64}$/.test(id)],
+  account: ['an address', isAddress],
+  validator: ['an address', isAddress],
+  balances: ['an address', (id) => id === '' || isAddress(id)],
+  claim: ["a servicer's address", (id) => HEX_ADDRESS.test(id)],
+};
+
+/** What the ID of a route should have been; null if it has the right form. */
+export function findMistake({ view, id }: Route): string | null {
+  if (!Object.hasOwn(ID_FORMS, view)) return null;
+  const [expected, isValid] = ID_FORMS[view]!;
+  return isValid(id) ? null : expected;
+}
+
 /** Tolerates malformed escapes in a typed URL. */
 function decoded(text: string): string {
   try {

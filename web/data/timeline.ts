@@ -2,7 +2,7 @@ import type { ActorStats } from '#api/routes/diagnostics.ts';
 import { type Point, SPAN_MS } from './samples.ts';
 
 /** A period in which an actor was down. */
-export interface Outage {
+interface Outage {
   readonly fromMs: number;
   /** Null while the actor is still down. */
   readonly toMs: number | null;
@@ -10,14 +10,14 @@ export interface Outage {
   readonly reason: string;
 }
 
-/** An actor's recent outages, oldest first. The supervisor dates each crash, so none is missed between two events. */
-export function updateOutages(known: readonly Outage[], nowMs: number, actor: ActorStats): readonly Outage[] {
-  const { phase, last_death, recovery_ms } = actor;
-  if (last_death === null) return [];
-  const fromMs = Date.parse(last_death.time);
-  const latest = { fromMs, toMs: phase === 'running' ? fromMs + (recovery_ms ?? 0) : null, reason: last_death.code };
-  const earlier = known.filter((one) => one.fromMs < fromMs).map((one) => ({ ...one, toMs: one.toMs ?? fromMs }));
-  return [...earlier, latest].filter(({ toMs }) => toMs === null || toMs >= nowMs - SPAN_MS);
+/** The outages of an actor that reach into the timeline, oldest first. The supervisor keeps them, so a reload loses none. */
+export function listOutages({ outages = [] }: Pick<ActorStats, 'outages'>, nowMs: number): Outage[] {
+  return outages
+    .map(({ time, code, recovery_ms }) => {
+      const fromMs = Date.parse(time);
+      return { fromMs, toMs: recovery_ms === null ? null : fromMs + recovery_ms, reason: code };
+    })
+    .filter(({ toMs }) => toMs === null || toMs >= nowMs - SPAN_MS);
 }
 
 /**

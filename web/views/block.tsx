@@ -10,6 +10,7 @@ import { useQuery } from '../data/api.ts';
 import { routeSource } from '../data/lists/route-sources.ts';
 import { useList } from '../data/lists/use-list.ts';
 import { blocks } from '../data/live.ts';
+import { FIXED } from '../data/refresh.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
 
@@ -120,7 +121,7 @@ function Validators({ summary, addresses }: { summary: string; addresses: readon
 
 function Contents({ height }: { height: number }) {
   const source = routeSource(listBlockTxs, { height, sort: 'asc', with_effects: true }, (page) => page.transactions);
-  const list = useList('txs', source, { refreshKey: 0 });
+  const list = useList('txs', source, { refreshKey: FIXED });
   return (
     <section>
       <h2>Transactions</h2>

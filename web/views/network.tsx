@@ -1,21 +1,23 @@
-import { getEpoch, listValidators, type StakedActor } from '#api/routes/actors.ts';
+import { getEpoch, type StakedActor } from '#api/routes/actors.ts';
 import { Figures } from '../components/charts/figures.tsx';
 import { LatestBlock } from '../components/charts/latest-block.tsx';
 import { ParticipationLegend, ParticipationStrip } from '../components/charts/participation.tsx';
 import { Deadline } from '../components/deadline.tsx';
 import { Title } from '../components/frame/title.tsx';
+import { List } from '../components/results/list.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Address, Amount } from '../components/values.tsx';
-import { useQuery } from '../data/api.ts';
+import { useLoaded, useQuery } from '../data/api.ts';
 import { getSignedShare } from '../data/blocks.ts';
-import { rankValidators } from '../data/holders/ranking.ts';
-import { powerShareOf } from '../data/labels.ts';
-import { blocks, refreshCount } from '../data/live.ts';
-import { type Route, toHref } from '../data/route.ts';
+import { readValidators } from '../data/holders/validators.ts';
+import { powerShareOf, validatorCount } from '../data/labels.ts';
+import { listOf } from '../data/lists/use-list.ts';
+import { blocks, freshness, refreshCount, summaryCount } from '../data/live.ts';
+import type { Route } from '../data/route.ts';
 import { formatCount, formatNumber, formatPercent, formatShare, orUnknown, UNKNOWN } from '../text/format.ts';
 
-/** Validators shown here. The full list is paginated. */
-const SHOWN = 100;
+/** Also the largest set that is read again with each block. */
+const PER_PAGE = 100;
 
 export function Network({ params }: Route) {
   return (
@@ -29,7 +31,11 @@ export function Network({ params }: Route) {
 }
 
 function Validators() {
-  const query = useQuery(listValidators, { per_page: SHOWN, sort: 'asc' }, refreshCount.value);
+  const query = useLoaded(
+    'validators',
+    readValidators,
+    validatorCount.value > PER_PAGE ? summaryCount.value : refreshCount.value,
+  );
   const recent = blocks.value;
   return (
     <section>
@@ -38,33 +44,33 @@ function Validators() {
         <ParticipationLegend />
       </header>
       <QueryResult query={query} what="validators">
-        {({ validators, total_validators }) => (
+        {({ validators, isComplete }) => (
           <>
-            <div class="scroll">
-              <table class="validators">
-                <thead>
-                  <tr>
-                    <th>Validator</th>
-                    <th class="wide end">Stake</th>
-                    <th class="wide end">Voting power</th>
-                    <th class="participation">Last {formatCount(recent.length, 'block')}</th>
-                    <th class="end">Signed</th>
-                    <th class="wide end">Proposed</th>
-                  </tr>
-                </thead>
-                <tbody>
-                  {rankValidators(validators).map((one) => (
-                    <ValidatorRow key={one.address} validator={one} recent={recent} />
-                  ))}
-                </tbody>
-              </table>
-            </div>
+            {!isComplete && <p class="notice">Only {formatNumber(validators.length)} validators were read.</p>}
+            <List list={listOf('validators', validators, ({ address }) => address, PER_PAGE)} what="validators">
+              {(rows) => (
+                <div class="scroll">
+                  <table class="validators">
+                    <thead>
+                      <tr>
+                        <th>Validator</th>
+                        <th class="wide end">Stake</th>
+                        <th class="wide end">Voting power</th>
+                        <th class="participation">Last {formatCount(recent.length, 'block')}</th>
+                        <th class="end">Signed</th>
+                        <th class="wide end">Proposed</th>
+                      </tr>
+                    </thead>
+                    <tbody>
+                      {rows.map((one) => (
+                        <ValidatorRow key={one.address} validator={one} recent={recent} />
+                      ))}
+                    </tbody>
+                  </table>
+                </div>
+              )}
+            </List>
             {validators[0]?.leader_weight !== undefined && <Epoch />}
-            {total_validators > SHOWN && (
-              <p>
-                <a href={toHref('staked', 'validators')}>All {formatNumber(total_validators)} validators</a>
-              </p>
-            )}
           </>
         )}
       </QueryResult>
@@ -91,7 +97,7 @@ function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: t
   const signed = getSignedShare(validator.address, recent);
   const state = validator.unstaking_height >= 0 ? 'unstaking' : validator.paused_height >= 0 ? 'paused' : '';
   return (
-    <tr>
+    <tr data-key={validator.address}>
       <td>
         <Address value={validator.address} name={validator.name ?? ''} />{' '}
         {state && <span class="tag warn">{state}</span>}
@@ -106,7 +112,13 @@ function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: t
       <td class="participation">
         <ParticipationStrip address={validator.address} />
       </td>
-      <td class="end number signed-share">{signed === null ? UNKNOWN : formatPercent(signed)}</td>
+      <td class="end number signed-share">
+        {freshness.value.silent.includes(validator.address) ? (
+          <span class="tag down">silent</span>
+        ) : (
+          orUnknown(signed, formatPercent)
+        )}
+      </td>
       <td class="wide end number">{recent.length === 0 ? UNKNOWN : formatPercent(proposed / recent.length)}</td>
     </tr>
   );

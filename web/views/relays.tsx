@@ -60,7 +60,7 @@ function Sessions({ apps }: { apps: readonly StakedActor[] }) {
     <div class="sessions">
       {apps.flatMap(({ address, chains }) =>
         chains.map((chain) => (
-          <div key={`${address} ${chain}`}>
+          <div key={`${address} ${chain}`} data-key={`${address} ${chain}`}>
             <Address value={address} />
             <Session application={address} chain={chain} />
           </div>

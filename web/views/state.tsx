@@ -9,10 +9,13 @@ import { useLoaded } from '../data/api.ts';
 import { readTopHolders } from '../data/holders/top-holders.ts';
 import { routeSource } from '../data/lists/route-sources.ts';
 import { listOf, useList } from '../data/lists/use-list.ts';
+import { summaryCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { Validators } from './validators.tsx';
 
 const PER_PAGE = 50;
+/** The ranking takes up to 40 requests, so it is read once a minute. */
+const SUMMARIES_PER_RANKING = 4;
 
 /** The lists of relay roles, by the ID in their route. */
 const LISTS: Readonly<Record<string, readonly [type: ActorTypeName, title: string]>> = {
@@ -61,7 +64,7 @@ function RelayActors({ id }: Route) {
 }
 
 export function TopHolders({ view }: Route) {
-  const query = useLoaded(view, readTopHolders);
+  const query = useLoaded(view, readTopHolders, Math.floor(summaryCount.value / SUMMARIES_PER_RANKING));
   return (
     <>
       <Title>Top holders</Title>

@@ -214,6 +214,7 @@ export interface RpcStart {
   /** How far ahead the last valid height of a transaction may be. */
   readonly txWindowBlocks: number;
   readonly blockIntervalMs: number;
+  readonly emptyBlockIntervalMs: number;
   /** Heights whose activations the node cancels. */
   readonly skipUpgrades?: readonly number[] | undefined;
   /** `output_addresses` of the configuration. */

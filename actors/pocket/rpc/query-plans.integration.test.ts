@@ -10,6 +10,7 @@ import { genesisText, send, testKey } from '#actors/pocket/utility/testing/fixtu
 import { toHex } from '#chain/encoding/hex.ts';
 import { LedgerNode } from '#test/support/ledger-node.ts';
 import { documentedQueries } from '#test/support/sql-page.ts';
+import { assertCursorsWork } from './testing/cursors.ts';
 import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 const [ACTORS, CLAIMS, BLOCKS] = [20_000, 24_000, 10_000];
@@ -254,6 +255,11 @@ test('the IBC routes skip closed packets, old consensus states and entries outsi
       assert.ok(run === 0 || pages <= counting(10), `${route} ${JSON.stringify(body)}: ${pages} pages`);
     }
   }
+});
+
+test('a cursor leads through the claims and reports of a party, in both directions', async () => {
+  await assertCursorsWork(node, 'claims', 'claims', { application: addressOf(6) });
+  await assertCursorsWork(node, 'reports', 'reports', { fisherman: addressOf(7) });
 });
 
 test('a cursor reaches past the 10,000 items of numbered pages at the same cost', async () => {

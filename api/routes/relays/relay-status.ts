@@ -49,23 +49,21 @@ export const gatewayReadinessSchema = z
   .meta({ title: 'GatewayReadiness' });
 export type GatewayReadiness = z.infer<typeof gatewayReadinessSchema>;
 
+const earnedSession = z.object({
+  application: z.string(),
+  servicer: z.string(),
+  service: z.string(),
+  session_height: z.string(),
+  relays: z.number(),
+  state: z.string().describe('served, claimed, proved, paid or lost.'),
+  upokt: amount,
+});
+
 /** The reported part of earnings.json. A session's `reason` is left out, because it can quote error messages. */
 export const earningsSummarySchema = z
   .object({
     settled: z.object({ relays: z.number(), claimed: amount, paid: amount, lost: z.number().describe('Relays.') }),
-    sessions: z
-      .array(
-        z.object({
-          application: z.string(),
-          servicer: z.string(),
-          service: z.string(),
-          session_height: z.string(),
-          relays: z.number(),
-          state: z.string().describe('served, claimed, proved, paid or lost.'),
-          upokt: amount,
-        }),
-      )
-      .describe('The latest sessions, oldest first.'),
+    sessions: z.array(earnedSession).describe('The latest sessions, oldest first.'),
     result: z
       .object({
         from_day: z.string().describe('The first day that it covers, in UTC.'),
@@ -164,4 +162,24 @@ export const getRelayStatus = defineRoute({
   summary: "Get the state of this home's relay roles. Extension of V1.",
   response: relayStatusSchema,
   errors: [403, 503],
+});
+
+const sessionEarnings = earnedSession
+  .extend({
+    settle_height: z.string().nullable().describe('The block that settles its claim. Null unless it is claimed.'),
+    fees: amount.optional().describe('uPOKT for its claim and proof, if they are known.'),
+    fine: amount.optional().describe('uPOKT of stake that were burned for a missing proof. Absent if none were.'),
+  })
+  .meta({ title: 'SessionEarnings' });
+export type SessionEarnings = z.infer<typeof sessionEarnings>;
+
+export const listEarnings = defineRoute({
+  operationId: 'listEarnings',
+  method: 'GET',
+  path: '/v1/node/earnings',
+  summary: "List the sessions of this home's servicer. Extension of V1.",
+  response: z
+    .object({ sessions: z.array(sessionEarnings) })
+    .describe('The open sessions and the last 500 settled ones, oldest first. Empty without a servicer.'),
+  errors: [403],
 });

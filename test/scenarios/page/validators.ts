@@ -7,7 +7,7 @@ import { ACTOR_ROUTES } from '#api/routes/actors.ts';
 import type { TreeBroadcasts } from '#api/routes/diagnostics.ts';
 import type { JoinedBroadcast } from '#cli/commands/debug/join.ts';
 import { homeLayout } from '#config/home-layout.ts';
-import { messages } from '#sdk/client.ts';
+import { addressToBech32, messages } from '#sdk/client.ts';
 import { findCutContent, linkTo, region } from './browser.ts';
 import { commit } from './examples.ts';
 import { PHONE, type Site, waitForHeight } from './site.ts';
@@ -51,7 +51,7 @@ export async function testValidators(suite: TestContext, { network, url, open }:
   await suite.test('the Broadcasts view draws the tree, marks a repair, and explains direct sending', async () => {
     await show('broadcasts');
     await page.locator('.tree svg a').nth(3).waitFor();
-    assert.equal(await page.locator('.tree .own title').textContent(), network.node(1).address);
+    assert.equal(await page.locator('.tree .own title').textContent(), addressToBech32(network.node(1).address));
     assert.deepEqual(await findCutContent(page), []);
 
     // A repair needs a fault at one exact moment, so a real response is edited instead.

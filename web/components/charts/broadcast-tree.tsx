@@ -1,13 +1,18 @@
 import type { TreeBroadcast, TreeBroadcasts } from '#api/routes/diagnostics.ts';
+import { nameOf } from '../../data/labels.ts';
 import { toHref } from '../../data/route.ts';
 import { layOutTree, type PositionedNode } from '../../data/tree-layout.ts';
+import { escapeInvisible } from '../../text/format.ts';
+import { formatAddress } from '../values.tsx';
 
 /** Sizes in pixels. Four columns fit a phone. */
-const BOX = { width: 60, height: 24 };
+const BOX = { width: 70, height: 34 };
 const COLUMN = 88;
-const ROW = 32;
+const ROW = 42;
 const MARGIN = 2;
-const LABEL_DIGITS = 6;
+/** The characters that fit a box. */
+const LABEL_LENGTH = 8;
+const LINE = 13;
 
 interface BroadcastTreeProps {
   readonly tree: NonNullable<TreeBroadcasts['tree']>;
@@ -45,19 +50,33 @@ export function BroadcastTree({ tree, broadcast: { author, from, source }, self,
         {nodes.map((node) => {
           const { address } = node;
           const roles = [address === author && 'author', address === self && 'own', address === repairer && 'repairer'];
+          const [name, text] = [escapeInvisible(nameOf(address)), formatAddress(address)];
+          // Anyone can take any name, so the end of the address stands below it.
+          const lines = [...(name === '' ? [] : [shorten(name)]), `…${text.slice(1 - LABEL_LENGTH)}`];
           return (
             <a key={address} href={toHref('account', address)} class={roles.filter(Boolean).join(' ')}>
-              <title>{address}</title>
+              <title>{`${name} ${text}`.trim()}</title>
               <rect x={left(node)} y={top(node)} {...BOX} rx="5" />
-              <text x={left(node) + BOX.width / 2} y={middle(node)}>
-                {address.slice(0, LABEL_DIGITS)}
-              </text>
+              {lines.map((line, index) => (
+                <text
+                  key={index}
+                  x={left(node) + BOX.width / 2}
+                  y={middle(node) + (index - (lines.length - 1) / 2) * LINE}
+                >
+                  {line}
+                </text>
+              ))}
             </a>
           );
         })}
       </svg>
     </div>
   );
+}
+
+function shorten(name: string): string {
+  const characters = [...name];
+  return characters.length > LABEL_LENGTH ? `${characters.slice(0, LABEL_LENGTH - 1).join('')}…` : name;
 }
 
 const left = ({ column }: PositionedNode): number => MARGIN + column * COLUMN;

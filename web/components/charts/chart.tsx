@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type uPlot from 'uplot';
 import { useLoaded } from '../../data/api.ts';
+import { FIXED } from '../../data/refresh.ts';
 import type { Point } from '../../data/samples.ts';
 import { formatCount, formatDateTime, formatSpan, formatTime } from '../../text/format.ts';
 
@@ -32,7 +33,7 @@ const loadLibrary = (): Promise<typeof import('./plot.ts')> => import(new URL(PL
 
 /** A line chart over a sliding time window. */
 export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
-  const { value: library, error } = useLoaded(PLOT, loadLibrary);
+  const { value: library, error } = useLoaded(PLOT, loadLibrary, FIXED);
   const box = useRef<HTMLDivElement>(null);
   const readout = useRef<HTMLParagraphElement>(null);
   const plot = useRef<uPlot | null>(null);

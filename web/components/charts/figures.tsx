@@ -5,7 +5,7 @@ import {
   getActivity,
 } from '#api/routes/holders/explorer.ts';
 import { useQuery } from '../../data/api.ts';
-import { connection, hasDiagnostics, nowMs, samples } from '../../data/live.ts';
+import { freshness, hasDiagnostics, nowMs, samples } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';
 import { type Sample, SPAN_MS, toPoints } from '../../data/samples.ts';
 import { formatDecimal, formatDuration, formatNumber, formatSpan, orUnknown } from '../../text/format.ts';
@@ -66,7 +66,7 @@ function LiveFigures() {
       {LIVE.map(({ select, ...figure }) => {
         const points = toPoints(samples.value, select);
         const latest = points.at(-1);
-        const value = connection.value === 'open' ? (latest?.value ?? null) : null;
+        const value = freshness.value.state === 'live' ? (latest?.value ?? null) : null;
         return (
           <Tile
             key={figure.label}

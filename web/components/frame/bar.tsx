@@ -1,6 +1,6 @@
 import { listProblems } from '#actors/pocket/rpc/core/health/advice.ts';
 import { CHAIN } from '../../data/chain.ts';
-import { acceptsWallets, connection, hasDiagnostics, health, networkId } from '../../data/live.ts';
+import { acceptsWallets, freshness, hasDiagnostics, health, networkId } from '../../data/live.ts';
 import { HOME, toHref } from '../../data/route.ts';
 import type { Link } from '../../data/tabs.ts';
 import { formatCount } from '../../text/format.ts';
@@ -37,20 +37,21 @@ export function Bar({ current, onSkip }: { current: Link | undefined; onSkip: ()
   );
 }
 
+/** Why a node that responds is not live. */
 const SYNC_STATE_NAMES: Readonly<Record<string, string>> = {
-  pacemaker: 'Live',
-  synced: 'Live',
+  pacemaker: 'Waiting',
+  synced: 'Waiting',
   sync_mode: 'Syncing',
   unsynced: 'Behind',
 };
 
 /** The node's state in one word. */
 function State() {
-  const state = connection.value;
-  if (state !== 'open' || health.value === null) {
-    return <span class="state">{state === 'disconnected' ? 'Disconnected' : 'Connecting'}</span>;
-  }
-  const { degraded, ready, reasons, sync_state } = health.value;
+  const { state } = freshness.value;
+  if (state === 'disconnected') return <span class="state">Disconnected</span>;
+  if (state === 'connecting' || health.value === null) return <span class="state">Connecting</span>;
+  if (state === 'halted') return <span class="state down">Halted</span>;
+  const { degraded, reasons, sync_state } = health.value;
   if (degraded && hasDiagnostics.value) {
     return (
       <a class="state down" href={toHref('node')}>
@@ -58,6 +59,6 @@ function State() {
       </a>
     );
   }
-  const name = SYNC_STATE_NAMES[sync_state] ?? 'Starting';
-  return <span class={`state ${ready ? 'up' : 'warn'}`}>{ready || name !== 'Live' ? name : 'Waiting'}</span>;
+  if (state === 'live') return <span class="state up">Live</span>;
+  return <span class="state warn">{SYNC_STATE_NAMES[sync_state] ?? 'Starting'}</span>;
 }

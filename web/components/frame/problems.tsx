@@ -1,19 +1,56 @@
 import { listProblems, type Problem } from '#actors/pocket/rpc/core/health/advice.ts';
-import { connection, health, refusal } from '../../data/live.ts';
-import { capitalize } from '../../text/format.ts';
+import { blocks, freshness, health, refusal } from '../../data/live.ts';
+import { capitalize, formatNumber, shortenBech32 } from '../../text/format.ts';
 import { fieldName } from '../../text/message.ts';
+import { Address, formatAddress, Height, Time } from '../values.tsx';
 
-/** The operator gets the node's problems with their fixes. A visitor learns only that the data may be out of date. */
+/** Says at the top of every view if it does not show the present. The operator also gets the node's problems. */
 export function Problems({ isForOperator }: { isForOperator: boolean }) {
-  if (connection.value === 'disconnected') return <Disconnected reason={refusal.value} />;
-  const { reasons = [], ready = true } = health.value ?? {};
-  if (isForOperator) return <ProblemList label="Problems" problems={listProblems(reasons)} />;
-  if (ready) return null;
+  const { state } = freshness.value;
+  if (state === 'disconnected') return <Disconnected reason={refusal.value} />;
   return (
-    <p class="notice warn" role="status">
-      This node may not have the latest blocks. The data below may be out of date.
-    </p>
+    <>
+      {state === 'halted' && <Halt />}
+      {state === 'behind' && !isForOperator && (
+        <p class="notice warn" role="status">
+          This node may not have the latest blocks. The data below may be out of date.
+        </p>
+      )}
+      {isForOperator && <ProblemList label="Problems" problems={listProblems(health.value?.reasons ?? [])} />}
+    </>
   );
+}
+
+function Halt() {
+  const { silent, unnamed } = freshness.value;
+  const latest = blocks.value[0];
+  return (
+    <section class="notice down halt" aria-label="Halt">
+      <strong role="status">No new blocks. The chain has halted, or this node is cut off from it.</strong>
+      {latest && (
+        <p>
+          Everything below is as of block <Height value={latest.height} />, <Time atMs={latest.timestamp_ms} />. New
+          transactions wait until blocks resume.
+        </p>
+      )}
+      {silent.length > 0 && (
+        <ul class="plain" aria-label="Silent validators">
+          <li>The node is waiting for:</li>
+          {silent.map((address) => (
+            <li key={address}>
+              <Address value={address} />
+            </li>
+          ))}
+          {unnamed > 0 && <li>and {formatNumber(unnamed)} more</li>}
+        </ul>
+      )}
+    </section>
+  );
+}
+
+/** The node writes addresses in hex. */
+function withShortAddresses(text: string): string {
+  return text.replaceAll(/\b[0-9a-f]{40}\b/g, (hex) => shortenBech32(formatAddress(hex)));
 }
 
 export function ProblemList({ label, problems }: { label: string; problems: readonly Problem[] }) {
@@ -23,7 +60,7 @@ export function ProblemList({ label, problems }: { label: string; problems: read
       {problems.map(({ reason, todo, page }, index) => (
         // A reason may contain a running counter. It is still the same problem.
         <div key={`${index} ${reason.replaceAll(/\d+/g, '')}`}>
-          <strong>{reason}</strong>
+          <strong>{withShortAddresses(reason)}</strong>
           <p role="status">
             {capitalize(todo).replaceAll('`', '')}. <span class="soft">In the manual: {sectionName(page)}.</span>
           </p>
@@ -48,7 +85,8 @@ function Disconnected({ reason }: { reason: string | null }) {
     <section class="notice warn" role="status">
       <strong>{reason === null ? 'The node is not responding.' : 'Live updates are unavailable.'}</strong>
       <p>
-        {reason ?? 'It is restarting or stopped. The data below may be out of date. The page reconnects automatically.'}
+        {reason ??
+          'It is restarting, stopped or out of reach. The data below may be out of date, and nothing can be sent. The page reconnects by itself.'}
       </p>
     </section>
   );

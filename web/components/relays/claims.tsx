@@ -4,7 +4,7 @@ import { useList } from '../../data/lists/use-list.ts';
 import { List } from '../results/list.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address, Amount, Height } from '../values.tsx';
-import { SERVICE, SERVICER, SETTLEMENT } from './columns.tsx';
+import { ClaimLink, SERVICE, SERVICER, SETTLEMENT } from './columns.tsx';
 
 const EMPTY = 'No open claims. Servicers submit claims after each session in which they served relays.';
 
@@ -15,6 +15,7 @@ const COLUMNS: readonly Column<Claim>[] = [
   { name: 'Session start', class: 'wide end', cell: ({ session_height }) => <Height value={session_height} /> },
   { name: 'Amount', class: 'end', hasLabel: false, cell: ({ amount }) => <Amount value={amount} /> },
   SETTLEMENT,
+  { name: 'Transaction', hasLabel: false, cell: (row) => <ClaimLink {...row} /> },
 ];
 
 interface ClaimsProps {

@@ -1,3 +1,4 @@
+import { toHref } from '../../data/route.ts';
 import { Deadline } from '../deadline.tsx';
 import type { Column } from '../table.tsx';
 import { Address, ChainText } from '../values.tsx';
@@ -24,3 +25,15 @@ export const SETTLEMENT: Column<{ proved: boolean; settle_height: number }> = {
     </>
   ),
 };
+
+interface ClaimId {
+  readonly servicer: string;
+  readonly application: string;
+  readonly service: string;
+  readonly session_height: number | string;
+}
+
+/** A link to the transaction that submitted a claim. */
+export function ClaimLink({ servicer, application, service, session_height }: ClaimId) {
+  return <a href={toHref('claim', servicer, { application, service, session: String(session_height) })}>claim</a>;
+}

@@ -5,53 +5,64 @@ import type {
   ServicerReadiness,
   ServicerStatus,
 } from '#api/routes/relays/relay-status.ts';
-import { formatNumber, UNKNOWN } from '../../text/format.ts';
+import { formatCount, formatNumber, UNKNOWN } from '../../text/format.ts';
 import { ProblemList } from '../frame/problems.tsx';
 import { type Column, Table } from '../table.tsx';
-import { Address, Amount, ChainText, Height } from '../values.tsx';
-import { SERVICE, SERVICER } from './columns.tsx';
+import { Address, ChainText } from '../values.tsx';
+import { Earnings } from './earnings.tsx';
+import { State } from './state.tsx';
 
 type RoleStatus = GatewayStatus | ServicerStatus;
-type EarningsSummary = NonNullable<ServicerStatus['earnings']>;
 /** A service's ID, and its readiness in a role. */
 type ServiceRow<Readiness extends GatewayReadiness | ServicerReadiness> = [string, Readiness['services'][string]];
 
-const GOOD_STATES = ['ready', 'up', 'healthy', 'staked', 'paid'];
-const BAD_STATES = ['stopped', 'silent', 'not_ready', 'down', 'failing', 'wrong_chain', 'missing', 'unstaked', 'lost'];
-const DOUBTFUL_STATES = ['slow', 'behind', 'ahead', 'paused', 'unstaking', 'foreign_output'];
+type GatewayRow = ServiceRow<GatewayReadiness> | ['', null];
 
-const GATEWAY_COLUMNS: readonly Column<ServiceRow<GatewayReadiness>>[] = [
+const GATEWAY_COLUMNS: readonly Column<GatewayRow>[] = [
   {
     name: 'Service',
     hasLabel: false,
-    cell: ([id, { ready }]) => (
-      <>
-        <ChainText value={id} /> <State state={ready ? 'ready' : 'not_ready'} />
-      </>
-    ),
+    cell: ([id, service]) =>
+      service === null ? (
+        'Any service'
+      ) : (
+        <>
+          <ChainText value={id} /> <State state={service.ready ? 'ready' : 'not_ready'} />
+        </>
+      ),
   },
   {
     name: 'Servicers in the session',
     cellClass: 'written',
     hasLabel: false,
-    cell: ([, { servicers }]) =>
-      Object.entries(servicers).map(([address, { state, score, last_failure }]) => (
-        <div key={address}>
-          <Address value={address} /> <State state={state} />{' '}
-          <span class="soft">
-            score {formatNumber(score)} {state === 'failing' && last_failure}
-          </span>
-        </div>
-      )),
+    cell: ([, service]) =>
+      service === null ? (
+        <span class="soft">Answered without a servicer: errors, cache and fallback</span>
+      ) : (
+        Object.entries(service.servicers).map(([address, { state, score, last_failure }]) => (
+          <div key={address}>
+            <Address value={address} /> <State state={state} />{' '}
+            <span class="soft">
+              score {formatNumber(score)} {state === 'failing' && last_failure}
+            </span>
+          </div>
+        ))
+      ),
   },
 ];
 
 /** The node's gateway: its services, and the servicers of their sessions. */
 export function Gateway({ status }: { status: GatewayStatus }) {
   const columns = [...GATEWAY_COLUMNS, ...trafficColumns(status, 'Requests', 'Status 5xx')];
+  // The metrics count what no servicer has answered, such as the gateway's own 502s, under an empty service.
+  const own: GatewayRow[] = status.traffic?.services[''] === undefined ? [] : [['', null]];
   return (
     <Role name="Gateway" status={status}>
-      <Table rows={Object.entries(status.readiness?.services ?? {})} columns={columns} keyOf={([id]) => id} />
+      <Table
+        rows={[...Object.entries(status.readiness?.services ?? {}), ...own]}
+        columns={columns}
+        keyOf={([id]) => id}
+      />
     </Role>
   );
 }
@@ -100,7 +111,7 @@ function Role({ name, status, children }: { name: string; status: RoleStatus; ch
         <h2>
           {name} <State state={status.state} />
         </h2>
-        <p class="soft">Counts since it started</p>
+        <p class="soft">{formatTotals(status.traffic)}</p>
       </header>
       <ProblemList label={`${name} problems`} problems={status.problems} />
       {status.readiness && children}
@@ -113,33 +124,10 @@ function Role({ name, status, children }: { name: string; status: RoleStatus; ch
   );
 }
 
-const EARNINGS_COLUMNS: readonly Column<EarningsSummary['sessions'][number]>[] = [
-  { name: 'Session start', cell: ({ session_height }) => <Height value={BigInt(session_height)} /> },
-  { ...SERVICE, hasLabel: false },
-  { ...SERVICER, hasLabel: true },
-  { name: 'Application', cell: ({ application }) => <Address value={application} /> },
-  { name: 'State', hasLabel: false, cell: ({ state }) => <State state={state} /> },
-  { name: 'Relays', class: 'end', cell: ({ relays }) => formatNumber(relays) },
-  { name: 'Amount', class: 'end', hasLabel: false, cell: ({ upokt }) => <Amount value={upokt} /> },
-];
-
-function Earnings({ earnings: { settled, sessions } }: { earnings: EarningsSummary }) {
-  return (
-    <section aria-label="Earnings">
-      <header class="title">
-        <h2>Earnings</h2>
-        <p class="soft">
-          Relays settled: {formatNumber(settled.relays)}, lost: {formatNumber(settled.lost)}. Paid:{' '}
-          <Amount value={settled.paid} />
-        </p>
-      </header>
-      <Table
-        rows={sessions.toReversed()}
-        columns={EARNINGS_COLUMNS}
-        keyOf={(one) => `${one.servicer} ${one.application} ${one.service} ${one.session_height}`}
-      />
-    </section>
-  );
+function formatTotals(traffic: RoleStatus['traffic']): string {
+  if (traffic === null) return 'No counts';
+  const sum = (count: 'total' | 'failed') => Object.values(traffic.services).reduce((all, one) => all + one[count], 0);
+  return `Since it started: ${formatCount(sum('total'), 'request')}, ${formatNumber(sum('failed'))} failed`;
 }
 
 /** Two columns, with these names: all requests for a service, and the failed ones. */
@@ -150,14 +138,4 @@ function trafficColumns({ traffic }: RoleStatus, total: string, failed: string):
     { name: total, class: 'end', cell: ([id]) => countOf(id, 'total') },
     { name: failed, class: 'end', cell: ([id]) => countOf(id, 'failed') },
   ];
-}
-
-function State({ state }: { state: string }) {
-  return <span class={`tag ${colorOf(state)}`}>{state.replace('_', ' ')}</span>;
-}
-
-function colorOf(state: string): string {
-  if (GOOD_STATES.includes(state)) return 'up';
-  if (BAD_STATES.includes(state)) return 'down';
-  return DOUBTFUL_STATES.includes(state) ? 'warn' : '';
 }

@@ -23,7 +23,7 @@ export function List<Row>({ list: { name, place, hasEnd, query }, what, children
   const isFirst = formatPlace(place) === '';
   const prunedBelow = query.value?.pruned_below;
   return (
-    <>
+    <div class="list" data-list={name} data-place={formatPlace(place)}>
       <QueryResult query={query} what={what}>
         {({ rows, next_cursor }) => {
           if (rows.length > 0 || (previous ?? next) === undefined) return children(rows);
@@ -48,6 +48,6 @@ export function List<Row>({ list: { name, place, hasEnd, query }, what, children
       {prunedBelow !== undefined && (
         <p class="soft">This node does not have the blocks before {formatNumber(prunedBelow)}.</p>
       )}
-    </>
+    </div>
   );
 }

@@ -6,6 +6,7 @@ import { QueryResult } from '../../components/results/query-result.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { Time } from '../../components/values.tsx';
 import { useQuery } from '../../data/api.ts';
+import { FIXED } from '../../data/refresh.ts';
 import type { Route } from '../../data/route.ts';
 import { formatBytes, formatDecimal, formatDuration, formatNumber, formatTime } from '../../text/format.ts';
 
@@ -18,7 +19,7 @@ const MESSAGE_COLUMNS: readonly Column<CrashReport['messages'][number]>[] = [
 
 /** A crash report: the cause, the stack trace and the actor's last messages. */
 export function Crash({ id }: Route) {
-  const query = useQuery(getCrash, { name: id });
+  const query = useQuery(getCrash, { name: id }, FIXED);
   const { value: report } = query;
   return (
     <>

@@ -1,17 +1,19 @@
 import { type ActorStats, listCrashes } from '#api/routes/diagnostics.ts';
 import type { NodeEvent } from '#api/routes/events.ts';
 import { Title } from '../../components/frame/title.tsx';
-import { Empty, Loading, QueryResult } from '../../components/results/query-result.tsx';
+import { List } from '../../components/results/list.tsx';
+import { Loading, QueryResult } from '../../components/results/query-result.tsx';
+import { Table } from '../../components/table.tsx';
 import { Time } from '../../components/values.tsx';
 import { useQuery } from '../../data/api.ts';
-import { node, nowMs, outages, samples } from '../../data/live.ts';
+import { listOf } from '../../data/lists/use-list.ts';
+import { freshness, node, nowMs, samples } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';
 import { SPAN_MS, toPoints } from '../../data/samples.ts';
-import { cpuPath } from '../../data/timeline.ts';
+import { cpuPath, listOutages } from '../../data/timeline.ts';
 import {
   formatAge,
   formatBytes,
-  formatCount,
   formatDuration,
   formatNumber,
   formatPercent,
@@ -29,8 +31,6 @@ const GROUP_POLICIES: Readonly<Record<string, string>> = {
   gateway: 'Backs off after repeated crashes. The node keeps running.',
 };
 
-/** How long a crash is shown next to its actor. */
-const RECENT_CRASH_MS = 60_000;
 /** A crash report is written and listed within this time of the crash. */
 const REPORT_DELAY_MS = 5_000;
 
@@ -61,14 +61,15 @@ function restartsOf(event: NodeEvent | null): number {
 
 function Totals({ event }: { event: NodeEvent }) {
   const { actors, memory_bytes, version } = event;
+  const isKnown = freshness.value.state !== 'disconnected';
   const running = actors.filter(({ phase }) => phase === 'running').length;
   const cpu = actors.reduce((sum, one) => sum + (one.cpu ?? 0), 0);
   return (
     <dl class="totals">
-      <Total name="Running" value={`${running} of ${actors.length}`} />
+      <Total name="Running" value={isKnown ? `${running} of ${actors.length}` : UNKNOWN} />
       <Total name="Restarts" value={formatNumber(restartsOf(event))} />
-      <Total name="CPU" value={formatPercent(cpu)} />
-      <Total name="Memory" value={orUnknown(memory_bytes, formatBytes)} />
+      <Total name="CPU" value={isKnown ? formatPercent(cpu) : UNKNOWN} />
+      <Total name="Memory" value={orUnknown(isKnown ? memory_bytes : null, formatBytes)} />
       <Total name="Version" value={version} />
     </dl>
   );
@@ -137,7 +138,7 @@ function ActorRow({ actor, now }: { actor: ActorStats; now: number }) {
         <LastCrash actor={actor} />
       </th>
       <td class="timeline">
-        <Timeline name={name} now={now} />
+        <Timeline actor={actor} now={now} />
       </td>
       <td class="end number">{orUnknown(cpu, formatPercent)}</td>
       <td class="end wide number">{orUnknown(delay_ms, formatDuration)}</td>
@@ -149,36 +150,39 @@ function ActorRow({ actor, now }: { actor: ActorStats; now: number }) {
   );
 }
 
-/** The cause of a recent crash. */
+/** The cause of the last crash or requested restart. */
 function LastCrash({ actor: { phase, last_death: crash, recovery_ms } }: { actor: ActorStats }) {
   if (crash === null) return null;
   const atMs = Date.parse(crash.time);
-  if (phase === 'running' && nowMs.value - atMs > RECENT_CRASH_MS) return null;
   const recovery = phase === 'running' && recovery_ms !== null ? `, recovered in ${formatDuration(recovery_ms)}` : '';
   return (
     <small class="soft">
-      {crash.report === null ? crash.code : <a href={toHref('crash', crash.report)}>{crash.code}</a>}{' '}
-      {formatAge(atMs, nowMs.value)}
+      <Cause code={crash.code} report={crash.report} /> {formatAge(atMs, nowMs.value)}
       {recovery}
     </small>
   );
 }
 
+function Cause({ code, report }: { code: string; report: string | null }) {
+  const words = code.split(/(?<=_)/).flatMap((word, index) => [word, <wbr key={index} />]);
+  return <span class="cause">{report === null ? words : <a href={toHref('crash', report)}>{words}</a>}</span>;
+}
+
 /** Minimum width of an outage, so that it stays visible. */
 const MIN_OUTAGE_MS = 900;
 
-function Timeline({ name, now }: { name: string; now: number }) {
+function Timeline({ actor, now }: { actor: ActorStats; now: number }) {
   const left = now - SPAN_MS;
   return (
     <svg viewBox={`0 0 ${SPAN_MS} 1`} preserveAspectRatio="none" aria-hidden="true">
       <path
         class="cpu"
         d={cpuPath(
-          toPoints(samples.value, ({ cpu }) => cpu[name] ?? null),
+          toPoints(samples.value, ({ cpu }) => cpu[actor.name] ?? null),
           now,
         )}
       />
-      {outages.value[name]?.map(({ fromMs, toMs, reason }) => (
+      {listOutages(actor, now).map(({ fromMs, toMs, reason }) => (
         <rect
           key={fromMs}
           class="outage"
@@ -194,9 +198,6 @@ function Timeline({ name, now }: { name: string; now: number }) {
   );
 }
 
-/** Reports shown here. Older ones are in the node's home directory. */
-const REPORTS = 20;
-
 function Crashes({ event }: { event: NodeEvent | null }) {
   const hasRecentCrash = event?.actors.some(
     ({ last_death: crash }) => crash !== null && event.time_ms - Date.parse(crash.time) < REPORT_DELAY_MS,
@@ -208,41 +209,31 @@ function Crashes({ event }: { event: NodeEvent | null }) {
         <h2>Crash reports</h2>
       </header>
       <QueryResult query={query} what="crash reports">
-        {({ crashes }) =>
-          crashes.length === 0 ? (
-            <Empty>No crashes. A requested restart does not create a report.</Empty>
-          ) : (
-            <div class="scroll">
-              <table>
-                <thead>
-                  <tr>
-                    <th>When</th>
-                    <th>Actor</th>
-                    <th>Cause</th>
-                  </tr>
-                </thead>
-                <tbody>
-                  {crashes.slice(0, REPORTS).map(({ name, actor, time, code, message }) => (
-                    <tr key={name}>
-                      <td>
-                        <Time atMs={Date.parse(time)} />
-                      </td>
-                      <td>{actor}</td>
-                      <td class="written">
-                        <a href={toHref('crash', name)}>{code}</a> <span class="wide soft">{message}</span>
-                      </td>
-                    </tr>
-                  ))}
-                </tbody>
-              </table>
-              {crashes.length > REPORTS && (
-                <p class="soft">
-                  {formatCount(crashes.length - REPORTS, 'older report')} in the node's <code>crashes</code> directory.
-                </p>
-              )}
-            </div>
-          )
-        }
+        {({ crashes }) => (
+          <List list={listOf('crashes', crashes, ({ name }) => name)} what="crash reports">
+            {(rows) => (
+              <Table
+                rows={rows}
+                columns={[
+                  { name: 'When', cell: ({ time }) => <Time atMs={Date.parse(time)} /> },
+                  { name: 'Actor', cell: ({ actor }) => actor },
+                  {
+                    name: 'Cause',
+                    cellClass: 'written',
+                    cell: ({ name, code, message }) => (
+                      <>
+                        <Cause code={code} report={name} /> <span class="wide soft">{message}</span>
+                      </>
+                    ),
+                  },
+                ]}
+                keyOf={({ name }) => name}
+                empty="No crashes. A requested restart does not create a report."
+                isPlain
+              />
+            )}
+          </List>
+        )}
       </QueryResult>
     </section>
   );

@@ -3,7 +3,7 @@ import { isForeignOutput } from '#actors/pocket/relay/chain/output-monitor.ts';
 import type { DeliveryStatus } from '#actors/pocket/utility/protocol.ts';
 import { DEFAULT_TIMING } from '#api/client/lifetime.ts';
 import { renderReason } from '#api/health-reason.ts';
-import type { Health } from '#api/routes/node.ts';
+import { type Health, USUAL_EMPTY_INTERVAL_MS } from '#api/routes/node.ts';
 import { DEFAULT_TOKEN, renameToken } from '#chain/encoding/token-name.ts';
 import { cached } from '../core/cached.ts';
 import { canServeQueries, computeHealth, type NodeHealth } from '../core/health/health.ts';
@@ -70,10 +70,12 @@ export function createNodeState(context: ApiContext): NodeState {
 function unusualTiming({
   txWindowBlocks,
   blockIntervalMs,
-}: ApiContext): Pick<Health, 'tx_window_blocks' | 'block_interval_ms'> {
+  emptyBlockIntervalMs,
+}: ApiContext): Pick<Health, 'tx_window_blocks' | 'block_interval_ms' | 'empty_block_interval_ms'> {
   return {
     ...(txWindowBlocks !== DEFAULT_TIMING.txWindowBlocks && { tx_window_blocks: txWindowBlocks }),
     ...(blockIntervalMs !== DEFAULT_TIMING.blockIntervalMs && { block_interval_ms: blockIntervalMs }),
+    ...(emptyBlockIntervalMs !== USUAL_EMPTY_INTERVAL_MS && { empty_block_interval_ms: emptyBlockIntervalMs }),
   };
 }
 

@@ -144,6 +144,7 @@ export async function startNode(
       token: 'POKT',
       txWindowBlocks: 100,
       blockIntervalMs: 500,
+      emptyBlockIntervalMs: 1_000,
       crashes,
       home: crashes,
     }),

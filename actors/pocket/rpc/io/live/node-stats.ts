@@ -91,6 +91,13 @@ export class NodeStats {
         message: redactText(lastDeath.message),
         report: lastDeath.report?.replace(/\.json$/, '') ?? null,
       },
+      ...(actor.outages && {
+        outages: actor.outages.map(({ at_ms, code, recovery_ms }) => ({
+          time: new Date(at_ms).toISOString(),
+          code,
+          recovery_ms: recovery_ms === null ? null : Math.round(recovery_ms),
+        })),
+      }),
       mailbox: actor.waiting,
       delay_ms: actor.delay_ms === null ? null : Math.round(actor.delay_ms),
       cpu: isKnown ? this.#cpuUsage.record({ name, incarnation, uptimeMs: uptime_ms, atMs, cpuSeconds: cpu_s }) : null,

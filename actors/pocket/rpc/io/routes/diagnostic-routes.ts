@@ -1,7 +1,10 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { probeRelayRoles } from '#actors/pocket/relay/status/probe.ts';
+import { parseJson } from '#actors/pocket/relay/wire/json-text.ts';
 import { getCrash, getNodeHistory, listCrashes, listNodeActors } from '#api/routes/diagnostics.ts';
-import { getRelayStatus } from '#api/routes/relays/relay-status.ts';
+import { getRelayStatus, listEarnings } from '#api/routes/relays/relay-status.ts';
 import { homeLayout } from '#config/home-layout.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { crashReportSchema, readRecord, readRecords } from '#runtime/supervision/records/files.ts';
@@ -35,6 +38,12 @@ export function registerDiagnosticRoutes(
   register(app, listNodeActors, async () => ({ actors: await stats.actors() }), guarded);
   register(app, getNodeHistory, async () => ({ samples: await recorder.history() }), guarded);
   register(app, getRelayStatus, relays, guarded);
+  register(
+    app,
+    listEarnings,
+    cached(clock, CACHE_MS, () => earningsOf(home)),
+    guarded,
+  );
   register(app, listCrashes, reports, guarded);
   register(app, getCrash, ({ name }) => reportOf(crashes, name), guarded);
 }
@@ -45,6 +54,12 @@ export function diagnosticGuard({ cors_origins }: RpcConfig): (request: FastifyR
     checkOrigin(headers, cors_origins);
     checkDiagnosticAccess(headers, cors_origins);
   };
+}
+
+/** Parsing drops each session's `reason`, which can quote error messages. The miner replaces the file atomically. */
+async function earningsOf(home: string): Promise<Reply<typeof listEarnings>> {
+  const text = await readFile(join(homeLayout(home).relays, 'earnings.json'), 'utf8').catch(() => '');
+  return listEarnings.response.safeParse(parseJson(text)).data ?? { sessions: [] };
 }
 
 function reportsIn(directory: string): Reply<typeof listCrashes> {
