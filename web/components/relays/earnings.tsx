@@ -52,7 +52,7 @@ export function Earnings({ earnings }: { earnings: Summary }) {
       <header class="title">
         <h2>Earnings</h2>
         <p class="soft">
-          Relays paid: {formatNumber(settled.relays - settled.lost)}, lost: {formatNumber(settled.lost)}. Paid:{' '}
+          Relays paid: {formatNumber(settled.relays - settled.lost)}, lost: {formatNumber(settled.lost)}. Earned:{' '}
           <Amount value={settled.paid} />
         </p>
       </header>
