@@ -3,6 +3,7 @@ import { TransactionChanges } from '../components/changes/transaction-changes.ts
 import { Deadline } from '../components/deadline.tsx';
 import { Field } from '../components/field.tsx';
 import { Title } from '../components/frame/title.tsx';
+import { EmptyVote } from '../components/governance/empty-vote.tsx';
 import { ParameterChange, SettledHeight } from '../components/governance/parameter.tsx';
 import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
 import { Properties } from '../components/properties.tsx';
@@ -55,6 +56,7 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
           <Sentence message={message} {...outcome} />
         </p>
         {result_code !== 0 && <Failure {...transaction} />}
+        <EmptyVote transaction={transaction} />
         {effects?.unbondings.map(({ message: index, amount, release_height }) => (
           <p key={index} class="soft">
             The unbonding of {formatAmount(amount)} lasts until block <Deadline height={release_height} />.

@@ -41,7 +41,7 @@ function Halting({ validators }: { validators: readonly RankedValidator[] }) {
     <p class="soft">
       {formatCount(active, 'validator is', 'validators are')} active. {isAlone && halting > 1 ? 'Each of the' : 'The'}{' '}
       {halting > 1 ? formatNumber(halting) : 'one'} marked <HaltingMark isAlone={isAlone} />{' '}
-      {isAlone ? 'does so by going offline alone' : 'can halt the chain together'}.
+      {isAlone ? 'has at least a third of the voting power' : 'can halt the chain together'}.
       {active > halting && ' Delegating to others spreads that power.'}
     </p>
   );

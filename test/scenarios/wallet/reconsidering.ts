@@ -137,5 +137,10 @@ export const RECONSIDERING = {
     await holder.press('Sign and send');
     await holder.seesUncovered('count for nothing');
     await holder.picture('empty-vote');
+    const { hash } = await commit(network, ownKey, () =>
+      messages.voteOnReferendum({ signer: own, id: 2n, option: 'yes' }),
+    );
+    await holder.visit(`transaction/${hash}`);
+    await holder.page.getByText('This vote added nothing to the tally').waitFor();
   },
 };

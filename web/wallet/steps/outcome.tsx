@@ -3,6 +3,7 @@ import { getTx } from '#api/routes/transactions/transactions.ts';
 import { messageJson, type TypedMessageJson } from '#chain/transactions/message-codecs.ts';
 import { decodeTransaction } from '#sdk/client/transactions/sign.ts';
 import { Deadline } from '../../components/deadline.tsx';
+import { EmptyVote } from '../../components/governance/empty-vote.tsx';
 import { Properties } from '../../components/properties.tsx';
 import { Sentence } from '../../components/sentence.tsx';
 import { ChainText, Hex } from '../../components/values.tsx';
@@ -127,6 +128,7 @@ function Subject({ delivery }: { delivery: Delivery }) {
       <p class="summary">
         <Sentence message={json} tense={tense} moved={committed && outcomeOf(committed).moved} />
       </p>
+      {committed && <EmptyVote transaction={committed} />}
       <Properties
         entries={[
           ['Transaction', <Hex key="hash" value={hash} what="hash" view="transaction" />],

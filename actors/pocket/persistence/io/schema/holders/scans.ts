@@ -38,7 +38,8 @@ create or replace function scan_uptime(wanted text, after bigint, at bigint, mos
   method as materialized (select count(*) = most and min(height) > after + 1 as is_estimated from latest),
   -- A validator that enters the set can be counted as missing only from the second block after that.
   entries as (
-    select *, not is_absent and height > after and lag(removed or paused_height >= 0, 1, true) over (order by height) as is_entry
+    select *, not is_absent and height > after and
+      lag(removed or paused_height >= 0, 1, (select count(*) < most from latest)) over (order by height) as is_entry
     from latest),
   spans as (
     select is_due, is_absent,
