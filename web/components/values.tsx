@@ -2,7 +2,7 @@ import { explainLedgerError } from '#api/text/ledger-errors.ts';
 import { HEX_ADDRESS, toBech32 } from '#chain/encoding/address-text.ts';
 import { walletAddress } from '../data/connected.ts';
 import { nameOf, rolesOf, statusOf } from '../data/labels.ts';
-import { addressPrefix, nowMs, token } from '../data/live.ts';
+import { addressPrefix, isSilent, nowMs, token } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import {
   escapeInvisible,
@@ -75,6 +75,7 @@ export function Address({ value, isWhole = false, name, status = statusOf(value)
         ))}
         {shownName !== '' && <ChainText value={shownName} />}
         {status !== '' && <span class="tag warn">{status}</span>}
+        {isSilent(value) && <span class="tag down">silent</span>}
       </span>
       <span class={isWhole ? 'hex whole' : 'hex'}>
         <a

@@ -55,7 +55,7 @@ export const samples = signal<readonly Sample[]>([]);
 /** Recent blocks, newest first. */
 export const blocks = signal<readonly BlockSummary[]>([]);
 /** Whether the height has stood still for longer than on a running chain. */
-export const isBlockOverdue = signal(false);
+const isBlockOverdue = signal(false);
 const assessed = computed(() => JSON.stringify(assessFreshness(connection.value, health.value, isBlockOverdue.value)));
 /** The one answer to whether the page shows the present. It changes only with its content, not with each event. */
 export const freshness = computed((): Freshness => JSON.parse(assessed.value));
@@ -109,6 +109,11 @@ const healthLoader = new Query(
     resubscribe();
   },
 );
+
+/** Whether the chain has halted, and waits for this validator. */
+export function isSilent(address: string): boolean {
+  return freshness.value.silent.includes(address);
+}
 
 /** Follows the node for as long as the page is open. */
 export function follow(): void {

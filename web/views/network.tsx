@@ -12,7 +12,7 @@ import { getSignedShare } from '../data/blocks.ts';
 import { readValidators } from '../data/holders/validators.ts';
 import { powerShareOf, validatorCount } from '../data/labels.ts';
 import { listOf } from '../data/lists/use-list.ts';
-import { blocks, freshness, refreshCount, summaryCount } from '../data/live.ts';
+import { blocks, isSilent, refreshCount, summaryCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { formatCount, formatNumber, formatPercent, formatShare, orUnknown, UNKNOWN } from '../text/format.ts';
 
@@ -94,7 +94,7 @@ function Epoch() {
 
 function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: typeof blocks.value }) {
   const proposed = recent.filter(({ proposer }) => proposer === validator.address).length;
-  const signed = getSignedShare(validator.address, recent);
+  const signed = isSilent(validator.address) ? null : getSignedShare(validator.address, recent);
   const state = validator.unstaking_height >= 0 ? 'unstaking' : validator.paused_height >= 0 ? 'paused' : '';
   return (
     <tr data-key={validator.address}>
@@ -112,13 +112,7 @@ function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: t
       <td class="participation">
         <ParticipationStrip address={validator.address} />
       </td>
-      <td class="end number signed-share">
-        {freshness.value.silent.includes(validator.address) ? (
-          <span class="tag down">silent</span>
-        ) : (
-          orUnknown(signed, formatPercent)
-        )}
-      </td>
+      <td class="end number signed-share">{orUnknown(signed, formatPercent)}</td>
       <td class="wide end number">{recent.length === 0 ? UNKNOWN : formatPercent(proposed / recent.length)}</td>
     </tr>
   );

@@ -18,7 +18,7 @@ import { Amount, formatAmount } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { medianOf } from '../data/holders/yield.ts';
 import { powerShareOf, validatorCount } from '../data/labels.ts';
-import { blocks, refreshCount, summaryCount } from '../data/live.ts';
+import { blocks, freshness, refreshCount, summaryCount } from '../data/live.ts';
 import { useBlockIntervalMs } from '../data/pace.ts';
 import { toHref } from '../data/route.ts';
 import { isUsed } from '../data/usage.ts';
@@ -67,7 +67,7 @@ function Totals() {
             <Tile name="Staked" href={toHref('staked', 'validators')} note={stake && formatAmount(stake)}>
               {stake === undefined ? UNKNOWN : shareOf(stake)}
             </Tile>
-            <Tile name="Active validators" href={toHref('network')} note="In the set of the next block">
+            <Tile name="Active validators" href={toHref('network')} note={describeSet()}>
               {orUnknown(validatorCount.value || null, formatNumber)}
             </Tile>
             <MedianYield />
@@ -133,4 +133,11 @@ function Preview({ title, view, children }: { title: string; view: string; child
       {children}
     </section>
   );
+}
+
+function describeSet(): string {
+  const { silent, unnamed } = freshness.value;
+  return silent.length === 0
+    ? 'In the set of the next block'
+    : `${formatNumber(silent.length + unnamed)} of them silent`;
 }

@@ -15,7 +15,7 @@ import { Address, Amount, ChainText, formatAmount, Hex } from '../components/val
 import { getSignedShare } from '../data/blocks.ts';
 import { acceptsDelegations } from '../data/holders/validators.ts';
 import { powerShareOf } from '../data/labels.ts';
-import { blocks } from '../data/live.ts';
+import { blocks, isSilent } from '../data/live.ts';
 import { isUsed } from '../data/usage.ts';
 import { command } from '../text/commands.ts';
 import {
@@ -116,6 +116,7 @@ function LastBlocks({ address }: { address: string }) {
         <p class="soft number">
           {signed === null ? 'None had to be signed' : `Signed ${formatPercent(signed)}`}, proposed{' '}
           {formatNumber(proposed)}
+          {isSilent(address) && ', silent since'}
         </p>
       </header>
       <ParticipationStrip address={address} />

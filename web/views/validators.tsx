@@ -8,7 +8,7 @@ import { useLoaded } from '../data/api.ts';
 import { type RankedValidator, sortRows } from '../data/holders/ranking.ts';
 import { readValidators } from '../data/holders/validators.ts';
 import { listOf } from '../data/lists/use-list.ts';
-import { summaryCount } from '../data/live.ts';
+import { freshness, summaryCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
 
@@ -35,13 +35,15 @@ export function Validators(route: Route) {
 
 function Halting({ validators }: { validators: readonly RankedValidator[] }) {
   const halting = validators.filter(({ canHalt }) => canHalt).length;
+  const { state, silent, unnamed } = freshness.value;
   const isAlone = validators.some(({ canHaltAlone }) => canHaltAlone);
   const active = validators.filter(({ rank }) => rank !== null).length;
   return (
     <p class="soft">
-      {formatCount(active, 'validator is', 'validators are')} active. {isAlone && halting > 1 ? 'Each of the' : 'The'}{' '}
-      {halting > 1 ? formatNumber(halting) : 'one'} marked <HaltingMark isAlone={isAlone} />{' '}
-      {isAlone ? 'does so by going offline alone' : 'can halt the chain together'}.
+      {formatCount(active, 'validator is', 'validators are')} {state === 'live' ? 'active' : 'in the set'}
+      {silent.length > 0 && `, of which ${formatCount(silent.length + unnamed, 'is', 'are')} silent`}.{' '}
+      {isAlone && halting > 1 ? 'Each of the' : 'The'} {halting > 1 ? formatNumber(halting) : 'one'} marked{' '}
+      <HaltingMark isAlone={isAlone} /> {isAlone ? 'does so by going offline alone' : 'can halt the chain together'}.
       {active > halting && ' Delegating to others spreads that power.'}
     </p>
   );

@@ -2,14 +2,28 @@
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import type { Request } from 'playwright-core';
+import type { Page, Request } from 'playwright-core';
 import { Connection } from '#api/client/connection.ts';
 import { subscribe } from '#api/client/subscribe.ts';
 import { getNodeHistory } from '#api/routes/diagnostics.ts';
 import { type NodeEvent, subscribeEvents } from '#api/routes/events.ts';
+import { linkTo, region } from './browser.ts';
 import { type Site, waitForHeight } from './site.ts';
 
 export async function testLiveUpdates(suite: TestContext, { network, url, open }: Site) {
+  /** A real event is edited, because a real halt or real dropped transactions would take minutes. */
+  async function reportProblem(page: Page, reason: string): Promise<void> {
+    const events = subscribe(new Connection(url), { events: ['node'] });
+    const event = (await events.next()).value as NodeEvent;
+    await events.return();
+    const health = { ...event.health, degraded: true, reasons: [reason] };
+    const body = `event: node\ndata: ${JSON.stringify({ ...event, health })}\n\n`;
+    await page.route(`**${subscribeEvents.path}*`, (route) =>
+      route.fulfill({ contentType: 'text/event-stream', body }),
+    );
+    await page.reload();
+  }
+
   await suite.test('the first view shows the latest block, and updates', async (t) => {
     const page = await open(t);
     await page.locator('.latest .huge a').waitFor();
@@ -98,18 +112,41 @@ export async function testLiveUpdates(suite: TestContext, { network, url, open }
     await page.locator('.state.up').waitFor();
   });
 
+  await suite.test('a halt is named at the top, with its silent validators, and nothing looks healthy', async (t) => {
+    const page = await open(t, '#/network', { tolerated: /./ });
+    const { address } = network.node(1);
+    const upColor = () => page.locator('main').evaluate((main) => getComputedStyle(main).getPropertyValue('--up'));
+    await page.locator('.state.up').waitFor();
+    const green = await upColor();
+    await reportProblem(page, `halt: VALIDATORS_SILENT: 50% of the voting power has not entered round 1: ${address}`);
+    await region(page, 'Halt').locator(linkTo(address)).waitFor();
+    await page.getByRole('banner').getByText('Halted').waitFor();
+    const row = page.locator(`.validators [data-key="${address}"]`, { hasText: 'silent' });
+    assert.doesNotMatch((await row.locator('.signed-share').textContent())!, /%/);
+    assert.notEqual(await upColor(), green);
+    await page.getByRole('link', { name: 'Validators', exact: true }).click();
+    await page.getByText('in the set, of which 1 is silent').waitFor();
+    await page.unrouteAll();
+    await page.locator('.state.up').waitFor();
+    assert.equal(await page.getByText('silent').count(), 0);
+  });
+
+  await suite.test('a view that cannot be updated says so, until it can', async (t) => {
+    const page = await open(t, '#/transactions', { tolerated: /status of 503/ });
+    await page.locator('[data-key]').first().waitFor();
+    await page.route('**/v1/query/txs', (route) =>
+      route.fulfill({ status: 503, json: { code: 'RPC_BUSY', message: '' } }),
+    );
+    await network.advance();
+    const notice = page.getByText('The transactions could not be updated');
+    await notice.waitFor();
+    await page.unrouteAll();
+    await notice.waitFor({ state: 'detached' });
+  });
+
   await suite.test("only the Node view shows the operator's problems", async (t) => {
     const page = await open(t, '#/explore', { tolerated: /./ });
-    // A real event is edited, because real dropped transactions would degrade the node for ten minutes.
-    const events = subscribe(new Connection(url), { events: ['node'] });
-    const event = (await events.next()).value as NodeEvent;
-    await events.return();
-    const health = { ...event.health, degraded: true, reasons: ['transactions: DROPPED 7 expired'] };
-    const body = `event: node\ndata: ${JSON.stringify({ ...event, health })}\n\n`;
-    await page.route(`**${subscribeEvents.path}*`, (route) =>
-      route.fulfill({ contentType: 'text/event-stream', body }),
-    );
-    await page.reload();
+    await reportProblem(page, 'transactions: DROPPED 7 expired');
     const link = page.getByRole('link', { name: '1 problem' });
     await link.waitFor();
     assert.equal(await page.getByText('DROPPED').count(), 0);

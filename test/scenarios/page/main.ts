@@ -15,6 +15,7 @@ import { launchBrowser, skip } from './browser.ts';
 import { commitExamples, type Examples } from './examples.ts';
 import { testExplorer } from './explorer.ts';
 import { testHolders } from './holders.ts';
+import { testLists } from './lists.ts';
 import { testLiveUpdates } from './live.ts';
 import { testNavigation } from './navigation.ts';
 import { testRelays } from './relays.ts';
@@ -30,7 +31,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 
-/** These share a network, in this order. The last three change its configuration. */
+/** These share a network, in this order. The last four change its configuration or its actors. */
 const PARTS: Record<string, (suite: TestContext, site: Site, examples: Examples) => Promise<void>> = {
   navigation: testNavigation,
   live: testLiveUpdates,
@@ -39,6 +40,7 @@ const PARTS: Record<string, (suite: TestContext, site: Site, examples: Examples)
   transactions: testTransactions,
   views: (suite, site, examples) => testViews(suite, site, examples, values.short),
   relays: testRelays,
+  lists: testLists,
   restarts: testRestarts,
 };
 const chosen = chooseParts(['report', 'validators', ...Object.keys(PARTS)], positionals);

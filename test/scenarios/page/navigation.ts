@@ -102,6 +102,14 @@ export async function testNavigation(suite: TestContext, { network, url, open }:
     }
   });
 
+  await suite.test('a mistyped link says what it lacks', async (t) => {
+    const page = await open(t, '#/block/12x', { tolerated: /status of 400/ });
+    await page.getByText('This link needs the height of a block').waitFor();
+    await page.goto(`${url}#/balances?from=yesterday`);
+    await page.getByRole('link', { name: 'open the page without filters' }).click();
+    await page.locator('.changes [data-key]').first().waitFor();
+  });
+
   await suite.test('an account is found and shown in Bech32, but not with the prefix of another network', async (t) => {
     const [account] = network.accounts as [string];
     const page = await open(t, '', { tolerated: /./ });

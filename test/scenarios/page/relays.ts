@@ -40,7 +40,13 @@ export async function testRelays(suite: TestContext, { network, open }: Site) {
     }));
     assert.equal((await fetch(`http://127.0.0.1:${port}/v1/0001/v1/query/height`)).status, 200);
     const page = await open(t, `${network.node(node).rpc_url}/#/relays`, { viewport: PHONE });
-    await page.locator('td[data-label="Requests"]', { hasText: /^[1-9]/ }).waitFor();
+    await page
+      .locator('td[data-label="Requests"]', { hasText: /^[1-9]/ })
+      .first()
+      .waitFor();
+    // Nobody serves this service, so the gateway answers itself.
+    assert.ok(!(await fetch(`http://127.0.0.1:${port}/v1/9999/`)).ok);
+    await page.locator('tr:has-text("without a servicer") [data-label="Requests"]', { hasText: /^[1-9]/ }).waitFor();
     assert.match(await checkRelayReports(page, node, [key]), /^ {2}0001 {3}servicers: .*; requests: [1-9]/m);
   });
 

@@ -9,7 +9,7 @@ import { chooseFromMenu, findCutContent } from './browser.ts';
 import { PHONE, type Site, waitForHeight } from './site.ts';
 
 export async function testRestarts(suite: TestContext, { network, open }: Site) {
-  await suite.test('a crashed actor turns red, then green again', async (t) => {
+  await suite.test('a crashed actor turns red, then green again, and a reload keeps its outages', async (t) => {
     const page = await open(t, '#/node');
     const row = page.locator('.actors tbody tr', { hasText: 'utility' });
     await row.and(page.locator('.up')).waitFor();
@@ -24,6 +24,9 @@ export async function testRestarts(suite: TestContext, { network, open }: Site) 
     await row.and(page.locator('.up')).waitFor();
     await row.locator('rect.outage').first().waitFor({ state: 'attached' });
     assert.equal((await killed).code, 0);
+    assert.equal((await potoroo('actor', 'kill', 'utility', '--by', 'throw', '--home', network.node(1).home)).code, 0);
+    await page.reload();
+    await row.locator('rect.outage').nth(1).waitFor({ state: 'attached' });
     await row.getByRole('link').click();
     await page.getByRole('heading', { name: /utility crashed/ }).waitFor();
   });
@@ -33,7 +36,10 @@ export async function testRestarts(suite: TestContext, { network, open }: Site) 
     await page.locator('.latest .huge a').waitFor();
     await network.control('kill', 1);
     await page.getByText('The node is not responding.').waitFor();
+    await page.getByRole('link', { name: 'Blocks', exact: true }).click();
+    await page.getByText('This will load by itself').waitFor();
     await network.control('start', 1);
+    await page.locator('[data-list="blocks"] [data-key]').first().waitFor();
     await page.getByText('The node is not responding.').waitFor({ state: 'detached' });
     await page.locator('.state.up').waitFor();
   });

@@ -16,6 +16,12 @@ const axe = readFileSync(new URL('../../../../node_modules/axe-core/axe.min.js',
 export async function testViews(suite: TestContext, { network, url, open }: Site, examples: Examples, short: boolean) {
   const { results, holderHashes } = examples;
   await commitReports(network);
+  await suite.test('an open claim links to its transaction', async (t) => {
+    const page = await open(t, '#/relays');
+    await page.locator('[data-list="claims"]').getByRole('link', { name: 'claim' }).first().click();
+    await page.waitForURL(/#\/transaction\//);
+    await page.getByRole('heading', { name: /claim/i }).first().waitFor();
+  });
   if (screenshots !== '') mkdirSync(screenshots, { recursive: true });
   const sizes = { phone: PHONE, desktop: DESKTOP };
   const variants = Object.entries(sizes).flatMap(([size, viewport]) =>

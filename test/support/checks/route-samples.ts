@@ -157,6 +157,7 @@ function historyRequests({ latest, past, blockHash, timeMs, txHash, signer }: Ch
       folded: { fold_rewards: true },
       'folded, of a holder': { address: HOLDER, fold_rewards: true, with_balances: true },
       'by type and time': { type: 'MessageSend', to_time_ms: timeMs },
+      'by counterparty': { address: signer, counterparty: HOLDER },
     },
     subscribe: { '': { events: 'block,transaction,balance_change,validators', from: past } },
   };

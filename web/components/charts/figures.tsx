@@ -5,7 +5,7 @@ import {
   getActivity,
 } from '#api/routes/holders/explorer.ts';
 import { useQuery } from '../../data/api.ts';
-import { freshness, hasDiagnostics, nowMs, samples } from '../../data/live.ts';
+import { connection, freshness, hasDiagnostics, nowMs, samples } from '../../data/live.ts';
 import { toHref } from '../../data/route.ts';
 import { type Sample, SPAN_MS, toPoints } from '../../data/samples.ts';
 import { formatDecimal, formatDuration, formatNumber, formatSpan, orUnknown } from '../../text/format.ts';
@@ -17,6 +17,8 @@ const LIVE_MINUTES = SPAN_MS / MINUTE_MS;
 
 interface Figure<Source> extends Pick<ChartProps, 'label' | 'text'> {
   readonly select: (source: Source) => number | null;
+  /** It does not come from blocks, so it is also current during a halt. */
+  readonly isOfNode?: true;
 }
 
 const formatRate = (value: number): string => formatDecimal(value, value < 100 ? 1 : 0);
@@ -25,8 +27,8 @@ const LIVE: readonly Figure<Sample>[] = [
   { label: 'Block interval (10 blocks)', select: (sample) => sample.block_interval_ms, text: formatDuration },
   { label: 'Transactions/s (10 blocks)', select: (sample) => sample.transactions_per_s, text: formatRate },
   { label: 'Time to commit', select: (sample) => sample.commit_ms, text: formatDuration },
-  { label: 'Mempool transactions', select: (sample) => sample.mempool_transactions, text: formatNumber },
-  { label: 'Peers', select: (sample) => sample.peers, text: formatNumber },
+  { label: 'Mempool transactions', select: (sample) => sample.mempool_transactions, text: formatNumber, isOfNode: true },
+  { label: 'Peers', select: (sample) => sample.peers, text: formatNumber, isOfNode: true },
 ];
 
 type Counts = Pick<ActivityPeriod, 'blocks' | 'transactions' | 'duration_ms'>;
@@ -63,10 +65,11 @@ export function Figures({ minutes }: { minutes: number }) {
 function LiveFigures() {
   return (
     <div class="figures">
-      {LIVE.map(({ select, ...figure }) => {
+      {LIVE.map(({ select, isOfNode, ...figure }) => {
         const points = toPoints(samples.value, select);
         const latest = points.at(-1);
-        const value = freshness.value.state === 'live' ? (latest?.value ?? null) : null;
+        const isCurrent = isOfNode ? connection.value === 'open' : freshness.value.state === 'live';
+        const value = isCurrent ? (latest?.value ?? null) : null;
         return (
           <Tile
             key={figure.label}

@@ -5,7 +5,7 @@ import type { ResponseOf } from '#api/routes/route.ts';
 import { useQuery } from '../../data/api.ts';
 import { isEarning } from '../../data/holders/validators.ts';
 import { isYieldRising } from '../../data/holders/yield.ts';
-import { summaryCount } from '../../data/live.ts';
+import { isSilent, summaryCount } from '../../data/live.ts';
 import type { QueryState } from '../../data/query.ts';
 import {
   formatDuration,
@@ -45,7 +45,8 @@ export function useIsYieldRising({ value }: PerformanceQuery): boolean {
 
 export function Uptime({ performance, address }: FigureProps) {
   const { uptime = null, uptime_estimated, last_pause } = findPerformance(performance, address) ?? {};
-  if (uptime === null) return UNKNOWN;
+  // Uptime counts blocks, so it does not fall while the chain waits for the validator.
+  if (uptime === null || isSilent(address)) return UNKNOWN;
   return (
     <>
       {uptime_estimated ? formatEstimatedUptime(uptime) : formatUptime(uptime)}{' '}
