@@ -198,7 +198,7 @@ export async function testLists(suite: TestContext, { network, open }: Site) {
       .split('\n');
     assert.deepEqual(
       lines.map((line) => line.split(',').slice(3, 7)),
-      [['-2', 'transfer', addressToBech32(PAYEE), 'Order 2']],
+      [['-2', 'transfer', addressToBech32(PAYEE), '"Order 2"']],
     );
   });
 
