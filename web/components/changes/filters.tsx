@@ -1,3 +1,4 @@
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { CHANGE_REASONS } from '#api/routes/holders/balance-changes.ts';
 import { currentRoute } from '../../data/location.ts';
 import { parseRoute, toHref } from '../../data/route.ts';
@@ -35,17 +36,7 @@ export function Filters() {
       {TEXTS.map(([name, label, placeholder]) => (
         <label key={name}>
           <span>{label}</span>
-          <input
-            type="text"
-            name={name}
-            placeholder={placeholder}
-            autocomplete="off"
-            autocapitalize="off"
-            spellcheck={false}
-            enterKeyHint="search"
-            value={params[name] ?? ''}
-            onChange={onChange}
-          />
+          <TextFilter name={name} placeholder={placeholder} applied={params[name] ?? ''} onChange={onChange} />
         </label>
       ))}
       {SELECTS.map(([name, label, choices]) => (
@@ -67,5 +58,32 @@ export function Filters() {
         </label>
       ))}
     </div>
+  );
+}
+
+interface TextFilterProps {
+  readonly name: string;
+  readonly placeholder: string;
+  /** The value in the URL. */
+  readonly applied: string;
+  readonly onChange: (event: Event) => void;
+}
+
+/** It applies on Enter or when it loses the focus. Until then, a change of another filter leaves its text alone. */
+function TextFilter({ applied, ...field }: TextFilterProps) {
+  const input = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => {
+    input.current!.value = applied;
+  }, [applied]);
+  return (
+    <input
+      ref={input}
+      type="text"
+      autocomplete="off"
+      autocapitalize="off"
+      spellcheck={false}
+      enterKeyHint="search"
+      {...field}
+    />
   );
 }

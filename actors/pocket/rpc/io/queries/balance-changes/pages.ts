@@ -21,6 +21,8 @@ import { type Bounds, type ChangeSources, changeSources, FOLDED_ROWS } from './s
 
 /** If a filter leaves a page short, one more scan reads this many rows of each source. That bounds a request's work. */
 const SEARCH_ROWS = 2_000;
+/** A search tries this many first, which fill a page with a common memo or party. */
+const COMMON_ROWS = 300;
 /** A full block of transfers takes about ten such pages. */
 const BLOCK_PAGE_ITEMS = 6_000;
 
@@ -61,7 +63,8 @@ async function readPage(sources: ChangeSources, request: Request): Promise<Page>
   const found: Serializable<BalanceEntry>[] = [];
   let reached = startOf(wanted) + (wanted.isAscending ? -1n : 1n);
   let scans = 0;
-  for (const most of [Math.min(request.per_page + 1, SEARCH_ROWS), SEARCH_ROWS]) {
+  const sizes = [Math.min(request.per_page + 1, SEARCH_ROWS), ...(isSearch(request) ? [COMMON_ROWS] : []), SEARCH_ROWS];
+  for (const most of sizes) {
     const range = after(stored, reached);
     if (isEmpty(range) || found.length >= request.per_page) break;
     const scanned = await scanChanges(sources, { ...terms, range, most });
