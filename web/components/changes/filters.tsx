@@ -34,10 +34,14 @@ export function Filters() {
   return (
     <div class="filters">
       {TEXTS.map(([name, label, placeholder]) => (
-        <label key={name}>
-          <span>{label}</span>
-          <TextFilter name={name} placeholder={placeholder} applied={params[name] ?? ''} onChange={onChange} />
-        </label>
+        <TextFilter
+          key={name}
+          name={name}
+          label={label}
+          placeholder={placeholder}
+          applied={params[name] ?? ''}
+          onChange={onChange}
+        />
       ))}
       {SELECTS.map(([name, label, choices]) => (
         <label key={name}>
@@ -63,6 +67,7 @@ export function Filters() {
 
 interface TextFilterProps {
   readonly name: string;
+  readonly label: string;
   readonly placeholder: string;
   /** The value in the URL. */
   readonly applied: string;
@@ -70,20 +75,23 @@ interface TextFilterProps {
 }
 
 /** It applies on Enter or when it loses the focus. Until then, a change of another filter leaves its text alone. */
-function TextFilter({ applied, ...field }: TextFilterProps) {
+function TextFilter({ label, applied, ...field }: TextFilterProps) {
   const input = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => {
     input.current!.value = applied;
   }, [applied]);
   return (
-    <input
-      ref={input}
-      type="text"
-      autocomplete="off"
-      autocapitalize="off"
-      spellcheck={false}
-      enterKeyHint="search"
-      {...field}
-    />
+    <label>
+      <span>{label}</span>
+      <input
+        ref={input}
+        type="text"
+        autocomplete="off"
+        autocapitalize="off"
+        spellcheck={false}
+        enterKeyHint="search"
+        {...field}
+      />
+    </label>
   );
 }

@@ -25,7 +25,7 @@ export function claimQueries(database: Database) {
           select servicer, application, service, session_height, root, amount::text as amount, proved, settle_height,
             concat_ws('.', ${keyPart(sql, 'settle_height')}, ${keyPart(sql, 'session_height')},
               servicer, application, service) as cursor
-          from (${matching(sql, filter)}) c) k ${keyedPage(sql, page)}`,
+          from (${matching(sql, filter)}) c) k ${keyedPage(sql, page, 'settle_height')}`,
       );
       return cutKeyed<Serializable<Claim>>(rows, page);
     },

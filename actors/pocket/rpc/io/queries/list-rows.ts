@@ -24,11 +24,17 @@ export function keyPart(sql: Sql, column: string): PendingQuery<Row[]> {
   return sql`lpad(to_hex(${sql(column)}::bigint), 14, '0')`;
 }
 
-/** The clauses that select a page of rows by their column `cursor`. */
-export function keyedPage(sql: Sql, { cursor, isReversed, limit, offset }: CursorRange): PendingQuery<Row[]> {
+/**
+ * The clauses that select a page of rows by their column `cursor`.
+ * @param leading the column with which the cursor begins, if an index has its order
+ */
+export function keyedPage(sql: Sql, page: CursorRange, leading?: string): PendingQuery<Row[]> {
+  const { cursor, isReversed, limit, offset } = page;
   const beyond = isReversed ? sql`<=` : sql`>`;
+  const order = () => (isReversed ? sql`desc` : sql`asc`);
   return sql`where ${cursor === undefined ? sql`true` : sql`cursor collate "C" ${beyond} ${cursor}`}
-    order by cursor collate "C" ${isReversed ? sql`desc` : sql`asc`} limit ${limit} offset ${offset}`;
+    order by ${leading === undefined ? sql`` : sql`${sql(leading)} ${order()},`} cursor collate "C" ${order()}
+    limit ${limit} offset ${offset}`;
 }
 
 /** Splits the rows that `keyedPage` selected into the items and the next cursor. */
