@@ -55,7 +55,7 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
       address: GROUP_PAYEE,
     });
     const fee = Number(txs[0]!.cost.total) / 1e6;
-    assert.equal(await paid.locator('.fee').textContent(), `Fee ${fee} POKT`);
+    assert.equal(await paid.locator('.fee').count(), 0, 'a payee pays no fee');
     const change = region(page, 'Balance history').locator('tr', { hasText: /ago.*Transfer.*\+3 POKT3 POKT/ });
     await change.locator('a[href^="#/transaction/"]').click();
     await page.getByText(`Total fee${fee} POKT`).waitFor();

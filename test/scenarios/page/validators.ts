@@ -51,7 +51,8 @@ export async function testValidators(suite: TestContext, { network, url, open }:
   await suite.test('the Broadcasts view draws the tree, marks a repair, and explains direct sending', async () => {
     await show('broadcasts');
     await page.locator('.tree svg a').nth(3).waitFor();
-    assert.equal(await page.locator('.tree .own title').textContent(), addressToBech32(network.node(1).address));
+    const own = page.locator('.tree .own title', { hasText: `Node 1 ${addressToBech32(network.node(1).address)}` });
+    await own.waitFor({ state: 'attached' });
     assert.deepEqual(await findCutContent(page), []);
 
     // A repair needs a fault at one exact moment, so a real response is edited instead.
