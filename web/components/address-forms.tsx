@@ -3,6 +3,7 @@ import { useEffect } from 'preact/hooks';
 import { getAddress } from '#api/routes/holders/accounts.ts';
 import { looksLikeBech32 } from '#chain/encoding/address-text.ts';
 import { useQuery } from '../data/api.ts';
+import { FIXED } from '../data/refresh.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { Title } from './frame/title.tsx';
 import { Failure, Loading } from './results/query-result.tsx';
@@ -12,11 +13,11 @@ export function acceptingBech32(View: ComponentType<Route>): ComponentType<Route
   return (route) => (looksLikeBech32(route.id) ? <RedirectToHex {...route} /> : <View {...route} />);
 }
 
-function RedirectToHex({ view, id, page, params }: Route) {
-  const { value, error } = useQuery(getAddress, { address: id });
+function RedirectToHex({ view, id, params }: Route) {
+  const { value, error } = useQuery(getAddress, { address: id }, FIXED);
   useEffect(() => {
-    if (value !== undefined) location.replace(toHref(view, value.address, page, params));
-  }, [view, value, page, params]);
+    if (value !== undefined) location.replace(toHref(view, value.address, params));
+  }, [view, value, params]);
   return (
     <>
       <Title>Account</Title>

@@ -3,16 +3,14 @@ import { HEX_ADDRESS, looksLikeBech32 } from '#chain/encoding/address-text.ts';
 import { normalizeHex } from '#chain/encoding/hex.ts';
 
 /**
- * Routes have the form `#/VIEW/ID?page=N`. They use the URL fragment, so the page works under any path prefix of a
+ * Routes have the form `#/VIEW/ID?NAME=VALUE`. They use the URL fragment, so the page works under any path prefix of a
  * proxy and never collides with an API route.
  */
 export interface Route {
   readonly view: string;
   /** A height, hash, address or name; empty: none. */
   readonly id: string;
-  /** Counts from 1. */
-  readonly page: number;
-  /** The other parameters, such as filters. None is empty. */
+  /** Filters, and the places in lists. None is empty. */
   readonly params: Params;
 }
 
@@ -26,20 +24,34 @@ const MIN_BECH32_LENGTH = 30;
 export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#?\/?/, '').split('?', 2);
   const [view = '', id = ''] = path.split('/', 2);
-  const { page: text, ...params } = Object.fromEntries([...new URLSearchParams(query)].filter(([, value]) => value));
-  const page = Number(text);
-  return {
-    view: view || HOME,
-    id: normalizeHex(decoded(id)),
-    page: Number.isSafeInteger(page) && page > 0 ? page : 1,
-    params,
-  };
+  const params = Object.fromEntries([...new URLSearchParams(query)].filter(([, value]) => value));
+  return { view: view || HOME, id: normalizeHex(decoded(id)), params };
 }
 
-export function toHref(view: string, id: string | number | bigint = '', page = 1, params: Params = {}): string {
+export function toHref(view: string, id: string | number | bigint = '', params: Params = {}): string {
   const path = id === '' ? `#/${view}` : `#/${view}/${encodeURIComponent(String(id))}`;
-  const set = Object.entries({ ...params, page: page === 1 ? '' : String(page) }).filter(([, value]) => value);
+  const set = Object.entries(params).filter((entry): entry is [string, string] => !!entry[1]);
   return set.length === 0 ? path : `${path}?${new URLSearchParams(set)}`;
+}
+
+const isAddress = (id: string): boolean => HEX_ADDRESS.test(id) || looksLikeBech32(id);
+
+/** What the ID of a view must be, and whether a text is that. */
+const ID_FORMS: Readonly<Record<string, readonly [expected: string, isValid: (id: string) => boolean]>> = {
+  block: ['the height of a block', (id) => /^\d{1,15}$/.test(id)],
+  referendum: ['the number of a referendum', (id) => /^[1-9]\d{0,14}$/.test(id)],
+  transaction: ['the hash of a transaction', (id) => /^[0-9a-f]{64}$/.test(id)],
+  account: ['an address', isAddress],
+  validator: ['an address', isAddress],
+  balances: ['an address', (id) => id === '' || isAddress(id)],
+  claim: ["a servicer's address", (id) => HEX_ADDRESS.test(id)],
+};
+
+/** What the ID of a route should have been; null if it has the right form. */
+export function findMistake({ view, id }: Route): string | null {
+  if (!Object.hasOwn(ID_FORMS, view)) return null;
+  const [expected, isValid] = ID_FORMS[view]!;
+  return isValid(id) ? null : expected;
 }
 
 /** Tolerates malformed escapes in a typed URL. */
@@ -63,5 +75,5 @@ export function resolveSearch(typed: string): string | null {
   // A transaction or block hash. The view asks the node which.
   if (/^[0-9a-f]{64}$/.test(hex)) return toHref('find', hex);
   if (paramMeaning(text) !== '') return toHref('parameters', text);
-  return toHref('search', '', 1, { name: text.replace(/^"(.+)"$/, '$1') });
+  return toHref('search', '', { name: text.replace(/^"(.+)"$/, '$1') });
 }

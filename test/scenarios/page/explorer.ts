@@ -55,7 +55,7 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
       address: GROUP_PAYEE,
     });
     const fee = Number(txs[0]!.cost.total) / 1e6;
-    assert.equal(await paid.locator('.fee').textContent(), `Fee ${fee} POKT`);
+    assert.equal(await paid.locator('.fee').count(), 0, 'a payee pays no fee');
     const change = region(page, 'Balance history').locator('tr', { hasText: /ago.*Transfer.*\+3 POKT3 POKT/ });
     await change.locator('a[href^="#/transaction/"]').click();
     await page.getByText(`Total fee${fee} POKT`).waitFor();
@@ -77,13 +77,6 @@ export async function testExplorer(suite: TestContext, { network, url, open }: S
       .locator('tr', { hasText: /^message_send_fee.*Owner referenda/ })
       .waitFor();
     await page.locator('tr', { hasText: /^validator_allow_list.*none/ }).waitFor();
-    await network.advanceTo(26);
-    await page.goto(`${url}#/blocks`);
-    await page.getByRole('spinbutton', { name: 'Page' }).fill('2');
-    await page.keyboard.press('Enter');
-    await page.getByRole('link', { name: 'First' }).click();
-    await page.getByRole('link', { name: 'Last' }).click();
-    await page.waitForURL(/blocks\?page=/);
   });
 
   await suite.test('on a phone, a balance history is filtered, paged and exported', async (t) => {

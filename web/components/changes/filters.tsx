@@ -1,5 +1,7 @@
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { CHANGE_REASONS } from '#api/routes/holders/balance-changes.ts';
-import { parseRoute, type Route, toHref } from '../../data/route.ts';
+import { currentRoute } from '../../data/location.ts';
+import { parseRoute, toHref } from '../../data/route.ts';
 import { MESSAGE_TYPES, messageName, reasonName } from '../../text/message.ts';
 
 const sortedChoices = (values: readonly string[], nameOf: (value: string) => string): Record<string, string> =>
@@ -17,14 +19,30 @@ const DAYS = [
   ['to', 'Last day (UTC)'],
 ] as const;
 
+const TEXTS = [
+  ['counterparty', 'Counterparty', 'Address'],
+  ['memo', 'Memo', 'Exact text'],
+] as const;
+
 /** The filters of a list of balance changes. They are kept in the URL. */
-export function Filters({ view, id, params }: Route) {
+export function Filters() {
+  const { view, id, params } = currentRoute.value;
   const onChange = (event: Event): void => {
     const { name, value } = event.currentTarget as HTMLInputElement;
-    location.replace(toHref(view, id, 1, { ...parseRoute(location.hash).params, [name]: value, cursor: undefined }));
+    location.replace(toHref(view, id, { ...parseRoute(location.hash).params, [name]: value, changes: undefined }));
   };
   return (
     <div class="filters">
+      {TEXTS.map(([name, label, placeholder]) => (
+        <TextFilter
+          key={name}
+          name={name}
+          label={label}
+          placeholder={placeholder}
+          applied={params[name] ?? ''}
+          onChange={onChange}
+        />
+      ))}
       {SELECTS.map(([name, label, choices]) => (
         <label key={name}>
           <span>{label}</span>
@@ -44,5 +62,36 @@ export function Filters({ view, id, params }: Route) {
         </label>
       ))}
     </div>
+  );
+}
+
+interface TextFilterProps {
+  readonly name: string;
+  readonly label: string;
+  readonly placeholder: string;
+  /** The value in the URL. */
+  readonly applied: string;
+  readonly onChange: (event: Event) => void;
+}
+
+/** It applies on Enter or when it loses the focus. Until then, a change of another filter leaves its text alone. */
+function TextFilter({ label, applied, ...field }: TextFilterProps) {
+  const input = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => {
+    input.current!.value = applied;
+  }, [applied]);
+  return (
+    <label>
+      <span>{label}</span>
+      <input
+        ref={input}
+        type="text"
+        autocomplete="off"
+        autocapitalize="off"
+        spellcheck={false}
+        enterKeyHint="search"
+        {...field}
+      />
+    </label>
   );
 }

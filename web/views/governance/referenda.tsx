@@ -13,25 +13,28 @@ import { ReferendumTable, Status } from '../../components/governance/referendum-
 import { Tally } from '../../components/governance/tally.tsx';
 import { AllVotes, ValidatorVotes } from '../../components/governance/votes.tsx';
 import { Properties } from '../../components/properties.tsx';
-import { PagedResult } from '../../components/results/paged-result.tsx';
+import { List } from '../../components/results/list.tsx';
 import { QueryResult } from '../../components/results/query-result.tsx';
 import { Address, Amount, ChainText, Height } from '../../components/values.tsx';
 import { useQuery } from '../../data/api.ts';
+import { routeSource } from '../../data/lists/route-sources.ts';
+import { useList } from '../../data/lists/use-list.ts';
 import { blocks, refreshCount } from '../../data/live.ts';
 import type { Route } from '../../data/route.ts';
 import { command } from '../../text/commands.ts';
 import { escapeInvisible, formatMinute, formatNumber } from '../../text/format.ts';
 
-const PER_PAGE = 25;
-
-export function Referenda({ page }: Route) {
-  const query = useQuery(listReferenda, { page, per_page: PER_PAGE }, refreshCount.value);
+export function Referenda() {
+  const list = useList(
+    'referenda',
+    routeSource(listReferenda, {}, ({ referenda }) => referenda),
+  );
   return (
     <>
       <Title>Referenda</Title>
-      <PagedResult query={query} what="referenda" view="referenda" page={page}>
-        {({ referenda }) => <ReferendumTable referenda={referenda} />}
-      </PagedResult>
+      <List list={list} what="referenda">
+        {(referenda) => <ReferendumTable referenda={referenda} />}
+      </List>
     </>
   );
 }
@@ -128,8 +131,8 @@ function Terms({ submitter, deposit, status, messages, tally, blockIntervalMs, .
         ['Submitter', <Address key="submitter" value={submitter} isWhole />],
         [depositName, <Amount key="deposit" value={deposit} />],
         ['Submitted in block', <Height key="height" value={heights.submit_height} />],
-        ['Validators vote until', block(heights.validator_end_height, blockIntervalMs)],
-        ['Delegators vote until', block(heights.end_height, blockIntervalMs)],
+        ['Deadline for validators', block(heights.validator_end_height, blockIntervalMs)],
+        ['Deadline for delegators', block(heights.end_height, blockIntervalMs)],
         canBeExecuted && ['Executable from', block(heights.executable_height)],
         canBeExecuted && ['Executable until', block(heights.last_height)],
         status === 'executed' && ['Executed in block', <Height key="executed" value={heights.closed_height!} />],
