@@ -2,8 +2,8 @@ import type { BalanceEntry } from '../routes/holders/balance-changes.ts';
 
 export const CSV_HEADER = 'time,height,address,amount,reason,counterparty,memo,hash,detail,burned,cursor,unit';
 
-/** One record of RFC 4180, without its line break. Amounts are in uPOKT. */
-export function toCsvLine(change: BalanceEntry, formatAddress = (hex: string): string => hex): string {
+/** One record of RFC 4180, without its line break. Amounts are in `unit`. */
+export function toCsvLine(change: BalanceEntry, formatAddress = (hex: string): string => hex, unit = 'upokt'): string {
   const { timestamp_ms, height, address, amount, reason, counterparty, memo, hash, detail, burned, cursor } = change;
   const other = change.foreign_address ?? (counterparty && formatAddress(counterparty));
   const time = new Date(timestamp_ms).toISOString();
@@ -19,7 +19,7 @@ export function toCsvLine(change: BalanceEntry, formatAddress = (hex: string): s
     detail,
     burned,
     cursor,
-    'upokt',
+    unit,
   ]
     .map((value) => toCell(String(value ?? '')))
     .join(',');

@@ -6,10 +6,10 @@ import fc from 'fast-check';
 import { nullIfInvalid } from '../encoding/invalid-data.ts';
 import { PacketSchema } from '../gen/ibc/channel_pb.ts';
 import {
+  ackErrorOf,
   denomOf,
   encodeAck,
   encodeTransferData,
-  isSuccessAck,
   packetCommitment,
   parseTransferData,
   voucherDenom,
@@ -55,9 +55,9 @@ test('packet data is read in any key order, and only where Go reads it the same 
 
 test('an acknowledgement has exactly one of result and error', () => {
   assert.equal(Buffer.from(encodeAck(null)).toString(), '{"result":"AQ=="}');
-  assert.deepEqual([encodeAck(null), Buffer.from('{"error": "ABCI code: 5"}')].map(isSuccessAck), [true, false]);
+  assert.deepEqual([encodeAck(null), Buffer.from('{"error": "ABCI code: 5"}')].map(ackErrorOf), [null, 'ABCI code: 5']);
   for (const text of ['', '{}', 'null', '\x01', '{"Error":"a"}', '{"error":null}', '{"result":"AQ==","error":"a"}']) {
-    assert.throws(() => isSuccessAck(Buffer.from(text)), { code: 'IBC_ACK_INVALID' }, text);
+    assert.throws(() => ackErrorOf(Buffer.from(text)), { code: 'IBC_ACK_INVALID' }, text);
   }
 });
 
@@ -66,7 +66,7 @@ test('mutated data and acknowledgements are refused or read consistently', () =>
     const data = parseTransferData(bytes);
     if (data !== null) assert.deepEqual(parseTransferData(encodeTransferData(data)), data);
     assert.notEqual(
-      nullIfInvalid(() => isSuccessAck(ack)),
+      nullIfInvalid(() => ackErrorOf(ack)),
       false,
     );
   });

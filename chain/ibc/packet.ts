@@ -118,11 +118,12 @@ export function encodeAck(error: AckError | null): Uint8Array {
   return encodeJson(error === null ? { result: 'AQ==' } : { error });
 }
 
-/** Reads the acknowledgement of another chain. @throws IBC_ACK_INVALID */
-export function isSuccessAck(bytes: Uint8Array): boolean {
+/** The error in the acknowledgement of another chain, or null for success. @throws IBC_ACK_INVALID */
+export function ackErrorOf(bytes: Uint8Array): string | null {
   const [entry, ...more] = Object.entries(parseJsonObject(bytes) ?? {});
   const [key, value] = entry ?? [];
-  if (more.length === 0 && typeof value === 'string' && (key === 'result' || key === 'error')) return key === 'result';
+  if (more.length === 0 && typeof value === 'string' && (key === 'result' || key === 'error'))
+    return key === 'error' ? value : null;
   throw new CodedError('IBC_ACK_INVALID', 'An acknowledgement must be a JSON object with one string: result or error.');
 }
 

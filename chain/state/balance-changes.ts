@@ -1,3 +1,4 @@
+import type { IbcHistory, PacketNote } from '../ibc/history.ts';
 import type { ReferendumEvent } from './referenda/referendum-event.ts';
 
 /** Why the ledger changes a balance. SQL shows these names, so a released one never changes. */
@@ -27,13 +28,6 @@ export const BALANCE_REASONS = {
   deposit: 'The deposit for the referendum whose ID is in `detail`',
   deposit_refund: 'The returned deposit of the referendum whose ID is in `detail`',
 } as const;
-
-/** What the packet of an IBC transfer says. */
-export interface PacketNote {
-  /** The sender or the receiver on the other chain. */
-  readonly account: string;
-  readonly memo: string;
-}
 
 export interface BalanceCause {
   readonly reason: keyof typeof BALANCE_REASONS;
@@ -69,4 +63,6 @@ export interface AccountHistory {
   readonly newAddresses: Uint8Array;
   /** In the order of execution. Absent if there are none. */
   readonly referendumEvents?: readonly ReferendumEvent[] | undefined;
+  /** Absent if no packet or voucher moved. */
+  readonly ibc?: IbcHistory | undefined;
 }

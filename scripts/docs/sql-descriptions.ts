@@ -193,9 +193,33 @@ export const VIEWS: Readonly<Record<string, View>> = {
     { client_id: 'The one in use, after substitutes', open_packets: 'Their number' },
   ],
   v_ibc_packets: ['The sent packets that are neither acknowledged nor timed out.'],
+  v_ibc_transfers: [
+    'The IBC transfers that this chain has sent or received, with their states. It lacks outgoing ones that ended in pruned blocks. Prefer `ibc_transfer` for one packet.',
+    {
+      direction: '`out` or `in`',
+      address: 'The sender or receiver on this chain. Null if that is no address',
+      state: '`pending`, `delivered`, `refused`, `timed_out`, or `unknown` if the node cannot tell how it ended',
+      reason: 'Why it was refused. Otherwise empty',
+      refunded: 'True if this chain has returned the tokens',
+      overdue: 'Pending, although the last block is later than its timeout',
+      amount: "Null, like the packet's other fields, if its data is invalid or pruned",
+      sent_height: 'Null for `in`, or if the block is pruned',
+      settled_height: 'Of the receipt, acknowledgement or timeout. Null while pending, or if the block is pruned',
+    },
+  ],
   v_ibc_escrows: ['The tokens that are locked for each channel.'],
   v_denoms: ['The IBC vouchers.'],
   v_vouchers: ['The current balances of vouchers.'],
+  v_voucher_changes: [
+    "Every change of a voucher's balance. Those of an account add up to its balance. Prefer `voucher_changes_from` for one account.",
+    {
+      ordinal: 'Orders the changes of a block',
+      reason:
+        '`transfer`, `ibc_send`, `ibc_receive`, `ibc_refund`, `opening_balance`, or `unrecorded` for the net change in a block that the node executed before 2.0.0',
+      detail: 'The channel',
+      memo: "The packet's. Null without one",
+    },
+  ],
   v_ibc_state: [
     'The current raw entries of IBC. Conditions on `tree` and on a range of `key` use the index.',
     { tree: '`ibc` or `token`' },
@@ -248,6 +272,10 @@ export const FUNCTIONS: Readonly<Record<string, string>> = {
   transaction_count: 'The number of transactions, up to a limit',
   created_ids:
     'The IBC clients, connections, channels and packets that a transaction created, or its group events, referendum and payees',
+  hashes_like: 'The transactions and blocks whose hash begins with 8 or more hex digits, and ends with the suffix',
+  ibc_transfer: 'One row of `v_ibc_transfers`, found by index',
+  voucher_changes_before: "An account's rows of `v_voucher_changes` before a position, newest first",
+  voucher_changes_from: "An account's rows of `v_voucher_changes` from a position on, oldest first",
   accounts_at: atHeight('v_accounts'),
   account_at: 'One balance at a height, found by index on every node',
   balances_of: "An account's balance after each block that changed it, oldest first",

@@ -17,6 +17,8 @@ export const RPC_ERRORS = {
     'The state at this height is no longer kept for proofs (410). The message names the oldest available height.',
   IBC_STATE_EMPTY: 'The chain has no IBC state at this height, so there is nothing to prove (404).',
   TX_NOT_FOUND: 'No committed transaction has this hash (404).',
+  PACKET_NOT_FOUND:
+    'This chain has not sent, or has not received, the IBC packet with this channel and sequence (404).',
   ACTOR_NOT_FOUND: 'No actor of this type with this address is staked at this height (404).',
   RELAYS_NOT_BEGUN: 'Relays are not enabled on this network, or not yet active (404).',
   SESSION_UNKNOWN: 'The session at this height is already settled or has not started (404).',

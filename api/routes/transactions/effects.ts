@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { hex, integer } from '../fields.ts';
 import { balanceEntry } from '../holders/balance-changes.ts';
+import { transfer } from '../ibc-transfers.ts';
 
 const unbonding = z
   .object({
@@ -40,6 +41,12 @@ export const effects = z
       .array(unbonding)
       .describe(
         'What its undelegations and redelegations took. It can lack those of a delegator with several such transactions among many others in one block.',
+      ),
+    transfers: z
+      .array(transfer)
+      .optional()
+      .describe(
+        "The IBC transfers that it sent or settled, in their latest states. Absent if there are none. In a list, also absent for a relayer's transaction that this node executed before 2.0.0.",
       ),
   })
   .meta({ title: 'TxEffects' });

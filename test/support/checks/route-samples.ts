@@ -146,6 +146,10 @@ function historyRequests({ latest, past, blockHash, timeMs, txHash, signer }: Ch
       absent: { hash: UNKNOWN_HASH },
       'with effects': { hash: txHash, with_effects: true },
     },
+    'query/search': {
+      '': { prefix: txHash.slice(0, 8), suffix: txHash.slice(-6) },
+      'of a block': { prefix: blockHash },
+    },
     'query/tx_hashes': { '': { from: past, to: latest } },
     'query/activity': { '': {}, 'of a month': { minutes: 43_200 } },
     'query/balance_changes': {
@@ -192,6 +196,12 @@ function otherRequests({ latest, networkId }: Chain): Record<string, Variants> {
     'client/get_fisherman_sessions': { '': { address: NOBODY } },
     ...each('ibc', 'checkpoint summary rate_limits', { '': {} }),
     'ibc/state': { '': {}, 'of balances': { tree: 'token', prefix: 'balance/' } },
+    'ibc/transfer': {
+      '': { channel_id: 'channel-0', sequence: '1' },
+      incoming: { channel_id: 'channel-0', sequence: '1', direction: 'in' },
+    },
+    'ibc/transfers': { '': {}, 'of a holder': { address: HOLDER, cursor: `${latest}-0` } },
+    'query/voucher_changes': { '': { address: HOLDER }, 'with a cursor': { address: HOLDER, cursor: `${latest}-0` } },
     'ibc/validators': { '': { height: latest } },
     'ibc/proofs': { '': { keys: ['connections/connection-0'] } },
     'ibc/evidence': { '': { signed_header: '00' } },

@@ -52,10 +52,14 @@ function decoderOf(key: string): ((value: Uint8Array) => Facts) | undefined {
   return DECODERS.find(([pattern]) => pattern.test(key))?.[1];
 }
 
-/** PostgreSQL cannot read any field of a JSON document that has a NUL character or half a surrogate pair. */
 function storable(field: unknown): unknown {
   if (typeof field === 'bigint') return String(field);
-  return typeof field === 'string' ? field.toWellFormed().replaceAll('\0', '\ufffd') : field;
+  return typeof field === 'string' ? storableText(field) : field;
+}
+
+/** PostgreSQL cannot store text, or read any field of a JSON document, that has a NUL character or half a surrogate pair. */
+export function storableText(text: string): string {
+  return text.toWellFormed().replaceAll('\0', '\ufffd');
 }
 
 function clientFacts(value: Uint8Array): Facts {

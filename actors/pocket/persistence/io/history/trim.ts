@@ -13,6 +13,8 @@ export const HISTORY_TABLES = [
   'index_page',
   'balance_change',
   'account_total',
+  'packet_event',
+  'voucher_change',
 ] as const;
 
 /** Removes the transactions and balances above a height. The indexer later deletes the dropped segments' pages. */
@@ -24,10 +26,13 @@ export async function dropHistoryAbove(tx: Transaction, height: bigint): Promise
     'balance_change',
     'index_tail',
     'account_total',
+    'packet_event',
+    'voucher_change',
   ]) {
     await tx()`delete from ${tx()(table)} where height > ${height}`;
   }
   await tx()`update reason_start set first_height = least(first_height, ${height + 1n})`;
+  await tx()`update transfer_start set first_height = least(first_height, ${height + 1n})`;
   await dropRowsAbove(tx(), height);
   await tx()`update index_segment set state = 'dropped' where first_height > ${height} or state = 'building'`;
   await tx()`update index_segment set last_height = ${height} where last_height > ${height} and state = 'ready'`;
@@ -43,6 +48,8 @@ export async function dropHistoryBelow(sql: Sql, height: bigint): Promise<void> 
   // The new base has other pages.
   await sql`update address_queue set progress = null where progress is not null`;
   await sql`delete from balance_change where height <= ${height}`;
+  await sql`delete from packet_event where height <= ${height}`;
+  await sql`delete from voucher_change where height <= ${height}`;
   await sql`delete from checkpoint where height < ${height}`;
   await sql`delete from checkpoint_page where height < ${height}`;
   // Before the segments: if these rows are becoming one, this waits for it.

@@ -30,6 +30,7 @@ import { indexTail } from './029-index-tail.ts';
 import { tokenHolders } from './030-token-holders.ts';
 import { packetNotes } from './031-packet-notes.ts';
 import { largeState } from './032-large-state.ts';
+import { transferHistory } from './033-transfer-history.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -66,4 +67,5 @@ export const MIGRATIONS: readonly Migration[] = [
   tokenHolders,
   packetNotes,
   largeState,
+  transferHistory,
 ];

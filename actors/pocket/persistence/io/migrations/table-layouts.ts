@@ -68,6 +68,13 @@ const CHANGES: Readonly<Record<number, Readonly<Record<string, string | null>>>>
   },
   31: { balance_change: 'packet' },
   32: { account_total: 'height amount', address_queue: 'progress' },
+  33: {
+    packet_event:
+      'height timestamp_ms index ordinal hash direction channel_id sequence state reason timeout_ns address sender receiver memo denom path amount',
+    transfer_start: 'id first_height',
+    voucher_change:
+      'height timestamp_ms index ordinal hash address denom amount reason counterparty detail foreign_address memo',
+  },
 };
 
 /** The tables of a schema version, without the two that describe the schema: `migration` and `definitions`. */

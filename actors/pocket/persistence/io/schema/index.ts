@@ -7,10 +7,13 @@ import { BLOCKS } from './blocks.ts';
 import { FEES } from './fees.ts';
 import { GOVERNANCE } from './governance.ts';
 import { GROUPS } from './groups.ts';
+import { HASH_PREFIXES } from './hash-prefixes.ts';
 import { DELEGATIONS } from './holders/delegations.ts';
 import { REFERENDA } from './holders/referenda.ts';
 import { HOLDER_SCANS } from './holders/scans.ts';
-import { IBC } from './ibc.ts';
+import { IBC } from './ibc/state.ts';
+import { IBC_TRANSFERS } from './ibc/transfers.ts';
+import { VOUCHER_CHANGES } from './ibc/voucher-changes.ts';
 import { LOOKUPS } from './lookups.ts';
 import { MESSAGES } from './messages.ts';
 import { PAGES } from './pages.ts';
@@ -43,4 +46,7 @@ export const DEFINITIONS_SQL: string = [
   RELAYS,
   GROUPS,
   IBC,
+  IBC_TRANSFERS,
+  VOUCHER_CHANGES,
+  HASH_PREFIXES,
 ].join('');

@@ -8,6 +8,7 @@ import type { Serializable } from '../../core/json.ts';
 import { type Fees, type IndexedTransaction, renderIndexed } from '../../core/render.ts';
 import { addedEntries, type Exit, exitsOf, type PositionChange, renderUnbonding } from '../../core/unbondings.ts';
 import type { Database } from '../database.ts';
+import { transferQueries } from './ibc-transfers.ts';
 import { type TransactionRow, toIndexedTransaction, transactionColumns } from './transactions.ts';
 
 /** The types of the transactions that may take tokens out of a delegation. */
@@ -27,7 +28,7 @@ interface PositionRow {
   readonly percentage: string;
 }
 
-/** The SQL for what transactions have moved. A page takes two statements, and one more for each crowded position. */
+/** The SQL for what transactions have moved. A page takes three statements, and one more for each crowded position. */
 export function effectQueries(database: Pick<Database, 'query'>) {
   /** The recorded changes of each transaction. Undefined in a block whose release recorded none. */
   async function recordedChanges(transactions: readonly IndexedTransaction[]): Promise<(Change[] | undefined)[]> {
@@ -112,10 +113,11 @@ export function effectQueries(database: Pick<Database, 'query'>) {
       const rendered = rows.map((row) => renderIndexed(row, row.fees));
       if (!withEffects || rows.length === 0) return rendered;
       const [recorded, unbonded] = [await recordedChanges(rows), await unbondings(rows)];
+      const transfers = await transferQueries(database).ofTransactions(rendered);
       return rendered.map((one, n) => {
         const changes = withTransfer(one, recorded[n]);
         const effects = { ...(changes && { balance_changes: changes.map(renderCause) }), unbondings: unbonded[n]! };
-        return { ...one, effects };
+        return { ...one, effects: { ...effects, ...(transfers[n]!.length > 0 && { transfers: transfers[n] }) } };
       });
     },
   };

@@ -142,10 +142,15 @@ export class BlockLedger {
     if (parentSigners !== null) countMissedBlocks(this.#state, view.voters, parentSigners);
   }
 
-  /** The changes of balances so far, with their reasons, and what has happened to referenda. */
+  /** The changes of balances so far, with their reasons, and what has happened to referenda and packets. */
   get history(): Omit<AccountHistory, 'newAddresses'> {
     const { events } = this.#state.stakes.referenda;
-    return { balanceChanges: this.#state.accounts.changes, ...(events.length > 0 && { referendumEvents: events }) };
+    const ibc = this.#state.ibc?.log.history;
+    return {
+      balanceChanges: this.#state.accounts.changes,
+      ...(events.length > 0 && { referendumEvents: events }),
+      ...(ibc && { ibc }),
+    };
   }
 
   get guard(): QuorumGuard {

@@ -3,6 +3,7 @@ import type { IbcChange, IbcTree } from '#chain/ibc/entries.ts';
 import { ibcEntryBytes } from '#chain/state/state-size.ts';
 import { missedRead } from '../overlays/overlay.ts';
 import type { UndoLog } from '../overlays/undo-log.ts';
+import { TransferLog } from './transfer-log.ts';
 
 /** The values that were read, by key. Null means that the key was read and is absent. */
 export type TrieView = ReadonlyMap<string, Uint8Array | null>;
@@ -76,6 +77,7 @@ export class TrieOverlay {
 export class IbcOverlay {
   readonly ibc: TrieOverlay;
   readonly token: TrieOverlay;
+  readonly log: TransferLog;
   readonly #clients: IbcView['clients'];
   /** The ascending heights of the consensus states read or written, by client ID. Some may be deleted since. */
   readonly #heights = new Map<string, bigint[]>();
@@ -85,6 +87,7 @@ export class IbcOverlay {
     this.#undoLog = undoLog;
     this.ibc = new TrieOverlay('ibc', view.ibc, undoLog);
     this.token = new TrieOverlay('token', view.token, undoLog);
+    this.log = new TransferLog(undoLog);
     this.#clients = view.clients;
   }
 

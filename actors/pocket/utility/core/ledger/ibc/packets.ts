@@ -9,12 +9,13 @@ import {
   PacketSchema,
 } from '#chain/gen/ibc/channel_pb.ts';
 import type { ConnectionEnd } from '#chain/gen/ibc/connection_pb.ts';
+import { cutNote, type PacketState, type TransferDirection } from '#chain/ibc/history.ts';
 import {
+  ackErrorOf,
   destinationOf,
   encodeAck,
   encodeTransferData,
   hasTimedOut,
-  isSuccessAck,
   packetCommitment,
   sourceOf,
 } from '#chain/ibc/packet.ts';
@@ -37,7 +38,7 @@ import { openChannel } from './channels.ts';
 import { activeClient } from './clients.ts';
 import type { IbcContext } from './context.ts';
 import { counterpartyAt } from './counterparty.ts';
-import { confirmTokens, receiveTokens, refundTokens, sendTokens } from './tokens.ts';
+import { confirmTokens, packetTokens, receiveTokens, refundTokens, sendTokens } from './tokens.ts';
 
 /** The packet lifecycle (ICS-04). A repeated message is a no-op, so several relayers can work at once. */
 
@@ -64,6 +65,7 @@ export function sendPacket(context: IbcContext, transfer: MessageTransfer): void
   ibc.create(commitmentKey(own, sequence), packetCommitment(packet));
   token.create(packetKey(own.channelId, sequence), encodePacket(packet));
   context.created.push(`${own.channelId}/${sequence}`);
+  logPacket(context, packet, 'out', 'pending');
 }
 
 export function receivePacket(context: IbcContext, message: MsgRecvPacket): void {
@@ -78,7 +80,11 @@ export function receivePacket(context: IbcContext, message: MsgRecvPacket): void
   const counterparty = counterpartyAt(context, connection, message.proofHeight);
   counterparty.verify(commitmentKey(other, packet.sequence), packetCommitment(packet), message.proofCommitment);
   store.ibc.create(receiptKey(own, packet.sequence), RECEIPT);
-  store.ibc.create(ackKey(own, packet.sequence), sha256(encodeAck(receiveTokens(context, packet))));
+  const refusal = receiveTokens(context, packet);
+  // A rate limit has no code of its own: released relayers could not return it, and the refund would wait.
+  const ack = encodeAck(refusal === 'IBC_RATE_LIMITED' ? 'IBC_AMOUNT_INVALID' : refusal);
+  store.ibc.create(ackKey(own, packet.sequence), sha256(ack));
+  logPacket(context, packet, 'in', refusal === null ? 'delivered' : 'refused', refusal ?? '');
 }
 
 export function acknowledgePacket(context: IbcContext, message: MsgAcknowledgement): void {
@@ -88,8 +94,10 @@ export function acknowledgePacket(context: IbcContext, message: MsgAcknowledgeme
   const key = ackKey(destinationOf(packet), packet.sequence);
   const counterparty = counterpartyAt(context, connection, message.proofHeight);
   counterparty.verify(key, sha256(message.acknowledgement), message.proofAcked);
-  if (isSuccessAck(message.acknowledgement)) confirmTokens(context, packet);
+  const error = ackErrorOf(message.acknowledgement);
+  if (error === null) confirmTokens(context, packet);
   else refundTokens(context, packet);
+  logPacket(context, packet, 'out', error === null ? 'delivered' : 'refused', error ?? '');
 }
 
 export function timeOutPacket(context: IbcContext, message: MsgTimeout): void {
@@ -102,6 +110,26 @@ export function timeOutPacket(context: IbcContext, message: MsgTimeout): void {
   }
   counterparty.verify(receiptKey(destinationOf(packet), packet.sequence), null, message.proofUnreceived);
   refundTokens(context, packet);
+  logPacket(context, packet, 'out', 'timed_out');
+}
+
+function logPacket(
+  context: IbcContext,
+  packet: Packet,
+  direction: TransferDirection,
+  state: PacketState,
+  reason = '',
+): void {
+  context.store.log.addPacketEvent({
+    index: context.accounts.transactionIndex,
+    direction,
+    channelId: direction === 'out' ? packet.sourceChannel : packet.destinationChannel,
+    sequence: packet.sequence,
+    state,
+    reason: cutNote(reason),
+    timeoutNs: packet.timeoutTimestamp,
+    tokens: packetTokens(packet, direction, context.rules),
+  });
 }
 
 /** Deletes a packet that this chain sent, and returns its connection. Null if the packet is not open. */

@@ -4,6 +4,13 @@ import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
 import { hasRule } from '#chain/governance/versions.ts';
 import {
+  cutNote,
+  type PacketNote,
+  type PacketTokens,
+  type TokenCause,
+  type TransferDirection,
+} from '#chain/ibc/history.ts';
+import {
   type AckError,
   denomOf,
   destinationOf,
@@ -18,7 +25,6 @@ import {
 } from '#chain/ibc/packet.ts';
 import { balanceKey, type ChannelEnd, denomKey, escrowKey } from '#chain/ibc/paths.ts';
 import { decodeDenom, decodeTokenAmount, encodeDenom, encodeTokenAmount } from '#chain/ibc/values.ts';
-import type { BalanceCause, PacketNote } from '#chain/state/balance-changes.ts';
 import { POOL_IBC_ESCROW } from '#chain/state/pools.ts';
 import type { MessageTransfer, MessageVoucherSend } from '#chain/transactions/messages.ts';
 import { CodedError } from '#runtime/errors.ts';
@@ -29,8 +35,9 @@ import { admitInflow, reserveOutflow, settleOutflow } from './rate-limits.ts';
 /** Token transfers (ICS-20). A voucher that goes back the way it came is burned. Any other token is escrowed. */
 
 const ESCROW_POOL = toHex(POOL_IBC_ESCROW);
-/** Keeps a page of balance changes small. The transaction has the whole packet. */
-const MAX_NOTE_CHARACTERS = 512;
+
+/** Why this chain refuses the tokens of a packet. */
+export type Refusal = AckError | 'IBC_RATE_LIMITED';
 
 /** The tokens in a packet, as this chain sees them. */
 export interface Movement {
@@ -55,15 +62,40 @@ export function outgoingMovement(packet: Packet, { token }: LedgerRules): Moveme
 export function incomingMovement(packet: Packet, rules: LedgerRules): Movement | AckError {
   const data = parseTransferData(packet.data);
   if (data === null) return 'IBC_DATA_INVALID';
-  const [own, theirPrefix] = [destinationOf(packet), pathPrefix(sourceOf(packet))];
-  const isEscrowed = data.denom.startsWith(theirPrefix);
-  const path = isEscrowed ? data.denom.slice(theirPrefix.length) : pathPrefix(own) + data.denom;
+  const { path, isEscrowed } = arrivalOf(packet, data);
   // The limit also holds for the longer path, so that the voucher can always be sent back.
   if (!isPath(path)) return 'IBC_DATA_INVALID';
-  const { amount, receiver } = data;
+  const account = receiverAddress(data, rules);
+  if (account === null) return 'IBC_RECEIVER_INVALID';
+  const [channelId, denom] = [packet.destinationChannel, denomOf(path, rules.token)];
+  return { account, channelId, path, denom, amount: data.amount, isEscrowed };
+}
+
+function arrivalOf(packet: Packet, { denom }: TransferData): Pick<Movement, 'path' | 'isEscrowed'> {
+  const theirPrefix = pathPrefix(sourceOf(packet));
+  const isEscrowed = denom.startsWith(theirPrefix);
+  return { path: isEscrowed ? denom.slice(theirPrefix.length) : pathPrefix(destinationOf(packet)) + denom, isEscrowed };
+}
+
+function receiverAddress({ receiver }: TransferData, rules: LedgerRules): string | null {
   const account = (hasRule(rules.version, 'bech32Packets') && fromBech32(receiver, rules.addressPrefix)) || receiver;
-  if (!HEX_ADDRESS.test(account)) return 'IBC_RECEIVER_INVALID';
-  return { account, channelId: own.channelId, path, denom: denomOf(path, rules.token), amount, isEscrowed };
+  return HEX_ADDRESS.test(account) ? account : null;
+}
+
+/** What a packet asks for, also if it is refused. Null if its data is invalid. */
+export function packetTokens(packet: Packet, direction: TransferDirection, rules: LedgerRules): PacketTokens | null {
+  const data = parseTransferData(packet.data);
+  if (data === null) return null;
+  const path = direction === 'out' ? data.denom : arrivalOf(packet, data).path;
+  return {
+    account: direction === 'out' ? senderAddress(data) : receiverAddress(data, rules),
+    sender: cutNote(data.sender),
+    receiver: cutNote(data.receiver),
+    memo: cutNote(data.memo),
+    denom: denomOf(path, rules.token),
+    path,
+    amount: data.amount,
+  };
 }
 
 /** Takes the tokens of a transfer from its sender. @throws INSUFFICIENT_FUNDS, IBC_RATE_LIMITED */
@@ -82,14 +114,14 @@ export function sendTokens(context: IbcContext, own: ChannelEnd, transfer: Messa
 }
 
 /** Credits the receiver of a packet. If it returns an error, nothing has moved. */
-export function receiveTokens(context: IbcContext, packet: Packet): AckError | null {
+export function receiveTokens(context: IbcContext, packet: Packet): Refusal | null {
   const movement = incomingMovement(packet, context.rules);
   if (typeof movement === 'string') return movement;
   const { account, denom, amount, isEscrowed } = movement;
   if (isPool(context.rules, context.height, fromHex(account))) return 'IBC_RECEIVER_INVALID';
   const available = isEscrowed ? escrowOf(context, movement) : MAX_AMOUNT - supplyOf(context, movement);
-  // A rate limit has no code of its own: released relayers could not return it, and the refund would wait.
-  if (amount > available || !admitInflow(context, movement)) return 'IBC_AMOUNT_INVALID';
+  if (amount > available) return 'IBC_AMOUNT_INVALID';
+  if (!admitInflow(context, movement)) return 'IBC_RATE_LIMITED';
   if (isEscrowed) addEscrow(context, movement, -amount);
   else addSupply(context, movement, amount);
   const { sender, memo } = parseTransferData(packet.data)!;
@@ -120,14 +152,13 @@ export function refundTokens(context: IbcContext, packet: Packet): void {
 }
 
 function noteOf(account: string, memo: string): PacketNote {
-  const cut = (text: string): string => text.slice(0, MAX_NOTE_CHARACTERS).toWellFormed();
-  return { account: cut(account), memo: cut(memo) };
+  return { account: cutNote(account), memo: cutNote(memo) };
 }
 
 /** @throws INSUFFICIENT_FUNDS */
 export function sendVoucher(context: IbcContext, { from, to, amount, denom }: MessageVoucherSend): void {
-  debit(context, toHex(from), denom, amount, { reason: 'transfer' });
-  addBalance(context, toHex(to), denom, amount, { reason: 'transfer' });
+  debit(context, toHex(from), denom, amount, { reason: 'transfer', counterparty: toHex(to) });
+  addBalance(context, toHex(to), denom, amount, { reason: 'transfer', counterparty: toHex(from) });
 }
 
 function sentOn(own: ChannelEnd, account: string, { denom: path, amount }: TransferData, token: string): Movement {
@@ -135,7 +166,7 @@ function sentOn(own: ChannelEnd, account: string, { denom: path, amount }: Trans
   return { account, channelId: own.channelId, path, denom: denomOf(path, token), amount, isEscrowed };
 }
 
-function debit(context: IbcContext, account: string, denom: string, amount: bigint, cause: BalanceCause): void {
+function debit(context: IbcContext, account: string, denom: string, amount: bigint, cause: TokenCause): void {
   const isNative = denom === NATIVE_DENOM;
   const balance = isNative ? context.accounts.get(account) : amountAt(context, balanceKey(account, denom));
   if (balance < amount) {
@@ -144,9 +175,14 @@ function debit(context: IbcContext, account: string, denom: string, amount: bigi
   addBalance(context, account, denom, -amount, cause);
 }
 
-function addBalance(context: IbcContext, account: string, denom: string, amount: bigint, cause: BalanceCause): void {
-  if (denom === NATIVE_DENOM) context.accounts.add(account, amount, cause);
-  else addAt(context, balanceKey(account, denom), amount);
+function addBalance(context: IbcContext, account: string, denom: string, amount: bigint, cause: TokenCause): void {
+  const { accounts, store } = context;
+  if (denom === NATIVE_DENOM) {
+    accounts.add(account, amount, cause);
+    return;
+  }
+  addAt(context, balanceKey(account, denom), amount);
+  store.log.addVoucherChange({ index: accounts.transactionIndex, address: account, denom, amount, ...cause });
 }
 
 function escrowOf(context: IbcContext, { channelId, denom }: Movement): bigint {

@@ -1,17 +1,18 @@
 import { DEFAULT_TOKEN } from '#chain/encoding/token-name.ts';
-import { ANY_HEIGHT, genesisSetting } from './fragments.ts';
+import { ANY_HEIGHT, genesisSetting } from '../fragments.ts';
 
 /** The condition that a key has a prefix, as a range of the index. No key has a character above `~`. */
-const startsWith = (key: string, prefix: string): string => `${key} >= ${prefix} and ${key} < ${prefix} || chr(127)`;
+export const startsWith = (key: string, prefix: string): string =>
+  `${key} >= ${prefix} and ${key} < ${prefix} || chr(127)`;
 
 /** The latest row of one key, as a lateral subquery. */
-const latest = (tree: string, key: string, at = ANY_HEIGHT): string => `lateral (
+export const latest = (tree: string, key: string, at = ANY_HEIGHT): string => `lateral (
     select v.height, v.value, v.facts from ibc_value v where v.tree = '${tree}' and v.key = ${key} and v.height <= ${at}
     order by v.height desc limit 1)`;
 
-const amountIn = (value: string): string => `convert_from(${value}, 'UTF8')::numeric`;
+export const amountIn = (value: string): string => `convert_from(${value}, 'UTF8')::numeric`;
 
-const NATIVE_PATH = `'u' || lower(coalesce(${genesisSetting('token')}, '${DEFAULT_TOKEN}'))`;
+export const NATIVE_PATH = `'u' || lower(coalesce(${genesisSetting('token')}, '${DEFAULT_TOKEN}'))`;
 
 /** The path of a denomination. Only the network's own token has no entry. */
 const pathOf = (denom: string, at?: string): string =>
