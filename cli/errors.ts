@@ -79,6 +79,9 @@ export const CLI_ERRORS = {
   PAYMENTS_CHANGED: 'The file lacks a payment that its run has already sent. Put the row back.',
   PAYMENTS_INCOMPLETE: 'Some rows are not paid yet. Remove the cause, and run the same command again.',
   PAYMENTS_JOURNAL_DAMAGED: 'The record of what `account send-many` has paid cannot be read. Restore it.',
+  IBC_NOT_DELIVERED: 'The transfer that `query transfer --wait` followed was refused or timed out.',
+  IBC_OUTCOME_UNKNOWN:
+    'The transfer is still pending at the end of the wait, or the node has no record of its end. Do not send it again yet.',
   EVIDENCE_FILE_INVALID: 'The file given to `ibc evidence` is not a JSON object with `signed_header` in hex.',
   EVIDENCE_REFUSED: 'The node accepted none of the reported signatures. The output gives the reason for each.',
 } as const;

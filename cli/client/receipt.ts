@@ -1,14 +1,17 @@
+import type { Transfer } from '#api/routes/ibc-transfers.ts';
 import type { Cost } from '#api/routes/transactions/cost.ts';
 import type { DryRunResult } from '#api/routes/transactions/dry-run.ts';
 import { formatTokens, toPokt } from '#api/text/amounts.ts';
+import { formatPacketId } from '#api/text/transfers.ts';
 import { CodedError } from '#runtime/errors.ts';
 import type { CommittedTransaction, TransactionCost } from '#sdk/client/queries/types.ts';
 import type { NodeClient } from '#sdk/node/node-client.ts';
-import { print, printJson } from '../terminal/terminal.ts';
+import { note, print, printJson } from '../terminal/terminal.ts';
 import { describeProposal, proposalOutcome, readProgress } from './propose.ts';
 import { readDeadlines, withDates } from './text/dates.ts';
 import { readAddressFormat, withBech32 } from './text/display.ts';
 import { unlessUnavailable } from './text/optional.ts';
+import { readSentTransfer, summarizeTransfer } from './text/transfers.ts';
 
 /** What commands print about a transaction that they have sent, or have only tried. */
 
@@ -42,8 +45,14 @@ export async function printReceipt(
   const outcome = proposalOutcome(created);
   const progress = committed && (await readProgress(client, committed));
   const [referendum] = created.flatMap((id) => /^referendum-(\d+)$/.exec(id)?.[1] ?? []);
+  const transfer = await readSentTransfer(client, created);
   if (json) {
-    const ids = { ...outcome, ...progress, ...(referendum && { referendum: Number(referendum) }) };
+    const ids = {
+      ...outcome,
+      ...progress,
+      ...(transfer && { transfer }),
+      ...(referendum && { referendum: Number(referendum) }),
+    };
     return printJson({ ...sent, ...result, ...(cost && { cost }), ...ids });
   }
   print(`hash    ${sent.hash}`);
@@ -53,6 +62,13 @@ export async function printReceipt(
   if (outcome !== null)
     print(`result  ${await withDates(client, describeProposal(outcome.proposal, created, progress))}`);
   if (referendum !== undefined) await printReferendum(client, Number(referendum));
+  if (transfer !== null) printTransfer(transfer);
+}
+
+function printTransfer(transfer: Transfer): void {
+  print(`packet  ${summarizeTransfer(transfer)}`);
+  if (transfer.state === 'pending')
+    note(`It is not delivered yet. Follow it with \`potoroo query transfer ${formatPacketId(transfer)} --wait\`.`);
 }
 
 function costLine({ fee, expected_cost }: Sent, cost: Cost | undefined): string {

@@ -40,8 +40,8 @@ export function transferCommand(): Command {
       parseDuration,
     )
     .notes(`
---wait ends when this chain has committed the transfer. A relayer then delivers it. If the other chain refuses it, or it
-times out, a relayer brings the tokens back.
+--wait ends when this chain has committed the transfer, and prints its packet, which is then pending. A relayer delivers
+it, or brings the tokens back if it is refused or times out. \`potoroo query transfer PACKET --wait\` waits for that.
 `)
     .examples(
       'potoroo ibc transfer alice channel-0 cosmos1… 1.5pokt --wait',

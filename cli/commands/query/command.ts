@@ -13,6 +13,7 @@ import { type QueryFlags, withQueryClient } from '../../client/query-node.ts';
 import { parseHashArgument, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { withDates } from '../../client/text/dates.ts';
 import { readAddressFormat, withBech32, withPokt } from '../../client/text/display.ts';
+import { readTransfersOf, summarizeTransfer } from '../../client/text/transfers.ts';
 import { Command } from '../../command.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { note, print, printJsonText } from '../../terminal/terminal.ts';
@@ -23,6 +24,8 @@ import { showBlock } from './block.ts';
 import { epochCommand } from './epoch-command.ts';
 import { historyCommands } from './history-commands.ts';
 import { innerPayments, messageAmount } from './message-amount.ts';
+import { transferCommand } from './transfer-command.ts';
+import { voucherChangesCommand } from './voucher-changes-command.ts';
 
 type Rows = [string, string][];
 
@@ -160,6 +163,8 @@ export function queryCommand(): Command {
     balancesCommand(),
     ...historyCommands(),
     balanceChangesCommand(),
+    voucherChangesCommand(),
+    transferCommand(),
   ])
     command.addCommand(one);
   return command;
@@ -228,6 +233,7 @@ async function showTransaction(tx: CommittedTx, client: NodeClient): Promise<Row
   if (max_fee !== undefined) rows.push(['max_fee', withPokt(max_fee.amount)]);
   for (const one of innerPayments(tx)) rows.push(['payment', `${messageAmount(one)} from ${one.from} to ${one.to}`]);
   if (memo !== undefined) rows.push(['memo', quoted(memo)]);
+  for (const one of await readTransfersOf(client, tx)) rows.push(['transfer', summarizeTransfer(one)]);
   return rows;
 }
 
