@@ -33,6 +33,7 @@ import { Services } from './views/services.tsx';
 import { Staked, TopHolders } from './views/state.tsx';
 import { Supply } from './views/supply.tsx';
 import { Transaction } from './views/transaction.tsx';
+import { TransferView } from './views/transfer.tsx';
 
 /** The views, by the first segment of the route. */
 const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
@@ -58,6 +59,7 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   relays: Relays,
   reports: Reports,
   ibc: Ibc,
+  transfer: TransferView,
   supply: Supply,
   parameters: Parameters,
   find: Find,

@@ -4,6 +4,7 @@ import { toHref } from '../data/route.ts';
 import { shortenHex } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 import { Change } from './changes/change-cells.tsx';
+import { TransferStates } from './ibc/transfer-state.tsx';
 import { Sentence } from './sentence.tsx';
 import { type Column, Table } from './table.tsx';
 import { formatAmount, Height, Memo, Time } from './values.tsx';
@@ -22,12 +23,13 @@ const WHAT: readonly Column<CommittedTx>[] = [
     name: 'Transaction',
     cellClass: 'kind',
     hasLabel: false,
-    cell: ({ message_type, result_code, tx }) => (
+    cell: ({ message_type, result_code, tx, effects }) => (
       <>
         <a href={toHref('transaction', tx.hash)} title={tx.hash}>
           {messageName(message_type)} <code>{shortenHex(tx.hash)}</code>
         </a>
         {result_code !== 0 && <Result code={result_code} />}
+        <TransferStates transfers={effects?.transfers} />
       </>
     ),
   },

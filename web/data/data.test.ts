@@ -7,8 +7,9 @@ import { CodedError } from '#runtime/errors.ts';
 import { isNameMatch } from '../text/names.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, measureIntervalMs, refreshBlocks } from './blocks.ts';
 import { Query, type QueryState } from './query.ts';
-import { parseRoute, resolveSearch, toHref } from './route.ts';
+import { parseRoute, toHref } from './route.ts';
 import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
+import { resolveSearch } from './search.ts';
 import { cpuPath, updateOutages } from './timeline.ts';
 import { layOutTree } from './tree-layout.ts';
 

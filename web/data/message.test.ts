@@ -69,4 +69,6 @@ test("vouchers change an account's balance without balance changes", () => {
     [changeOf(sent, 'a'), changeOf(sent, 'b'), changeOf(left, 'a')].map((one) => `${one?.amount} ${one?.denom}`),
     ['-5 ibc/A', '5 ibc/A', '-5 ibc/A'],
   );
+  const effects = { unbondings: [], transfers: [{ refunded: true }] };
+  assert.equal(changeOf(committed('Transfer', { from_addr: 'a', ...voucher }, [], { effects }), 'a'), null);
 });

@@ -80,13 +80,14 @@ function movedInBalances({ type, fields }: TypedMessageJson, changes: Changes): 
   }
 }
 
-/** What a transaction added to an account's balance, or took from it, apart from fees. Null if that is nothing. */
+/** What a transaction added to an account's balance, or took from it, apart from fees. Null if that is nothing, or was refunded. */
 export function changeOf(transaction: CommittedTx, account: string): Tokens | null {
   if (!hasRun(transaction)) return null;
   const { payments = [], effects } = transaction;
   const signed = (amount: string, from: string, to = '') =>
     BigInt(amount) * (BigInt(to === account) - BigInt(from === account));
   const [first] = plainMessagesOf(messageOf(transaction));
+  if (first?.type === 'utility.MessageTransfer' && effects?.transfers?.[0]?.refunded) return null;
   const denom = (first && tokensOf(first)?.denom) ?? 'upokt';
   // Vouchers have no balance changes, and no batch moves them.
   const amounts =

@@ -1,5 +1,3 @@
-import { paramMeaning } from '#api/text/params.ts';
-import { HEX_ADDRESS, looksLikeBech32 } from '#chain/encoding/address-text.ts';
 import { normalizeHex } from '#chain/encoding/hex.ts';
 
 /**
@@ -17,9 +15,6 @@ export interface Route {
 export type Params = Readonly<Record<string, string | undefined>>;
 
 export const HOME = 'explore';
-
-/** An address has at least 41 characters. Much shorter text, such as Node1Staking, is a name and not a mistyped address. */
-const MIN_BECH32_LENGTH = 30;
 
 export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#?\/?/, '').split('?', 2);
@@ -41,19 +36,4 @@ function decoded(text: string): string {
   } catch {
     return text;
   }
-}
-
-/** The route for a search term; null if it is empty. A term in quotes, or of no other format, is a validator's name. */
-export function resolveSearch(typed: string): string | null {
-  const text = typed.trim();
-  if (text === '') return null;
-  const height = text.replace(/^#|[\s.,'’_]/g, '');
-  if (/^\d{1,15}$/.test(height)) return toHref('block', BigInt(height));
-  const hex = normalizeHex(text);
-  if (HEX_ADDRESS.test(hex) || (text.length >= MIN_BECH32_LENGTH && looksLikeBech32(text)))
-    return toHref('account', hex);
-  // A transaction or block hash. The view asks the node which.
-  if (/^[0-9a-f]{64}$/.test(hex)) return toHref('find', hex);
-  if (paramMeaning(text) !== '') return toHref('parameters', text);
-  return toHref('search', '', { name: text.replace(/^"(.+)"$/, '$1') });
 }

@@ -57,7 +57,7 @@ export const TABS: readonly Tab[] = [
       { name: 'Report cards', view: 'reports', needs: 'relays' },
     ],
   },
-  single('menu', { name: 'IBC', view: 'ibc', needs: 'ibc' }),
+  single('menu', { name: 'IBC', view: 'ibc', needs: 'ibc', details: ['transfer'] }),
   single('menu', { name: 'Node', view: 'node', needs: 'diagnostics', details: ['crash'] }),
   single('menu', { name: 'Broadcasts', view: 'broadcasts', needs: 'tree' }),
 ];

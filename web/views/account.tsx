@@ -11,6 +11,8 @@ import { GroupAccount } from '../components/holders/group.tsx';
 import { Holding } from '../components/holders/holding.tsx';
 import { Proof } from '../components/holders/proof.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
+import { Transfers } from '../components/ibc/transfers.tsx';
+import { VoucherHistory } from '../components/ibc/voucher-history.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Claims } from '../components/relays/claims.tsx';
@@ -99,6 +101,8 @@ function Contents({ address, isValidator }: AccountProps) {
           )}
           <History address={address} isValidator={isValidator} />
           <RecentChanges address={address} />
+          <VoucherHistory address={address} />
+          <Transfers address={address} />
         </>
       )}
     </QueryResult>

@@ -3,6 +3,7 @@ import { ChangeTable, readChanges } from '../components/changes/change-table.tsx
 import { CsvExport } from '../components/changes/csv-export.tsx';
 import { Filters } from '../components/changes/filters.tsx';
 import { Title } from '../components/frame/title.tsx';
+import { VoucherHistory } from '../components/ibc/voucher-history.tsx';
 import { List } from '../components/results/list.tsx';
 import { Empty, Loading } from '../components/results/query-result.tsx';
 import { Address } from '../components/values.tsx';
@@ -29,6 +30,7 @@ export function Balances(route: Route) {
       </section>
       <Filters />
       <Matches {...route} />
+      {route.id !== '' && <VoucherHistory address={route.id} />}
     </>
   );
 }

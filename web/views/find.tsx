@@ -1,6 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import { isOutage } from '#api/client/errors.ts';
 import { getBlock } from '#api/routes/blocks.ts';
+import { search } from '#api/routes/search.ts';
 import { getTx } from '#api/routes/transactions/transactions.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { Title } from '../components/frame/title.tsx';
@@ -15,13 +16,19 @@ const NOT_FOUND = new CodedError(
   'No committed transaction or block has this hash. This page opens it if it is committed later.',
 );
 
-/** Redirects to the transaction or block with this hash. Searches again after every block. */
+/** Redirects to the transaction, block or voucher with this hash. Searches again after every block. */
 export function Find({ id: hash }: Route) {
   const transaction = useQuery(getTx, { hash }, refreshCount.value);
   const block = useQuery(getBlock, { hash }, refreshCount.value);
+  const isMissing = transaction.error !== undefined && block.error !== undefined;
+  const hasVoucher = !!useQuery(search, isMissing ? { prefix: hash } : null).value?.vouchers.length;
   const target = transaction.value
     ? toHref('transaction', hash)
-    : block.value && toHref('block', block.value.block.block_header.height);
+    : block.value
+      ? toHref('block', block.value.block.block_header.height)
+      : hasVoucher
+        ? toHref('search', '', { prefix: hash })
+        : undefined;
   useEffect(() => {
     if (target !== undefined) location.replace(target);
   }, [target]);

@@ -1,5 +1,9 @@
 import { getIbcSummary, type IbcSummary } from '#api/routes/ibc.ts';
 import { Title } from '../components/frame/title.tsx';
+import { RateLimits } from '../components/ibc/rate-limits.tsx';
+import { PacketLink } from '../components/ibc/transfer-state.tsx';
+import { Transfers } from '../components/ibc/transfers.tsx';
+import { SUPPLY_COLUMNS } from '../components/ibc/vouchers.tsx';
 import { Empty, QueryResult } from '../components/results/query-result.tsx';
 import { type Column, Table, type TableProps } from '../components/table.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
@@ -8,6 +12,7 @@ import { refreshCount } from '../data/live.ts';
 import { formatDateTime, formatNsTime, formatNumber, UNKNOWN } from '../text/format.ts';
 
 const PER_PAGE = 100;
+const NS_PER_MS = 1_000_000n;
 
 type List = 'channels' | 'clients' | 'packets' | 'escrows' | 'denoms';
 type Columns<L extends List> = readonly Column<IbcSummary[L][number]>[];
@@ -59,22 +64,26 @@ const CLIENTS: Columns<'clients'> = [
   { name: 'Expires', class: 'end number', cell: ({ expires_at_ms }) => formatDateTime(expires_at_ms) },
 ];
 
-const PACKETS: Columns<'packets'> = [
-  CHANNEL,
-  { name: 'Sequence', class: 'end number', cell: ({ sequence }) => formatNumber(BigInt(sequence)) },
+/** @param timeMs of the latest block */
+const packetColumns = (timeMs: number): Columns<'packets'> => [
+  { name: 'Packet', cell: (row) => <PacketLink {...row} direction="out" /> },
   { name: 'Block', class: 'wide end', cell: ({ height }) => <Height value={height} /> },
   { name: 'From', cell: ({ sender }) => <Address value={sender} /> },
   { name: 'To', class: 'written', cell: ({ receiver }) => <ChainText value={receiver} /> },
-  { name: 'Timeout', class: 'number', cell: ({ timeout_ns }) => formatNsTime(timeout_ns) },
+  {
+    name: 'Timeout',
+    class: 'number',
+    cell: ({ timeout_ns }) => (
+      <>
+        {formatNsTime(timeout_ns)}{' '}
+        {BigInt(timeout_ns) <= BigInt(timeMs) * NS_PER_MS && <span class="tag warn">passed</span>}
+      </>
+    ),
+  },
   AMOUNT,
 ];
 
 const ESCROWS: Columns<'escrows'> = [CHANNEL, PATH, AMOUNT];
-
-const DENOMS: Columns<'denoms'> = [
-  PATH,
-  { name: 'Supply', class: 'end', cell: ({ supply, denom }) => <Amount value={supply} denom={denom} /> },
-];
 
 /** The links to other chains, and the tokens that are on their way or have crossed. */
 export function Ibc() {
@@ -97,23 +106,25 @@ export function Ibc() {
   );
 }
 
-function Lists({ truncated, channels, clients, packets, escrows, denoms }: IbcSummary) {
+function Lists({ time_ms, truncated, channels, clients, packets, escrows, denoms }: IbcSummary) {
   return (
     <>
       <p class="lead">
         Anyone can open a channel and give its chain any name, so identify a token by its path.
-        {truncated && ` Each list shows only its first ${PER_PAGE} items.`}
+        {truncated && ` Apart from the transfers and rate limits, each list shows only its first ${PER_PAGE} items.`}
       </p>
       <Section title="Channels" rows={channels} columns={CHANNELS} keyOf={(row) => row.channel_id} />
+      <RateLimits />
       <Section title="Clients" rows={clients} columns={CLIENTS} keyOf={(row) => row.client_id} />
       <Section
         title="Open packets"
         rows={packets}
-        columns={PACKETS}
+        columns={packetColumns(time_ms)}
         keyOf={(row) => `${row.channel_id}/${row.sequence}`}
       />
+      <Transfers />
       <Section title="Escrows" rows={escrows} columns={ESCROWS} keyOf={(row) => `${row.channel_id}/${row.denom}`} />
-      <Section title="Vouchers" rows={denoms} columns={DENOMS} keyOf={(row) => row.denom} />
+      <Section title="Vouchers" rows={denoms} columns={SUPPLY_COLUMNS} keyOf={(row) => row.denom} />
     </>
   );
 }

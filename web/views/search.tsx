@@ -1,5 +1,6 @@
 import { describeForeignForm } from '#api/text/recipient.ts';
 import { Title } from '../components/frame/title.tsx';
+import { HashMatches } from '../components/hash-matches.tsx';
 import { ValidatorTable } from '../components/holders/validators.tsx';
 import { Empty, QueryResult } from '../components/results/query-result.tsx';
 import { ChainText } from '../components/values.tsx';
@@ -11,8 +12,19 @@ import { openWallet } from '../data/wallet.ts';
 import { capitalize, formatCount, formatNumber } from '../text/format.ts';
 import { isNameMatch } from '../text/names.ts';
 
-/** All validators, in any status, whose name contains the parameter `name`. */
-export function SearchResults({ params: { name = '' } }: Route) {
+/** The matches of a part of a hash, of a voucher's path, or of a name. */
+export function SearchResults({ params: { name = '', prefix, suffix, path } }: Route) {
+  if (prefix === undefined && path === undefined) return <NameResults name={name} />;
+  return (
+    <>
+      <Title>Search</Title>
+      <HashMatches request={{ prefix, suffix, path }} />
+    </>
+  );
+}
+
+/** All validators, in any status, whose name contains the text. */
+function NameResults({ name }: { name: string }) {
   const foreignForm = describeForeignForm(name, addressPrefix.value ?? '');
   const query = useLoaded(name, () => findValidators(name));
   return (
@@ -27,8 +39,8 @@ export function SearchResults({ params: { name = '' } }: Route) {
             ) : matches.length === 0 ? (
               <Empty>
                 No validator's name contains “<ChainText value={name} />
-                ”. You can also enter a height (812), an address (Bech32, or 40 hex digits), a hash (64 hex digits) or a
-                parameter name.
+                ”. You can also enter a height (812), an address (Bech32, or 40 hex digits), a hash, an IBC packet
+                (channel-0/5), a voucher or a parameter name.
               </Empty>
             ) : (
               <>

@@ -5,6 +5,8 @@ import { Field } from '../components/field.tsx';
 import { Title } from '../components/frame/title.tsx';
 import { ParameterChange, SettledHeight } from '../components/governance/parameter.tsx';
 import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
+import { TransferStates } from '../components/ibc/transfer-state.tsx';
+import { TransactionTransfers } from '../components/ibc/transfers.tsx';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/results/query-result.tsx';
 import { Sentence } from '../components/sentence.tsx';
@@ -28,7 +30,7 @@ export function Transaction({ id }: Route) {
     <>
       <header class="title">
         <Title>{query.value ? messageName(query.value.message_type) : 'Transaction'}</Title>
-        {query.value && <Result code={query.value.result_code} />}
+        {query.value && <Verdict {...query.value} />}
       </header>
       <QueryResult query={query} what="transaction">
         {(transaction) => (
@@ -39,6 +41,14 @@ export function Transaction({ id }: Route) {
       </QueryResult>
     </>
   );
+}
+
+/** A transfer has succeeded only when it is delivered, so its state takes the place of the transaction's result. */
+function Verdict({ result_code, message_type, effects }: CommittedTx) {
+  if (effects?.transfers !== undefined) return <TransferStates transfers={effects.transfers} />;
+  // A relayer's messages may all have been repetitions.
+  if (result_code === 0 && message_type === 'utility.MessageIbc') return <span class="tag result">committed</span>;
+  return <Result code={result_code} />;
 }
 
 function Contents({ transaction }: { transaction: CommittedTx }) {
@@ -61,6 +71,7 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
           </p>
         ))}
       </div>
+      <TransactionTransfers transfers={effects?.transfers} />
       <TransactionChanges changes={effects?.balance_changes} />
       {steps.length > 1 && hasRun(transaction) && (
         <section aria-label="Steps">

@@ -7,7 +7,7 @@ import { toBech32 } from '#chain/encoding/address-text.ts';
 import { MAX_AMOUNT } from '#chain/encoding/amounts.ts';
 import { parseAmountOf } from '#cli/client/amount.ts';
 import { parseCellAmount } from '#cli/lists/amount.ts';
-import { resolveSearch } from '../data/route.ts';
+import { resolveSearch } from '../data/search.ts';
 import { amountFormatOf, formatPoktWith, shortenBech32 } from '../text/format.ts';
 import { parseAmountField } from './amount.ts';
 

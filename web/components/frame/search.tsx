@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { resolveSearch } from '../../data/route.ts';
+import { resolveSearch } from '../../data/search.ts';
 
 /** The search field. The / key focuses it. */
 export function Search() {

@@ -10,7 +10,7 @@ export type ChangeRequest = RequestOf<typeof listBalanceChanges>;
 
 const DAY_MS = 86_400_000;
 /** The browser holds the whole file: about 75 MB. */
-const MAX_CSV_ROWS = 250_000;
+export const MAX_CSV_ROWS = 250_000;
 /** A filter can leave pages empty. These search at least two million rows. */
 const MAX_CSV_PAGES = 1_000;
 

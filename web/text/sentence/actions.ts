@@ -109,7 +109,7 @@ const ACTIONS: { readonly [T in PlainMessage['type']]: Describe<T> } = {
   'utility.MessageIbc': ({ messages }, { moved }) => {
     const count = formatCount(messages.length, 'IBC message');
     if (moved?.payees) return ['relay', phrase`${count}, paying ${tokens(moved)} to ${accounts(moved.payees)}`];
-    // No record says whether a voucher was credited, so this tells only what the packet asked for.
+    // This tells what the packet asked for. Its state stands beside the sentence.
     const asked = messages.flatMap(
       ({ type_url, packet }) => (type_url.endsWith('RecvPacket') && packet?.transfer) || [],
     );
