@@ -20,7 +20,7 @@ export function collectErrors(page: Page): string[] {
   page.on('pageerror', (error) => errors.push(String(error)));
   page.on('console', (line) => {
     // A 404 from a query is a normal result, for example for an address that is not staked.
-    const isEmptyResult = /status of 404/.test(line.text()) && /\/v1\/(query|client)\//.test(line.location().url);
+    const isEmptyResult = /status of 404/.test(line.text()) && /\/v1\/(query|client|ibc)\//.test(line.location().url);
     if (line.type() === 'error' && !isEmptyResult) errors.push(line.text());
   });
   return errors;

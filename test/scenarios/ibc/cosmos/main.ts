@@ -13,10 +13,12 @@ import type { Leg } from './leg.ts';
 import { buildProgram } from './programs.ts';
 import { auditWorld } from './scenarios/audit.ts';
 import { testFalseCheckpoints } from './scenarios/false-checkpoints.ts';
+import { testPage } from './scenarios/page.ts';
 import { testGeneratedProofs } from './scenarios/proofs.ts';
 import { testRateLimits } from './scenarios/rate-limits.ts';
 import { testRecovery } from './scenarios/recovery.ts';
 import { testRelayerManual } from './scenarios/relayer-manual.ts';
+import { testStates } from './scenarios/states.ts';
 import { testThirdChain } from './scenarios/third-chain.ts';
 import { testTransfers } from './scenarios/transfers.ts';
 import { testUpgrade } from './scenarios/upgrade.ts';
@@ -47,6 +49,8 @@ let shortLived: Leg;
 /** They share one set of chains, and run in this order. The last one leaves the links frozen. */
 const PARTS: Record<string, (world: World) => Promise<void>> = {
   transfers: testTransfers,
+  states: testStates,
+  page: testPage,
   'rate-limits': testRateLimits,
   'wrong-packets': testWrongPackets,
   'third-chain': testThirdChain,

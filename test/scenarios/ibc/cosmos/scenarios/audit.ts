@@ -6,6 +6,7 @@ import { PotorooNode } from '../../support/potoroo-node.ts';
 import { assertVerdicts, type Claim, falsify } from '../ics23.ts';
 import { outbound } from '../leg.ts';
 import { stepWithEach, type World } from '../world.ts';
+import { readHistory } from './states.ts';
 
 /** A request proves 64 keys, and each present key comes with an absent one. */
 const KEYS_PER_REQUEST = 32;
@@ -38,6 +39,10 @@ export async function auditWorld(world: World, checker: string): Promise<void> {
       assert.equal(escrow?.path ?? sent.path, sent.path);
       assert.equal(BigInt(escrow?.amount ?? 0), await to.user.balance(received.denom));
     }
+  });
+
+  await stepWithEach(world, "the vouchers in the user's history add up to its balances", async ({ potoroo }) => {
+    await readHistory(world.network, potoroo.user.address);
   });
 
   await step('no packet is open, all nodes agree, none has crashed, and db check passes', async () => {

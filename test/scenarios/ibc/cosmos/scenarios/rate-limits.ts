@@ -35,7 +35,7 @@ async function exceedInflow(leg: Leg): Promise<void> {
 }
 
 /** @param leg leads to Potoroo */
-async function withLimit(network: Network, { to, received }: Leg, run: () => Promise<void>): Promise<void> {
+export async function withLimit(network: Network, { to, received }: Leg, run: () => Promise<void>): Promise<void> {
   const token = [network.layout.ownerKey, to.channel, '--denom', received.path];
   const unit = received.path.includes('/') ? '' : network.tokenPath;
   const limits = ['--max-inflow', `100${unit}`, '--max-outflow', `200${unit}`];

@@ -1,3 +1,5 @@
+import assert from 'node:assert/strict';
+import { getTransfer } from '#api/routes/ibc-transfers.ts';
 import { LATEST_VERSION } from '#chain/governance/versions.ts';
 import { BIN, outputOf } from '#test/support/command.ts';
 import { step } from '#test/support/step.ts';
@@ -32,5 +34,9 @@ export async function testUpgrade({ network, pairs }: World): Promise<void> {
       timeout: WAIT_LIMIT_MS,
     });
     for (const assertChanges of watched) await assertChanges(-AMOUNT, AMOUNT);
+    const packet = { channel_id: legs[0]!.from.channel, sequence: '1' };
+    const { state, sent, settled } = await network.client.call(getTransfer, packet);
+    assert.equal(state, 'delivered');
+    assert.ok(sent?.hash && settled?.hash, 'the earlier release stored the transaction that sent it');
   });
 }
