@@ -46,6 +46,8 @@ export function outcomeOf(transaction: CommittedTx): Outcome {
     if (message.type === 'utility.MessageStakeUndelegate') return unbonding && { amount: unbonding.amount };
     if (unbonding?.redelegated !== undefined)
       return { amount: sum([unbonding.amount, unbonding.redelegated]), arrived: unbonding.redelegated };
+    if (message.type === 'utility.MessageTransfer')
+      return effects.transfers?.[0]?.refunded ? { amount: '0', isRefunded: true } : undefined;
     // A change does not name its message.
     if (message.type === 'utility.MessageEditStake' && stakes.length > 1) return undefined;
     return effects.balance_changes && movedInBalances(message, effects.balance_changes);

@@ -98,7 +98,12 @@ before(async () => {
       from generate_series(1, 10000) n, generate_series(1, 1 + (n % 1000 > 0)::int) version;
     insert into ibc_value select 'ibc', 'clients/07-tendermint-0/' || coalesce('consensusStates/0-' || nullif(n, 0), 'clientState'),
       1, '\\x01', '{}' from generate_series(0, 5000) n;
-    analyze state_value, ibc_value, ibc_key`);
+    -- 10,000 transfers that were sent and delivered, and as many changes of vouchers. One account has half of them.
+    insert into packet_event select n, n, 0, settled, '', 'out', 'channel-1', n, case settled when 0 then 'pending' else 'delivered' end,
+      '', 0, encode(${address(`case when n % 2 = 0 then ${BUSY} else n end`)}, 'hex'), '', '', '', 'upokt', 'upokt', 1
+      from generate_series(1, ${BLOCKS}) n, generate_series(0, 1) settled;
+    insert into voucher_change select height, 0, 0, 0, '', address, 'ibc/1', 1, 'ibc_receive', '', '' from packet_event where ordinal = 0;
+    analyze state_value, ibc_value, ibc_key, packet_event, voucher_change`);
   const peers = healthyPeers();
   peers.persistence.topBalances = async () => ({ height: 0n, balances: new Uint8Array() });
   node = await startNode(peers, { database_connections: 1, statement_timeout_ms: 60_000 }, server.url);
@@ -141,6 +146,11 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['balance', { address: addressOf(7), height: 3 }, LOOKUP],
   ['balances', { address: addressOf(7) }, 4 * LOOKUP],
   ['balances', { address: addressOf(7), cursor: '10-0' }, 4 * LOOKUP],
+  ['voucher_changes', { address: addressOf(BUSY) }, counting(60)],
+  ['voucher_changes', { address: addressOf(BUSY), cursor: '5000-0', reverse: true }, counting(60)],
+  // Without records, each of its 200 balances is compared with the one before.
+  ['voucher_changes', { address: addressOf(7) }, 2 * counting(200)],
+  ['search', { prefix: hashOf(5_000).slice(0, 8) }, LOOKUP],
   ['token_balances', { address: addressOf(7) }, 2 * LOOKUP],
   ['balance_changes', { address: addressOf(7) }, 20 * LOOKUP],
   ['balance_changes', { address: addressOf(7), fold_rewards: true, with_balances: true }, 30 * LOOKUP],
@@ -254,6 +264,27 @@ test('the IBC routes skip closed packets, old consensus states and entries outsi
       assert.ok(run === 0 || pages <= counting(10), `${route} ${JSON.stringify(body)}: ${pages} pages`);
     }
   }
+});
+
+test('a page of transfers costs the same anywhere among 10,000', async () => {
+  const address = addressOf(BUSY);
+  for (const body of [{}, { reverse: true }, { address }, { address, cursor: '100-0' }, { address, cursor: '100-0', reverse: true }]) {
+    for (let run = 0; run < 7; run++) {
+      const pages = await pagesTouchedBy(async () =>
+        assert.equal((await postUnchecked('/v1/ibc/transfers', { ...body, per_page: 10 })).transfers?.length, 10),
+      );
+      // Each transfer takes its two events, its channel, its connection and its client.
+      assert.ok(run === 0 || pages <= counting(5 * 11), `${JSON.stringify(body)}: ${pages} pages`);
+    }
+  }
+});
+
+test('the start of a hash finds its transaction at any place in a page of the index', async () => {
+  const [{ missed }] = await sql<[{ missed: number }]>`
+    select count(*)::int as missed from (select hash from v_transactions order by hash limit 700) t
+    where not exists (select from hashes_like(left(t.hash, 8), '') f where f.kind = 'transaction' and f.hash = t.hash)`;
+  assert.equal(missed, 0);
+  assert.equal((await node.query('search', { prefix: hashOf(15_000).slice(0, 8) })).transactions[0].hash, hashOf(15_000));
 });
 
 test('a cursor reaches past the 10,000 items of numbered pages at the same cost', async () => {

@@ -96,7 +96,7 @@ export function TransactionTransfers({ transfers }: { transfers: readonly Transf
       <h2>
         {only ? (
           <>
-            IBC transfer <PacketLink {...only} />
+            Packet <PacketLink {...only} />
           </>
         ) : (
           'IBC transfers'

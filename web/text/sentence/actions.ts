@@ -11,6 +11,8 @@ export interface Moved {
   readonly arrived?: string | undefined;
   /** Of IBC packets: the accounts that they paid. */
   readonly payees?: readonly string[] | undefined;
+  /** Of an IBC transfer: the sender has the tokens back. */
+  readonly isRefunded?: boolean | undefined;
 }
 
 /** A verb in its base form, and the words that follow it. */
@@ -102,9 +104,9 @@ const ACTIONS: { readonly [T in PlainMessage['type']]: Describe<T> } = {
   'utility.MessageGroupCreate': (fields) => ['create', phrase`${address(fields.group)}, ${policy(fields)}`],
   'utility.MessageGroupUpdate': (fields) => ['adopt', phrase`new rules, ${policy(fields)}`],
 
-  'utility.MessageTransfer': (fields) => [
+  'utility.MessageTransfer': (fields, { moved }) => [
     'send',
-    phrase`${tokens(fields)} through ${text(fields.channel)} to ${text(fields.receiver)} on another chain`,
+    phrase`${tokens(fields)} through ${text(fields.channel)} to ${text(fields.receiver)} on another chain${!!moved?.isRefunded && ' (later refunded)'}`,
   ],
   'utility.MessageIbc': ({ messages }, { moved }) => {
     const count = formatCount(messages.length, 'IBC message');

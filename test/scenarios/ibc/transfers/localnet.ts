@@ -39,6 +39,7 @@ export async function testLocalnet({ directory, defer }: ScenarioContext): Promi
     // The other chain refuses this receiver, so the transfer is refunded.
     await paste('potoroo ibc transfer alice channel-0 nobody 50upokt --dir localnet-ibc/a --wait');
     outputs.push(await paste(SIDES.map((side) => `potoroo ibc status --dir localnet-ibc/${side}`).join('\n')));
+    assert.match(outputs[1]!, /^delivered$/m);
     assert.match(outputs[1]!, /^ *1000 +ibc\/43D77F2F\w+ +transfer\/channel-0\/upokt$/m);
     assert.match(outputs[1]!, /^channel-0 +upokt +1000$/m);
     assert.match(outputs.at(-1)!, /^channel-0 +upokt +700$/m);

@@ -79,12 +79,13 @@ async function followRefund(page: Page, network: Network, arriving: Leg): Promis
   await arriving.link.relay({ received: 1, acknowledged: 1, timed_out: 1 });
   // Without a reload.
   await page.locator('header.title').getByText('timed out, refunded').waitFor();
+  assert.match(await page.locator('.headline').innerText(), /on another chain \(later refunded\)\.$/);
   assert.deepEqual(await page.locator('.timeline li > strong').allTextContents(), ['Sent', 'Timed out', 'Refunded']);
   assert.equal(await page.locator('main .tag.up').count(), 0);
   await inspect(page, 'refunded');
 
   await page.locator('.timeline li').last().locator('a[href*="transaction"]').click();
-  await page.getByRole('heading', { level: 1, name: /^IBC/i }).waitFor();
+  await page.locator('.headline').getByText('relayed').waitFor();
   await region(page, 'IBC transfers').getByText(formatPacketId(transfer)).first().waitFor();
   assert.equal(await page.locator('main .tag.up').count(), 0);
   return transfer;
