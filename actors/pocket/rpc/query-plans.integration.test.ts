@@ -10,6 +10,7 @@ import { genesisText, send, testKey } from '#actors/pocket/utility/testing/fixtu
 import { toHex } from '#chain/encoding/hex.ts';
 import { LedgerNode } from '#test/support/ledger-node.ts';
 import { documentedQueries } from '#test/support/sql-page.ts';
+import { assertCursorsWork } from './testing/cursors.ts';
 import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 const [ACTORS, CLAIMS, BLOCKS] = [20_000, 24_000, 10_000];
@@ -268,7 +269,13 @@ test('the IBC routes skip closed packets, old consensus states and entries outsi
 
 test('a page of transfers costs the same anywhere among 10,000', async () => {
   const address = addressOf(BUSY);
-  for (const body of [{}, { reverse: true }, { address }, { address, cursor: '100-0' }, { address, cursor: '100-0', reverse: true }]) {
+  for (const body of [
+    {},
+    { reverse: true },
+    { address },
+    { address, cursor: '100-0' },
+    { address, cursor: '100-0', reverse: true },
+  ]) {
     for (let run = 0; run < 7; run++) {
       const pages = await pagesTouchedBy(async () =>
         assert.equal((await postUnchecked('/v1/ibc/transfers', { ...body, per_page: 10 })).transfers?.length, 10),
@@ -284,7 +291,15 @@ test('the start of a hash finds its transaction at any place in a page of the in
     select count(*)::int as missed from (select hash from v_transactions order by hash limit 700) t
     where not exists (select from hashes_like(left(t.hash, 8), '') f where f.kind = 'transaction' and f.hash = t.hash)`;
   assert.equal(missed, 0);
-  assert.equal((await node.query('search', { prefix: hashOf(15_000).slice(0, 8) })).transactions[0].hash, hashOf(15_000));
+  assert.equal(
+    (await node.query('search', { prefix: hashOf(15_000).slice(0, 8) })).transactions[0].hash,
+    hashOf(15_000),
+  );
+});
+
+test('a cursor leads through the claims and reports of a party, in both directions', async () => {
+  await assertCursorsWork(node, 'claims', 'claims', { application: addressOf(6) });
+  await assertCursorsWork(node, 'reports', 'reports', { fisherman: addressOf(7) });
 });
 
 test('a cursor reaches past the 10,000 items of numbered pages at the same cost', async () => {

@@ -1,5 +1,5 @@
 import { type Delegation, listDelegations } from '#api/routes/holders/delegations.ts';
-import { withoutWithdrawable } from '../../data/holders/positions.ts';
+import { inactiveStatusOf, withoutWithdrawable } from '../../data/holders/positions.ts';
 import { forwardSource } from '../../data/lists/route-sources.ts';
 import { isBlank, useList } from '../../data/lists/use-list.ts';
 import { toHref } from '../../data/route.ts';
@@ -19,12 +19,7 @@ const DELEGATOR: Column<Delegation> = {
 const VALIDATOR: Column<Delegation> = {
   name: 'Validator',
   hasLabel: false,
-  cell: ({ validator, validator_name, validator_status }) => (
-    <>
-      <Address value={validator} name={validator_name ?? ''} />{' '}
-      {validator_status !== 'active' && <span class="tag warn">{validator_status}</span>}
-    </>
-  ),
+  cell: (row) => <Address value={row.validator} name={row.validator_name ?? ''} status={inactiveStatusOf(row)} />,
 };
 const COLUMNS: readonly Column<Delegation>[] = [
   { name: 'Value', class: 'end', cell: ({ value }) => <Amount value={value} /> },

@@ -52,13 +52,15 @@ export function sentPackets({ created = [] }: Serializable<CommittedTx>): Packet
 /** The packets that a relayer's transaction names. Another transaction may have settled them first. */
 export function relayedPackets({ message_type, tx }: Serializable<CommittedTx>): PacketKey[] {
   if (message_type !== 'utility.MessageIbc') return [];
-  const keys = (tx.txMsg.message as { messages: readonly IbcMessageJson[] }).messages.flatMap(({ type_url, packet }) => {
-    if (packet === undefined) return [];
-    const { sequence, source_channel, destination_channel } = packet;
-    return type_url.endsWith('RecvPacket')
-      ? { direction: 'in', channel_id: destination_channel, sequence }
-      : { direction: 'out', channel_id: source_channel, sequence };
-  });
+  const keys = (tx.txMsg.message as { messages: readonly IbcMessageJson[] }).messages.flatMap(
+    ({ type_url, packet }) => {
+      if (packet === undefined) return [];
+      const { sequence, source_channel, destination_channel } = packet;
+      return type_url.endsWith('RecvPacket')
+        ? { direction: 'in', channel_id: destination_channel, sequence }
+        : { direction: 'out', channel_id: source_channel, sequence };
+    },
+  );
   return [...new Map(keys.map((key) => [JSON.stringify(key), key])).values()];
 }
 
