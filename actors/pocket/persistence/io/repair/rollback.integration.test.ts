@@ -123,6 +123,8 @@ describe('a stopped chain', () => {
       'index_tail',
       'balance_change',
       'account_total',
+      'packet_event',
+      'voucher_change',
       ...HOLDER_TABLES,
       'tx_row',
       'payee_row',
