@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { MAX_NOTE_CHARACTERS, TRANSFER_DIRECTIONS, VOUCHER_REASONS } from '#chain/ibc/history.ts';
 import { IDENTIFIER } from '#chain/ibc/paths.ts';
+import { MAX_NOTE_CHARACTERS, TRANSFER_DIRECTIONS, VOUCHER_REASONS } from '#chain/state/ibc-history.ts';
 import { addressField, cursorFields, hex, integer, nextCursor, openEnum, pageFields, prunedBelow } from './fields.ts';
 import { defineRoute } from './route.ts';
 

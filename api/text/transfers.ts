@@ -1,9 +1,17 @@
-import type { Transfer } from '../routes/ibc-transfers.ts';
-
 /** The words for the state of an IBC transfer, which the page and the commands share. */
 
-type PacketId = Pick<Transfer, 'channel_id' | 'sequence'>;
-type State = Pick<Transfer, 'direction' | 'state' | 'reason' | 'refunded' | 'overdue'>;
+interface PacketId {
+  readonly channel_id: string;
+  readonly sequence: string;
+}
+
+/** These fields of a transfer in the API. */
+interface State {
+  readonly direction: string;
+  readonly state: string;
+  readonly refunded: boolean | null;
+  readonly overdue: boolean;
+}
 
 /** Why a Potoroo network refuses tokens. Other chains send their own text. */
 const REASONS: ReadonlyMap<string, string> = new Map([

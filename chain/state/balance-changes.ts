@@ -1,4 +1,4 @@
-import type { IbcHistory, PacketNote } from '../ibc/history.ts';
+import type { IbcHistory, PacketNote } from './ibc-history.ts';
 import type { ReferendumEvent } from './referenda/referendum-event.ts';
 
 /** Why the ledger changes a balance. SQL shows these names, so a released one never changes. */

@@ -1,6 +1,6 @@
 import type { BalanceEntry } from '#api/routes/holders/balance-changes.ts';
 import { LAST_ORDINAL, positionAt, splitPosition, toCursor } from '#api/routes/holders/change-position.ts';
-import type { PacketNote } from '#chain/ibc/history.ts';
+import type { PacketNote } from '#chain/state/ibc-history.ts';
 import type { Serializable } from '../json.ts';
 
 /** Users store cursors, so these numbers never change. The block's own changes follow its transactions. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { MAX_NOTE_CHARACTERS } from '#chain/ibc/history.ts';
 import { ACK_ERRORS, type AckError, encodeAck, NATIVE_DENOM } from '#chain/ibc/packet.ts';
+import { MAX_NOTE_CHARACTERS } from '#chain/state/ibc-history.ts';
 import { SEND } from '../fragments.ts';
 import { FENCE } from '../layout.ts';
 import { field, messageIn, text } from '../messages.ts';

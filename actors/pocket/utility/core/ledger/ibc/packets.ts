@@ -9,7 +9,6 @@ import {
   PacketSchema,
 } from '#chain/gen/ibc/channel_pb.ts';
 import type { ConnectionEnd } from '#chain/gen/ibc/connection_pb.ts';
-import { cutNote, type PacketState, type TransferDirection } from '#chain/ibc/history.ts';
 import {
   ackErrorOf,
   destinationOf,
@@ -31,6 +30,7 @@ import {
 import { heightOf } from '#chain/ibc/tendermint/height.ts';
 import { toNs } from '#chain/ibc/tendermint/time.ts';
 import { encodePacket, RECEIPT } from '#chain/ibc/values.ts';
+import { cutNote, type PacketState, type TransferDirection } from '#chain/state/ibc-history.ts';
 import type { MessageTransfer } from '#chain/transactions/messages.ts';
 import { CodedError } from '#runtime/errors.ts';
 import { sha256 } from '#wasm/hash/hash.ts';

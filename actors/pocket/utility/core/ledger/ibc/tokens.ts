@@ -4,13 +4,6 @@ import { fromHex, toHex } from '#chain/encoding/hex.ts';
 import type { Packet } from '#chain/gen/ibc/channel_pb.ts';
 import { hasRule } from '#chain/governance/versions.ts';
 import {
-  cutNote,
-  type PacketNote,
-  type PacketTokens,
-  type TokenCause,
-  type TransferDirection,
-} from '#chain/ibc/history.ts';
-import {
   type AckError,
   denomOf,
   destinationOf,
@@ -25,6 +18,13 @@ import {
 } from '#chain/ibc/packet.ts';
 import { balanceKey, type ChannelEnd, denomKey, escrowKey } from '#chain/ibc/paths.ts';
 import { decodeDenom, decodeTokenAmount, encodeDenom, encodeTokenAmount } from '#chain/ibc/values.ts';
+import {
+  cutNote,
+  type PacketNote,
+  type PacketTokens,
+  type TokenCause,
+  type TransferDirection,
+} from '#chain/state/ibc-history.ts';
 import { POOL_IBC_ESCROW } from '#chain/state/pools.ts';
 import type { MessageTransfer, MessageVoucherSend } from '#chain/transactions/messages.ts';
 import { CodedError } from '#runtime/errors.ts';

@@ -1,4 +1,4 @@
-import type { IbcHistory, PacketEvent, VoucherChange } from '#chain/ibc/history.ts';
+import type { IbcHistory, PacketEvent, VoucherChange } from '#chain/state/ibc-history.ts';
 import type { UndoLog } from '../overlays/undo-log.ts';
 
 /** What has happened to packets and vouchers in a block. A message that fails leaves nothing here. */
