@@ -110,7 +110,7 @@ export const listTransfers = defineRoute({
     .describe('Transfers in both directions. Extension of V1.'),
 });
 
-export const voucherChange = z
+const voucherChange = z
   .object({
     cursor: z.string().describe('Identifies the change. Send it as `cursor` to continue after it.'),
     height: integer('Height of its block.'),
