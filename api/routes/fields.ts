@@ -86,7 +86,7 @@ export const effectsField = {
     ),
 };
 /** The rule for a list's request that has `effectsField`. */
-export const shortWithEffects = z.refine<{ per_page: number; with_effects?: boolean | undefined }>(
+const shortWithEffects = z.refine<{ per_page: number; with_effects?: boolean | undefined }>(
   ({ per_page, with_effects }) => !with_effects || per_page <= MAX_WITH_EFFECTS,
   { error: `must be at most ${MAX_WITH_EFFECTS} if with_effects is set`, path: ['per_page'] },
 );

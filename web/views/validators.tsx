@@ -43,7 +43,8 @@ function Halting({ validators }: { validators: readonly RankedValidator[] }) {
       {formatCount(active, 'validator is', 'validators are')} {state === 'live' ? 'active' : 'in the set'}
       {silent.length > 0 && `, of which ${formatCount(silent.length + unnamed, 'is', 'are')} silent`}.{' '}
       {isAlone && halting > 1 ? 'Each of the' : 'The'} {halting > 1 ? formatNumber(halting) : 'one'} marked{' '}
-      <HaltingMark isAlone={isAlone} /> {isAlone ? 'has at least a third of the voting power' : 'can halt the chain together'}.
+      <HaltingMark isAlone={isAlone} />{' '}
+      {isAlone ? 'has at least a third of the voting power' : 'can halt the chain together'}.
       {active > halting && ' Delegating to others spreads that power.'}
     </p>
   );

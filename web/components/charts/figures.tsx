@@ -27,7 +27,12 @@ const LIVE: readonly Figure<Sample>[] = [
   { label: 'Block interval (10 blocks)', select: (sample) => sample.block_interval_ms, text: formatDuration },
   { label: 'Transactions/s (10 blocks)', select: (sample) => sample.transactions_per_s, text: formatRate },
   { label: 'Time to commit', select: (sample) => sample.commit_ms, text: formatDuration },
-  { label: 'Mempool transactions', select: (sample) => sample.mempool_transactions, text: formatNumber, isOfNode: true },
+  {
+    label: 'Mempool transactions',
+    select: (sample) => sample.mempool_transactions,
+    text: formatNumber,
+    isOfNode: true,
+  },
   { label: 'Peers', select: (sample) => sample.peers, text: formatNumber, isOfNode: true },
 ];
 

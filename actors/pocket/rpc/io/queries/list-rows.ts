@@ -3,12 +3,11 @@ import { type CursorRange, cutRows } from '../../core/cursor.ts';
 import type { Database, Sql } from '../database.ts';
 import { firstRow } from './rows.ts';
 
-export interface PageRange {
+export interface SortedPage {
   readonly offset: number;
   readonly limit: number;
+  readonly sort: 'asc' | 'desc';
 }
-
-export type SortedPage = PageRange & { readonly sort: 'asc' | 'desc' };
 
 /** One page of a list, and the length of the whole list. */
 export interface Listed<T> {
