@@ -117,12 +117,12 @@ export const RECONSIDERING = {
     await holder.dialog.getByRole('checkbox').check();
     await holder.send();
     await holder.sees('This delegation earns nothing while its validator is paused');
-    await holder.inspect('paused-position');
+    await holder.picture('paused-position');
     await holder.press('Close');
     await region(holder.page, 'Key figures')
       .filter({ hasText: /was paused in block.*Annual yieldnone now/ })
       .waitFor();
-    await holder.inspect('paused-validator');
+    await holder.picture('paused-validator');
   },
 
   async 'a vote needs delegated tokens'({ holder, network, client, ownKey, own }: Story) {
@@ -137,5 +137,10 @@ export const RECONSIDERING = {
     await holder.press('Sign and send');
     await holder.seesUncovered('count for nothing');
     await holder.picture('empty-vote');
+    const { hash } = await commit(network, ownKey, () =>
+      messages.voteOnReferendum({ signer: own, id: 2n, option: 'yes' }),
+    );
+    await holder.visit(`transaction/${hash}`);
+    await holder.page.getByText('This vote added nothing to the tally').waitFor();
   },
 };

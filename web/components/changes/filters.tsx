@@ -1,3 +1,4 @@
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { CHANGE_REASONS } from '#api/routes/holders/balance-changes.ts';
 import { currentRoute } from '../../data/location.ts';
 import { parseRoute, toHref } from '../../data/route.ts';
@@ -33,20 +34,14 @@ export function Filters() {
   return (
     <div class="filters">
       {TEXTS.map(([name, label, placeholder]) => (
-        <label key={name}>
-          <span>{label}</span>
-          <input
-            type="text"
-            name={name}
-            placeholder={placeholder}
-            autocomplete="off"
-            autocapitalize="off"
-            spellcheck={false}
-            enterKeyHint="search"
-            value={params[name] ?? ''}
-            onChange={onChange}
-          />
-        </label>
+        <TextFilter
+          key={name}
+          name={name}
+          label={label}
+          placeholder={placeholder}
+          applied={params[name] ?? ''}
+          onChange={onChange}
+        />
       ))}
       {SELECTS.map(([name, label, choices]) => (
         <label key={name}>
@@ -67,5 +62,36 @@ export function Filters() {
         </label>
       ))}
     </div>
+  );
+}
+
+interface TextFilterProps {
+  readonly name: string;
+  readonly label: string;
+  readonly placeholder: string;
+  /** The value in the URL. */
+  readonly applied: string;
+  readonly onChange: (event: Event) => void;
+}
+
+/** It applies on Enter or when it loses the focus. Until then, a change of another filter leaves its text alone. */
+function TextFilter({ label, applied, ...field }: TextFilterProps) {
+  const input = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => {
+    input.current!.value = applied;
+  }, [applied]);
+  return (
+    <label>
+      <span>{label}</span>
+      <input
+        ref={input}
+        type="text"
+        autocomplete="off"
+        autocapitalize="off"
+        spellcheck={false}
+        enterKeyHint="search"
+        {...field}
+      />
+    </label>
   );
 }
