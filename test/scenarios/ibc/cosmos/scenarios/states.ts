@@ -87,15 +87,25 @@ async function assertTransactions({ client }: Network, transfers: readonly Trans
   }
 }
 
-async function assertCommands({ url }: Network, [delivered, refused, late]: readonly Transfer[]): Promise<void> {
-  const follow = (transfer: Transfer) => cli('query', 'transfer', formatPacketId(transfer), '--wait', '--node', url);
+/** What a query prints for people. */
+function query({ url }: Network, ...parameters: string[]): Promise<string> {
+  return outputOf([process.execPath, BIN, 'query', ...parameters, '--node', url], { timeout: WAIT_LIMIT_MS });
+}
+
+async function assertCommands(network: Network, [delivered, refused, late]: readonly Transfer[]): Promise<void> {
+  const follow = (one: Transfer) => cli('query', 'transfer', formatPacketId(one), '--wait', '--node', network.url);
   assert.deepEqual(await follow(delivered!), delivered);
   await assert.rejects(follow(refused!), /refused, refunded/);
-  const command = [process.execPath, BIN, 'query', 'tx', late!.sent!.hash!, '--node', url];
-  assert.match(
-    await outputOf(command, { timeout: WAIT_LIMIT_MS }),
-    /^transfer +channel-\d+\/\d+ \(outgoing\) timed out, refunded$/m,
-  );
+  const [transfer, transaction, changes, csv] = await Promise.all([
+    query(network, 'transfer', formatPacketId(refused!)),
+    query(network, 'tx', late!.sent!.hash!),
+    query(network, 'voucher-changes', late!.tokens!.address!),
+    query(network, 'voucher-changes', late!.tokens!.address!, '--csv'),
+  ]);
+  assert.match(transfer, new RegExp(`^reason +"ABCI code.*^refunded .* ${refused!.settled!.hash}$`, 'ms'));
+  assert.match(transaction, /^transfer +channel-\d+\/\d+ \(outgoing\) timed out, refunded$/m);
+  assert.match(changes, / 12 +ibc_refund +"transfer\/channel-\d+\/uatom"$/m);
+  assert.match(csv, new RegExp(`,12,ibc_refund,.*,${late!.settled!.hash},.*,${late!.tokens!.denom},`));
 }
 
 /** The history of an account's vouchers, which must add up to its balances. */
