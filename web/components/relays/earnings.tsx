@@ -6,7 +6,7 @@ import { formatNumber, UNKNOWN } from '../../text/format.ts';
 import { List } from '../results/list.tsx';
 import { QueryResult } from '../results/query-result.tsx';
 import { type Column, Table } from '../table.tsx';
-import { Address, Amount, Height } from '../values.tsx';
+import { Address, Amount, formatAmount, Height } from '../values.tsx';
 import { ClaimLink, SERVICE, SERVICER } from './columns.tsx';
 import { State } from './state.tsx';
 
@@ -29,7 +29,7 @@ const COLUMNS: readonly Column<SessionEarnings>[] = [
   { name: 'Relays', class: 'end', cell: ({ relays }) => formatNumber(relays) },
   { name: 'Fees', class: 'end', cell: ({ fees }) => (fees === undefined ? UNKNOWN : <Amount value={fees} />) },
   { name: 'Fine', class: 'end', cell: ({ fine }) => (fine === undefined ? UNKNOWN : <Amount value={fine} />) },
-  { name: 'Amount', class: 'end', hasLabel: false, cell: ({ upokt }) => <Amount value={upokt} /> },
+  { name: 'Amount', class: 'end', cell: ({ upokt }) => <Amount value={upokt} /> },
 ];
 
 const keyOf = (one: SessionEarnings): string =>
@@ -58,8 +58,8 @@ export function Earnings({ earnings }: { earnings: Summary }) {
       </header>
       {result && (
         <p class="soft">
-          Since {result.from_day} (UTC): paid <Amount value={result.paid} />, fees <Amount value={result.fees} />, fines{' '}
-          <Amount value={result.fines} />, net <Amount value={result.net} />
+          Since {result.from_day} (UTC): paid {formatAmount(result.paid)}, fees {formatAmount(result.fees)}, fines{' '}
+          {formatAmount(result.fines)}, net {formatAmount(result.net)}
         </p>
       )}
       <QueryResult query={query} what="sessions">
