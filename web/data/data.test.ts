@@ -6,8 +6,9 @@ import { CodedError } from '#runtime/errors.ts';
 import { isNameMatch } from '../text/names.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, measureIntervalMs, refreshBlocks } from './blocks.ts';
 import { Query, type QueryState } from './query.ts';
-import { findMistake, parseRoute, resolveSearch, toHref } from './route.ts';
+import { findMistake, parseRoute, toHref } from './route.ts';
 import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
+import { resolveSearch } from './search.ts';
 import { cpuPath, listOutages } from './timeline.ts';
 import { layOutTree } from './tree-layout.ts';
 

@@ -46,6 +46,8 @@ export function outcomeOf(transaction: CommittedTx): Outcome {
     if (message.type === 'utility.MessageStakeUndelegate') return unbonding && { amount: unbonding.amount };
     if (unbonding?.redelegated !== undefined)
       return { amount: sum([unbonding.amount, unbonding.redelegated]), arrived: unbonding.redelegated };
+    if (message.type === 'utility.MessageTransfer')
+      return effects.transfers?.[0]?.refunded ? { amount: '0', isRefunded: true } : undefined;
     // A change does not name its message.
     if (message.type === 'utility.MessageEditStake' && stakes.length > 1) return undefined;
     return effects.balance_changes && movedInBalances(message, effects.balance_changes);
@@ -80,13 +82,14 @@ function movedInBalances({ type, fields }: TypedMessageJson, changes: Changes): 
   }
 }
 
-/** What a transaction added to an account's balance, or took from it, apart from fees. Null if that is nothing. */
+/** What a transaction added to an account's balance, or took from it, apart from fees. Null if that is nothing, or was refunded. */
 export function changeOf(transaction: CommittedTx, account: string): Tokens | null {
   if (!hasRun(transaction)) return null;
   const { payments = [], effects } = transaction;
   const signed = (amount: string, from: string, to = '') =>
     BigInt(amount) * (BigInt(to === account) - BigInt(from === account));
   const [first] = plainMessagesOf(messageOf(transaction));
+  if (first?.type === 'utility.MessageTransfer' && effects?.transfers?.[0]?.refunded) return null;
   const denom = (first && tokensOf(first)?.denom) ?? 'upokt';
   // Vouchers have no balance changes, and no batch moves them.
   const amounts =

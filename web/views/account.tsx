@@ -10,6 +10,8 @@ import { Delegations } from '../components/holders/delegations.tsx';
 import { GroupAccount } from '../components/holders/group.tsx';
 import { Holding } from '../components/holders/holding.tsx';
 import { StakingStatus } from '../components/holders/staking-status.tsx';
+import { Transfers } from '../components/ibc/transfers.tsx';
+import { VoucherHistory } from '../components/ibc/voucher-history.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Claims } from '../components/relays/claims.tsx';
@@ -97,6 +99,8 @@ function Contents({ address, isValidator }: AccountProps) {
           )}
           <History address={address} isValidator={isValidator} />
           <RecentChanges address={address} />
+          <VoucherHistory address={address} />
+          <Transfers address={address} />
         </>
       )}
     </QueryResult>

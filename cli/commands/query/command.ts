@@ -13,6 +13,7 @@ import { type QueryFlags, withQueryClient } from '../../client/query-node.ts';
 import { parseHashArgument, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { withDates } from '../../client/text/dates.ts';
 import { readAddressFormat, withBech32, withPokt } from '../../client/text/display.ts';
+import { readTransfersOf, summarizeTransfer } from '../../client/text/transfers.ts';
 import { Command } from '../../command.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { note, print, printJsonText } from '../../terminal/terminal.ts';
@@ -24,6 +25,8 @@ import { epochCommand } from './epoch-command.ts';
 import { historyCommands } from './history-commands.ts';
 import { innerPayments, messageAmount } from './message-amount.ts';
 import { readPoolAccount } from './pool-account.ts';
+import { transferCommand } from './transfer-command.ts';
+import { voucherChangesCommand } from './voucher-changes-command.ts';
 
 type Rows = [string, string][];
 
@@ -171,6 +174,8 @@ export function queryCommand(): Command {
     balancesCommand(),
     ...historyCommands(),
     balanceChangesCommand(),
+    voucherChangesCommand(),
+    transferCommand(),
   ])
     command.addCommand(one);
   return command;
@@ -241,6 +246,7 @@ async function showTransaction(tx: CommittedTx, client: NodeClient): Promise<Row
   if (max_fee !== undefined) rows.push(['max_fee', withPokt(max_fee.amount)]);
   for (const one of innerPayments(tx)) rows.push(['payment', `${messageAmount(one)} from ${one.from} to ${one.to}`]);
   if (memo !== undefined) rows.push(['memo', quoted(memo)]);
+  for (const one of await readTransfersOf(client, tx)) rows.push(['transfer', summarizeTransfer(one)]);
   return rows;
 }
 

@@ -11,6 +11,8 @@ export interface Moved {
   readonly arrived?: string | undefined;
   /** Of IBC packets: the accounts that they paid. */
   readonly payees?: readonly string[] | undefined;
+  /** Of an IBC transfer: the sender has the tokens back. */
+  readonly isRefunded?: boolean | undefined;
 }
 
 /** A verb in its base form, and the words that follow it. */
@@ -102,14 +104,14 @@ const ACTIONS: { readonly [T in PlainMessage['type']]: Describe<T> } = {
   'utility.MessageGroupCreate': (fields) => ['create', phrase`${address(fields.group)}, ${policy(fields)}`],
   'utility.MessageGroupUpdate': (fields) => ['adopt', phrase`new rules, ${policy(fields)}`],
 
-  'utility.MessageTransfer': (fields) => [
+  'utility.MessageTransfer': (fields, { moved }) => [
     'send',
-    phrase`${tokens(fields)} through ${text(fields.channel)} to ${text(fields.receiver)} on another chain`,
+    phrase`${tokens(fields)} through ${text(fields.channel)} to ${text(fields.receiver)} on another chain${!!moved?.isRefunded && ' (later refunded)'}`,
   ],
   'utility.MessageIbc': ({ messages }, { moved }) => {
     const count = formatCount(messages.length, 'IBC message');
     if (moved?.payees) return ['relay', phrase`${count}, paying ${tokens(moved)} to ${accounts(moved.payees)}`];
-    // No record says whether a voucher was credited, so this tells only what the packet asked for.
+    // This tells what the packet asked for. Its state stands beside the sentence.
     const asked = messages.flatMap(
       ({ type_url, packet }) => (type_url.endsWith('RecvPacket') && packet?.transfer) || [],
     );
