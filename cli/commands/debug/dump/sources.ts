@@ -1,6 +1,7 @@
 /** What a dump contains. Nothing here reads a key, a password file, the database, or the body of a message. */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { release } from 'node:os';
+import { isLocalGatewayHome } from '#actors/pocket/gateway/io/local-servicers.ts';
 import { probeRelayRoles } from '#actors/pocket/relay/status/probe.ts';
 import { getBuild, getConsensusState } from '#api/routes/node.ts';
 import type { HomeLayout } from '#config/home-layout.ts';
@@ -11,6 +12,7 @@ import { CodedError } from '#runtime/errors.ts';
 import { thisMachine } from '#runtime/io/process/machine.ts';
 import { versionWithCommit } from '#runtime/io/process/version.ts';
 import { crashReportSchema, deadLetterSchema, readRecords } from '#runtime/supervision/records/files.ts';
+import { attempt } from '#runtime/util/attempt.ts';
 import { type NodeClient, withClient } from '#sdk/node/node-client.ts';
 import { notRunningError } from '../../../client/resolve-node.ts';
 import { toActorJson } from '../../actor/format-status.ts';
@@ -31,6 +33,11 @@ export function stateSources(layout: HomeLayout, traced: TracedConfig, logFile: 
     if (!url) throw notRunningError(layout);
     return withClient(url, send, POLL_OPTIONS);
   };
+  const ofNode: Sources = {
+    'build.json': () => request('rpc_url', (client) => client.call(getBuild)),
+    'consensus.json': () => request('rpc_url', (client) => client.call(getConsensusState)),
+    'peers.json': () => admin.peers(),
+  };
   return {
     'system.json': () => ({
       command: versionWithCommit(),
@@ -38,12 +45,10 @@ export function stateSources(layout: HomeLayout, traced: TracedConfig, logFile: 
       system: `${process.platform} ${release()} ${process.arch}`,
       machine: thisMachine(),
     }),
-    'build.json': () => request('rpc_url', (client) => client.call(getBuild)),
     'config.json': () => redactedConfig(traced),
     'status.json': () => readStatus(layout),
     'actors.json': async () => (await admin.status()).map(toActorJson),
-    'consensus.json': () => request('rpc_url', (client) => client.call(getConsensusState)),
-    'peers.json': () => admin.peers(),
+    ...(attempt(() => isLocalGatewayHome(layout)) ? {} : ofNode),
     'metrics.txt': () => request('metrics_url', (client) => client.get('/metrics')),
     'crashes.json': () => readRecords(layout.crashes, crashReportSchema).records.map(({ content }) => content),
     'dead-letters.json': () =>
