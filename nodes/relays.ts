@@ -21,7 +21,7 @@ import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
 /**
  * With a small young generation, relays in progress survive garbage collections and are copied one by one. With a
- * thousand relays in progress, this size saves a tenth of a servicer's CPU time.
+ * thousand relays in progress, this size saves a tenth of a servicer's CPU time. It saves a gateway 6 % with 32.
  */
 const YOUNG_HEAP_MB = 96;
 
@@ -69,6 +69,10 @@ function withDrainTime(spec: ChildSpec, { drain_timeout_ms }: { readonly drain_t
   return { ...spec, shutdownMs: spec.shutdownMs + drain_timeout_ms };
 }
 
+function withLargeYoungHeap(spec: ChildSpec): ChildSpec {
+  return { ...spec, limits: { ...spec.limits, youngHeapMb: YOUNG_HEAP_MB } };
+}
+
 /** The supervision group of a role. */
 export function groupOf(role: RelayRole, isBesideNode: boolean, config: NodeConfig, layout: HomeLayout): GroupSpec {
   const { supervision, servicer, gateway } = config;
@@ -89,7 +93,8 @@ export function groupOf(role: RelayRole, isBesideNode: boolean, config: NodeConf
       chainFile: layout.urlChain,
       backends: servicer.services,
     };
-    return backoffGroup(config, role, [withDrainTime(childSpec(supervision, 'pocket/gateway', start), gateway)]);
+    const spec = withDrainTime(childSpec(supervision, 'pocket/gateway', start), gateway);
+    return backoffGroup(config, role, [isBesideNode ? spec : withLargeYoungHeap(spec)]);
   }
   const { node_url, password_file, claim_below_fee, valkey_url } = servicer;
   const common = { ...nodeAccess, keys: layout.servicerKeys };
@@ -101,10 +106,7 @@ export function groupOf(role: RelayRole, isBesideNode: boolean, config: NodeConf
     outputAddresses: config.output_addresses,
   };
   const servicerSpec = withDrainTime(childSpec(supervision, 'pocket/servicer', servicerStart), servicer);
-  return backoffGroup(config, role, [
-    childSpec(supervision, 'pocket/miner', miner),
-    { ...servicerSpec, limits: { ...servicerSpec.limits, youngHeapMb: YOUNG_HEAP_MB } },
-  ]);
+  return backoffGroup(config, role, [childSpec(supervision, 'pocket/miner', miner), withLargeYoungHeap(servicerSpec)]);
 }
 
 /** A relay role that runs as this process. */
