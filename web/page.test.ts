@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 const PAGE = new URL('../page/', import.meta.url);
 /** Importing the chain's codecs, which have about 65 kB, or its cryptography would exceed this. */
-const MAX_SCRIPT_BYTES = 460_000;
+const MAX_SCRIPT_BYTES = 430_000;
 
 test('the script of the page is small, and uses no Node.js API', () => {
   const [, script] = /<script type="module" src="([^"]+)"/.exec(readFileSync(new URL('index.html', PAGE), 'utf8'))!;

@@ -11,6 +11,7 @@ import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 import { leanPackages } from './lean-packages.mjs';
 import { WITHOUT_NODE } from './portable.mjs';
+import { withoutDescriptions } from './without-descriptions.mjs';
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const sources = join(root, 'web');
@@ -70,7 +71,7 @@ export async function bundlePage(dist) {
   const [plot] = await bundle(['web/components/charts/plot.ts']);
   const [SCRIPT, STYLE] = await bundle(['web/main.tsx', 'web/style/page.css'], {
     define: { LIGHT_CLIENT: JSON.stringify(lightClient), WALLET: JSON.stringify(wallet), PLOT: JSON.stringify(plot) },
-    plugins: [leanPackages],
+    plugins: [leanPackages, withoutDescriptions],
   });
   const names = { SCRIPT, STYLE };
   const html = readFileSync(join(sources, 'index.html'), 'utf8');
