@@ -14,6 +14,7 @@ import { Sentence } from '../components/sentence.tsx';
 import { Result } from '../components/transactions.tsx';
 import { Amount, ChainText, formatAmount, formatLedgerError, Height, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
+import { type CastVote, useIsEmptyVote } from '../data/holders/empty-vote.ts';
 import { refreshCount } from '../data/live.ts';
 import { hasRun, messageOf, outcomeOf, tokensOf } from '../data/message.ts';
 import type { Route } from '../data/route.ts';
@@ -27,16 +28,17 @@ const SELF_EXPLANATORY = /Message(Send|Stake(Delegate|Undelegate|Redelegate|With
 export function Transaction({ id }: Route) {
   // Reloads with every block, so a pending transaction appears once it is committed.
   const query = useQuery(getTx, { hash: id, with_effects: true }, refreshCount.value);
+  const isEmptyVote = useIsEmptyVote(query.value ? voteOf(query.value) : null);
   return (
     <>
       <header class="title">
         <Title>{query.value ? messageName(query.value.message_type) : 'Transaction'}</Title>
-        {query.value && <Verdict {...query.value} />}
+        {query.value && isEmptyVote !== undefined && <Verdict {...query.value} isEmptyVote={isEmptyVote} />}
       </header>
       <QueryResult query={query} what="transaction">
         {(transaction) => (
           <SettledHeight.Provider value={transaction.height}>
-            <Contents transaction={transaction} />
+            <Contents transaction={transaction} isEmptyVote={isEmptyVote === true} />
           </SettledHeight.Provider>
         )}
       </QueryResult>
@@ -44,15 +46,23 @@ export function Transaction({ id }: Route) {
   );
 }
 
+function voteOf(transaction: CommittedTx): CastVote | null {
+  const { type, fields } = messageOf(transaction);
+  const { signer_addr: delegator, height, result_code } = transaction;
+  const isCast = result_code === 0 && type === 'utility.MessageReferendumVote' && !fields.validator;
+  return isCast ? { delegator, height } : null;
+}
+
 /** A transfer has succeeded only when it is delivered, so its state takes the place of the transaction's result. */
-function Verdict({ result_code, message_type, effects }: CommittedTx) {
+function Verdict({ result_code, message_type, effects, isEmptyVote }: CommittedTx & { isEmptyVote: boolean }) {
+  if (isEmptyVote) return <span class="tag result warn">no stake</span>;
   if (effects?.transfers !== undefined) return <TransferStates transfers={effects.transfers} />;
   // A relayer's messages may all have been repetitions.
   if (result_code === 0 && message_type === 'utility.MessageIbc') return <span class="tag result">committed</span>;
   return <Result code={result_code} />;
 }
 
-function Contents({ transaction }: { transaction: CommittedTx }) {
+function Contents({ transaction, isEmptyVote }: { transaction: CommittedTx; isEmptyVote: boolean }) {
   const { result_code, effects, tx } = transaction;
   const { nonce, signature, valid_until_height } = tx.txMsg;
   const message = messageOf(transaction);
@@ -66,7 +76,7 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
           <Sentence message={message} {...outcome} />
         </p>
         {result_code !== 0 && <Failure {...transaction} />}
-        <EmptyVote transaction={transaction} />
+        {isEmptyVote && <EmptyVote />}
         {effects?.unbondings.map(({ message: index, amount, release_height }) => (
           <p key={index} class="soft">
             The unbonding of {formatAmount(amount)} lasts until block <Deadline height={release_height} />.

@@ -1,6 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { getTx } from '#api/routes/transactions/transactions.ts';
+import { toHex } from '#chain/encoding/hex.ts';
 import { messageJson, type TypedMessageJson } from '#chain/transactions/message-codecs.ts';
+import { isDelegatorVote } from '#sdk/client/review/votes.ts';
 import { decodeTransaction } from '#sdk/client/transactions/sign.ts';
 import { Deadline } from '../../components/deadline.tsx';
 import { EmptyVote } from '../../components/governance/empty-vote.tsx';
@@ -8,6 +10,7 @@ import { Properties } from '../../components/properties.tsx';
 import { Sentence } from '../../components/sentence.tsx';
 import { ChainText, Hex } from '../../components/values.tsx';
 import { useQuery } from '../../data/api.ts';
+import { type CastVote, useIsEmptyVote } from '../../data/holders/empty-vote.ts';
 import { connection } from '../../data/live.ts';
 import { outcomeOf } from '../../data/message.ts';
 import { formatNumber } from '../../text/format.ts';
@@ -25,13 +28,15 @@ interface OutcomeProps {
 
 /** A signed transaction, from its submission to its result. It needs no wallet. */
 export function Outcome(props: OutcomeProps) {
-  const [tone, heading, text] = describe(props.delivery);
+  const isEmptyVote = useIsEmptyVote(voteOf(props.delivery));
+  const [tone, heading, text] = describe(props.delivery, isEmptyVote);
   return (
     <>
       <div class={`notice ${tone}`} role="status">
         <strong>{heading}</strong>
         <ChainText value={text} />
       </div>
+      {isEmptyVote && <EmptyVote />}
       <Subject delivery={props.delivery} />
       <Choices {...props} />
     </>
@@ -83,7 +88,14 @@ function Button({ onClick, children }: { onClick(): void; children: ComponentChi
   );
 }
 
-function describe(delivery: Delivery): [tone: string, heading: string, text: string] {
+function voteOf(delivery: Delivery): CastVote | null {
+  if (delivery.state !== 'committed' || delivery.result.resultCode !== 0) return null;
+  const message = tryDecode(delivery.stored.bytes)?.message;
+  if (message === undefined || !isDelegatorVote(message)) return null;
+  return { delegator: toHex(message.signer), height: Number(delivery.result.height) };
+}
+
+function describe(delivery: Delivery, isEmptyVote: boolean | undefined): [tone: string, heading: string, text: string] {
   const { refusal } = delivery.stored;
   if (refusal !== undefined && !isSettled(delivery))
     return ['warn', 'The node refused it. It is not sent again unless you ask.', explain(refusal)];
@@ -109,7 +121,9 @@ function describe(delivery: Delivery): [tone: string, heading: string, text: str
     case 'committed': {
       const { resultCode, height, error } = delivery.result;
       if (resultCode !== 0) return ['down', 'The transaction failed. Its fee was charged.', explain(error)];
-      return ['up', 'Succeeded', `The transaction is final, in block ${formatNumber(height)}.`];
+      const text = `The transaction is final, in block ${formatNumber(height)}.`;
+      if (isEmptyVote === undefined) return ['', 'Committed', text];
+      return isEmptyVote ? ['warn', 'The vote had no stake. Its fee was charged.', text] : ['up', 'Succeeded', text];
     }
   }
 }
@@ -128,7 +142,6 @@ function Subject({ delivery }: { delivery: Delivery }) {
       <p class="summary">
         <Sentence message={json} tense={tense} moved={committed && outcomeOf(committed).moved} />
       </p>
-      {committed && <EmptyVote transaction={committed} />}
       <Properties
         entries={[
           ['Transaction', <Hex key="hash" value={hash} what="hash" view="transaction" />],
