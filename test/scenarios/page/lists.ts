@@ -106,6 +106,8 @@ export async function testLists(suite: TestContext, { network, open }: Site) {
   await suite.test('every list shows each row once, forwards and backwards, while rows arrive', async (t) => {
     const page = await open(t, '#/nothing');
     const addStandIns = await standInForLists(page, network);
+    // The page has already learned that the chain does not use IBC.
+    await page.reload();
     const fullBlock = await network.advanceUntil(
       'a block with several pages',
       async () => {
@@ -121,6 +123,11 @@ export async function testLists(suite: TestContext, { network, open }: Site) {
       [`account/${PAYEE}`, 'txs'],
       [`account/${PAYEE}`, 'vouchers'],
       [`account/${PAYEE}`, 'delegators'],
+      [`account/${PAYEE}`, 'transfers'],
+      [`account/${PAYEE}`, 'voucher_changes'],
+      [`balances/${PAYEE}`, 'voucher_changes'],
+      ['ibc', 'transfers'],
+      ['ibc', 'limits'],
       [`balances/${PAYEE}`, 'changes'],
       [`balances/${signer}?counterparty=${PAYEE}`, 'changes'],
       ['balances?sort=asc', 'changes'],
@@ -159,6 +166,7 @@ export async function testLists(suite: TestContext, { network, open }: Site) {
     const forwards = (await readEach(subjects.map((one) => hrefOf(one, ROWS)))).map((one) => [one!]);
     await arrive();
     const seconds = forwards.map(([one]) => one!.links.Next);
+    for (const [n, href] of seconds.entries()) assert.ok(href, `${subjects[n]} has a second page`);
     for (const [n, one] of (await readEach(seconds)).entries()) if (one) forwards[n]!.push(one);
     const middle = await readTops();
     const backwards = forwards.map((walk) => walk.slice(1));
