@@ -46,6 +46,7 @@ interface Flags extends CommonFlags, PeriodFlags {
   cursor?: string;
   all?: boolean;
   allowPruned?: boolean;
+  withOpeningBalances?: boolean;
   csv?: boolean;
   excel?: boolean;
 }
@@ -71,6 +72,7 @@ export function balanceChangesCommand(): Command {
     .option('--cursor <cursor>', 'continue after the change with this cursor')
     .addOption(new Option('--all', 'list all changes').conflicts('limit'))
     .option('--allow-pruned', "begin with an opening balance where a pruned node's history begins")
+    .option('--with-opening-balances', 'add the opening balances to the list of all accounts, so that it adds up')
     .option('--wide', 'print every column, with the transaction, in hex and uPOKT')
     .addOption(new Option('--csv', 'print CSV for a spreadsheet').conflicts(['json', 'field']))
     .addOption(
@@ -84,6 +86,7 @@ export function balanceChangesCommand(): Command {
       'potoroo query balance-changes operator --reason transfer',
       'potoroo query balance-changes alice --from-time 2026-01-01 --to-time 2026-02-01 --csv > january.csv',
       'potoroo query balance-changes --height 12 --all --json',
+      'potoroo query balance-changes --with-opening-balances --csv > all.csv',
     )
     .action(async (text: string | undefined, flags: Flags) => {
       const address = text === undefined ? undefined : await resolveAddress(text, flags);
@@ -108,6 +111,7 @@ async function list(client: NodeClient, address: string | undefined, flags: Flag
     cursor: flags.cursor,
     per_page: Math.min(room, MAX_PER_PAGE),
     allow_pruned: flags.allowPruned,
+    with_opening_balances: flags.withOpeningBalances,
   });
   for await (const { changes, next_cursor } of pages) {
     const shown = changes.slice(0, room);

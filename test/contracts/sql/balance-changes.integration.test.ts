@@ -303,3 +303,22 @@ test('the command prints a CSV that adds up to the balance, says where it stops,
   assert.deepEqual([pruned.code, pruned.stdout], [1, '']);
   assert.equal((await run(url, '--to-time', '2026-02-30')).code, 2);
 });
+
+test('the CSV of all accounts has their opening balances on request, and then adds up to all balances', async () => {
+  const readRows = async (node: string, ...flags: string[]) => {
+    const { stdout } = await potoroo('query', 'balance-changes', '--node', node, '--csv', ...flags);
+    return parse<{ amount: string; reason: string }>(stdout, { columns: true });
+  };
+  const all = await readRows(url, '--with-opening-balances');
+  assert.deepEqual(
+    await readRows(url),
+    all.filter(({ reason }) => reason !== 'opening_balance'),
+  );
+  for (const [node, rows] of [
+    [api.node, all],
+    [partial, await readRows(partial.url, '--with-opening-balances', '--allow-pruned')],
+  ] as const) {
+    const { accounts } = await node.query('supply', {});
+    assert.equal(String(rows.reduce((sum, { amount }) => sum + BigInt(amount), 0n)), accounts.amount);
+  }
+});
