@@ -15,6 +15,7 @@ import { launchBrowser, skip } from './browser.ts';
 import { commitExamples, type Examples } from './examples.ts';
 import { testExplorer } from './explorer.ts';
 import { testHolders } from './holders.ts';
+import { testLabels } from './labels.ts';
 import { testLists } from './lists.ts';
 import { testLiveUpdates } from './live.ts';
 import { testNavigation } from './navigation.ts';
@@ -39,6 +40,7 @@ const PARTS: Record<string, (suite: TestContext, site: Site, examples: Examples)
   holders: testHolders,
   transactions: testTransactions,
   views: (suite, site, examples) => testViews(suite, site, examples, values.short),
+  labels: testLabels,
   relays: testRelays,
   lists: testLists,
   restarts: testRestarts,
