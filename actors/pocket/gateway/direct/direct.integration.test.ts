@@ -30,7 +30,7 @@ async function startNode(world: RelayWorld, arrivals: EventEmitter, result = '0x
     (socket) => socket.on('message', (data) => socket.send(data)),
     async (request, response) => {
       const body = await text(request);
-      if (body.includes('"test_')) return void arrivals.emit('response', response);
+      if (body.includes('"test_')) return void arrivals.emit('response', response, body);
       const json = JSON.parse(body);
       response.end(JSON.stringify(Array.isArray(json) ? json.map(answer) : answer(json)));
     },
@@ -114,14 +114,19 @@ test('a write that its URL never answers times out, and goes to no other URL', a
   const urls = [{ url: await startNode(world, arrivals) }, { url: await startNode(world, arrivals) }];
   const gateway = await world.localGateway(urls, { ...UNTRACKED, timeout_ms: 1_000 });
   const closes: Promise<unknown>[] = [];
-  arrivals.on('response', (response: ServerResponse) => closes.push(once(response, 'close')));
+  const bodies = new Set<string>();
+  let writes = 0;
+  arrivals.on('response', (response: ServerResponse, body: string) => {
+    bodies.add(body);
+    closes.push(response.closed ? Promise.resolve() : once(response, 'close'));
+  });
   await until('a write at a URL', async () => {
-    const { status } = await post(gateway, { ...callOf('eth_sendRawTransaction'), params: ['test_'] });
+    const { status } = await post(gateway, { ...callOf('eth_sendRawTransaction'), params: [`test_${writes++}`] });
     assert.ok(status >= 500);
     return closes.length > 0;
   });
   await Promise.all(closes);
-  assert.equal(closes.length, 1);
+  assert.equal(closes.length, bodies.size);
 });
 
 test('a reload moves calls to the new URL, lets the old one finish, and changes nothing if it fails', async (t) => {
@@ -196,4 +201,12 @@ test('a gateway whose only URL is syncing is not ready, and a failing health_che
   syncing = false;
   await until('the end of the sync', isReady);
   await until('its state', async () => /url_state\{.*"failing".* 1$/m.test(await gateway.metrics.metrics()));
+});
+
+test('the answer of a fallback URL needs room too', async (t) => {
+  const { url, gateway, nextResponse } = await start(t, { max_buffered_bytes: 1_000_000 });
+  await gateway.reload({ ...UNTRACKED, services: { '0022': { fallback_url: url, track_chain: false } } });
+  const fetching = fetch(`${gateway.url}/v1/0022`, { method: 'POST', body: JSON.stringify(callOf('test_trace')) });
+  (await nextResponse()).writeHead(200, { 'content-length': 2_000_000 }).write('{');
+  assert.match(await (await fetching).text(), /max_buffered_bytes/);
 });

@@ -6,6 +6,7 @@ import type { HttpHeader, HttpRequest } from '#chain/relays/relay.ts';
 import { CodedError, toErrorRecord } from '#runtime/errors.ts';
 import { maskUrl } from '#runtime/formats/url-text.ts';
 import { mapBody } from '#runtime/io/http/body-stream.ts';
+import { ByteBudget } from '#runtime/io/http/byte-budget.ts';
 import { type HttpCallResult, HttpClient } from '#runtime/io/http/client.ts';
 import { decodeBody, decodeStream } from '#runtime/io/http/content-coding.ts';
 import { findSecrets } from '#runtime/io/http/upstream/backend-secrets.ts';
@@ -27,14 +28,17 @@ export class Fallbacks {
   readonly #options: CommonOptions;
   /** By URL. One that a reload has removed only keeps its idle pool. */
   readonly #endpoints = new Map<string, Endpoint>();
+  /** Limits the responses that are arriving. */
+  readonly #budget: ByteBudget;
 
   constructor(options: CommonOptions) {
     this.#options = options;
+    this.#budget = new ByteBudget(options.settings.config.max_buffered_bytes);
   }
 
   /** Never rejects. */
   send(url: string, request: HttpRequest, options: SendOptions): Promise<RelayOutcome> {
-    const endpoint = this.#endpoints.get(url) ?? new Endpoint(url, this.#options);
+    const endpoint = this.#endpoints.get(url) ?? new Endpoint(url, this.#budget, this.#options);
     this.#endpoints.set(url, endpoint);
     return endpoint.send(request, options);
   }
@@ -54,10 +58,10 @@ class Endpoint {
   #isDown = false;
   #streams = 0;
 
-  constructor(url: string, { settings, log }: CommonOptions) {
+  constructor(url: string, budget: ByteBudget, { settings, log }: CommonOptions) {
     const maxBytes = settings.config.max_answer_bytes;
     this.#url = new BackendUrl(url);
-    this.#http = new HttpClient(this.#url.origin, { connections: CONNECTIONS, maxBytes });
+    this.#http = new HttpClient(this.#url.origin, { connections: CONNECTIONS, maxBytes, budget });
     this.#maxBytes = maxBytes;
     this.#masks = new ResponseMasks(findSecrets([url], {}), splitBatch);
     this.#log = log;
@@ -83,6 +87,7 @@ class Endpoint {
       result?.stream?.destroy();
       const { code, data } = toErrorRecord(error);
       if (code === 'HTTP_TOO_LARGE') return { reason: 'RELAY_ANSWER_TOO_LARGE', mayBeDone: true };
+      if (code === 'HTTP_NO_ROOM' || code === 'GATEWAY_FULL') return { reason: 'GATEWAY_FULL', mayBeDone: true };
       if (code !== 'HTTP_ABORTED' && !this.#isDown) {
         this.#isDown = true;
         this.#log.warn({ origin: maskUrl(this.#url.origin), code, cause: data.cause }, 'a fallback URL failed');
