@@ -38,10 +38,12 @@ export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [
     step: 'List the origins of the web pages',
   },
   ...Object.entries({
-    USUAL_BUFFERED_BYTES: 'none -> 268435456',
-    bufferedBytes: 'none -> 268435456; 8 cores and 512 MiB: 53477376',
+    'config gateway.max_buffered_bytes': '268435456 -> 268435456; 8 cores and 512 MiB: 53477376',
+    'config servicer.max_buffered_bytes': '268435456 -> 268435456; 8 cores and 512 MiB: 53477376',
+    'machine USUAL_BUFFERED_BYTES': 'none -> 268435456',
+    'machine bufferedBytes': 'none -> 268435456; 8 cores and 512 MiB: 53477376',
   }).map(([name, change]) => ({
-    name: `machine ${name}`,
+    name,
     change,
     reason: 'Bodies within the fixed limit could take all the memory of a small container.',
     step: 'Its default is now a tenth of the memory',
@@ -78,6 +80,7 @@ export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [
     step: null,
   },
   ...Object.entries({
+    'query transfer --timeout': '15m',
     'debug profile --seconds': '10',
     'debug profile --top': '20',
     'debug profile --out': 'ACTOR-TIME.cpuprofile',
