@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { PREVIOUS_VERSION } from '#test/e2e/releases.ts';
 import { setConfig, wipeHome } from '#test/support/edit-config.ts';
 import type { TestNetwork } from '#test/support/networks/test-network.ts';
-import type { Mode } from '#test/support/networks/test-node.ts';
 import { RunningProcess } from '#test/support/running-command.ts';
 import { countRelays, readSessions, relayBodies, SERVICE } from './relays.ts';
 import { transferThroughEach } from './released-clients.ts';
@@ -30,10 +29,10 @@ export function startRelayRoles(network: TestNetwork, bin: string): RunningProce
 }
 
 /** Runs a node with a release. It syncs, because its database may be too new. */
-export async function startPreviousRelease(network: TestNetwork, bin: string): Promise<void> {
-  await network.control('stop', RELEASED_NODE);
-  wipeHome(network.node(RELEASED_NODE).home);
-  await network.restartAs(RELEASED_NODE, { script: bin });
+export async function startPreviousRelease(network: TestNetwork, bin: string, number = RELEASED_NODE): Promise<void> {
+  await network.control('stop', number);
+  wipeHome(network.node(number).home);
+  await network.restartAs(number, { script: bin });
   await network.reaches(await network.advance());
 }
 
@@ -56,22 +55,16 @@ export async function upgradeLastNode(network: TestNetwork): Promise<void> {
   await network.until('a block of the last node', () => hasProposedAbove(network, Number(height)));
 }
 
-/**
- * Takes these nodes back to the latest release until every validator has proposed a block. That needs no backup, as
- * long as the stored formats and the SQL definitions are those of the release.
- */
+/** Takes these nodes back to the latest release until every validator has proposed a block, and upgrades them again. */
 export async function goBackAndReturn(network: TestNetwork, numbers: readonly number[], bin: string): Promise<void> {
-  const restartAs = async (mode: Mode): Promise<void> => {
-    for (const number of numbers) {
-      await network.restartAs(number, mode);
-      await network.reaches(await network.advance(1, { via: number }));
-    }
-  };
-  await restartAs({ script: bin });
+  for (const number of numbers) await startPreviousRelease(network, bin, number);
   await transferThroughEach(network);
   await assertBroadcasts(network);
   for (const number of network.numbers) await awaitProposal(network, number);
-  await restartAs('shared');
+  for (const number of numbers) {
+    await network.restartAs(number, 'shared');
+    await network.reaches(await network.advance(1, { via: number }));
+  }
 }
 
 /** Sends relays through the gateway of each version until a servicer of the other has some. Returns their number. */
