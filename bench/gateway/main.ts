@@ -18,8 +18,8 @@ const {
   out,
 } = parseOptions({
   /** Calls per measurement. */
-  count: 15_000,
-  'warm-up': 20_000,
+  count: 30_000,
+  'warm-up': 40_000,
   rounds: 3,
   /** A built checkout, whose command is measured too. */
   baseline: undefined,
