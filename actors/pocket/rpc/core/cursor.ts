@@ -44,7 +44,7 @@ export function cursorRangeOf(request: CursorRequest): CursorRange<Position> {
 /** Splits the rows of a range into a page and, if more follow, its cursor. */
 export function cutRows<Row>(
   rows: readonly Row[],
-  { limit, isReversed }: CursorRange<unknown>,
+  { limit, isReversed }: Pick<CursorRange, 'limit' | 'isReversed'>,
   keyOf: (row: Row) => string,
 ): { items: Row[]; next_cursor?: string } {
   const items = rows.slice(0, limit - 1);

@@ -63,12 +63,3 @@ export function relayedPackets({ message_type, tx }: Serializable<CommittedTx>):
   );
   return [...new Map(keys.map((key) => [JSON.stringify(key), key])).values()];
 }
-
-/** A cursor names the gap after a row. @param rows one more than the page holds, if the list goes on */
-export function continuation(
-  rows: readonly { readonly cursor: string }[],
-  perPage: number,
-  isReverse: boolean,
-): { next_cursor?: string } {
-  return rows.length > perPage ? { next_cursor: rows[isReverse ? perPage : perPage - 1]!.cursor } : {};
-}

@@ -3,20 +3,13 @@ import type { ParsedRequestOf } from '#api/routes/route.ts';
 import type { CommittedTx } from '#api/routes/transactions/transactions.ts';
 import { messageTypes } from '#chain/transactions/message-codecs.ts';
 import { CodedError } from '#runtime/errors.ts';
-import {
-  continuation,
-  relayedPackets,
-  renderTransfer,
-  sentPackets,
-  type TransferRow,
-} from '../../core/ibc/transfers.ts';
+import { cutRows } from '../../core/cursor.ts';
+import { relayedPackets, renderTransfer, sentPackets, type TransferRow } from '../../core/ibc/transfers.ts';
 import type { Reply, Serializable } from '../../core/json.ts';
 import type { Database, Sql } from '../database.ts';
+import { ANY_HEIGHT } from '../pool.ts';
 import { prunedBelow } from './heights.ts';
 import { firstRow } from './rows.ts';
-
-/** Above every height. */
-const TOP = 2n ** 63n - 1n;
 
 /** The types of the transactions that may send or settle a packet. */
 const PACKET_TYPES = messageTypes(
@@ -59,7 +52,7 @@ export function transferQueries(database: Pick<Database, 'query'>) {
 
     async list(request: ParsedRequestOf<typeof listTransfers>): Promise<Reply<typeof listTransfers>> {
       const { address, per_page, cursor, reverse = false } = request;
-      const [height = reverse ? 0n : TOP, ordinal = 0] = cursor?.split('-') ?? [];
+      const [height = reverse ? 0n : ANY_HEIGHT, ordinal = 0] = cursor?.split('-') ?? [];
       const order = (sql: Sql) =>
         reverse ? sql`order by e.height, e.ordinal` : sql`order by e.height desc, e.ordinal desc`;
       const rows = await database.query(
@@ -77,9 +70,10 @@ export function transferQueries(database: Pick<Database, 'query'>) {
       );
       const { blocks_from, recorded_from } = firstRow(rows);
       const found = rows.filter((row) => row.cursor !== null);
+      const { items, ...next } = cutRows(found, { limit: per_page + 1, isReversed: reverse }, (row) => row.cursor);
       return {
-        transfers: found.slice(0, per_page).map(renderTransfer),
-        ...continuation(found, per_page, reverse),
+        transfers: items.map(renderTransfer),
+        ...next,
         ...prunedBelow({ blocks_from }),
         // Genesis has no transactions.
         ...(recorded_from > 1n && recorded_from > blocks_from && { unrecorded_below: recorded_from }),

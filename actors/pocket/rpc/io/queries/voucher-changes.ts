@@ -1,11 +1,10 @@
 import type { listVoucherChanges, VoucherEntry } from '#api/routes/ibc-transfers.ts';
 import type { ParsedRequestOf } from '#api/routes/route.ts';
-import { continuation } from '../../core/ibc/transfers.ts';
+import { cutRows } from '../../core/cursor.ts';
 import type { Reply, Serializable } from '../../core/json.ts';
 import type { Database } from '../database.ts';
+import { ANY_HEIGHT } from '../pool.ts';
 
-/** Above every height. */
-const TOP = 2n ** 63n - 1n;
 /** A derived change has this ordinal, so its cursor names its voucher instead. */
 const DERIVED_ORDINAL = 2 ** 31 - 1;
 const HASH_DIGITS = 64;
@@ -20,7 +19,7 @@ export async function readVoucherChanges(
   database: Database,
   { address, per_page, cursor, reverse = false }: ParsedRequestOf<typeof listVoucherChanges>,
 ): Promise<Reply<typeof listVoucherChanges>> {
-  const [height = reverse ? -1n : TOP, place = '0'] = cursor?.split('-') ?? [];
+  const [height = reverse ? -1n : ANY_HEIGHT, place = '0'] = cursor?.split('-') ?? [];
   const [ordinal, denom] = place.length === HASH_DIGITS ? [DERIVED_ORDINAL, `ibc/${place}`] : [Number(place), ''];
   const rows = await database.query(
     'voucher_changes',
@@ -30,8 +29,9 @@ export async function readVoucherChanges(
         case when reason = 'transfer' then (select t.memo from transaction_at(c.height, c.index) t) else memo end as memo
       from ${reverse ? sql`voucher_changes_from` : sql`voucher_changes_before`}(${address}::text, ${per_page + 1}::bigint, ${BigInt(height)}::bigint, ${ordinal}::integer, ${denom}::text) c`,
   );
-  const changes = rows.map(renderChange);
-  return { changes: changes.slice(0, per_page), ...continuation(changes, per_page, reverse) };
+  const range = { limit: per_page + 1, isReversed: reverse };
+  const { items: changes, ...next } = cutRows(rows.map(renderChange), range, (change) => change.cursor);
+  return { changes, ...next };
 }
 
 function renderChange({ ordinal, foreign_address, ...row }: ChangeRow): Serializable<VoucherEntry> {
