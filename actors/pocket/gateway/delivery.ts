@@ -56,7 +56,7 @@ interface OpaqueError {
  * The state of one request on its way through its tries. It does no I/O, and changes only through the events `on…`.
  *
  * Invariant: a write that may have run is never sent again.
- * 1. A try that is not known to have been refused reports `onResponse` or `onFailure`, and so leaves `none` for good.
+ * 1. A try that is not known to have been refused reports `onResponse` or `onFailure`, and so leaves `none` permanently.
  * 2. In `possible`, a write `isFinished`. Then `next` returns `done`, and a try that is being prepared sends nothing.
  * 3. Only `#settleWrites` enters `answered`. From then on, a try carries only `open` calls, and no write is open.
  * 4. `next` hedges only reads, so a write has one try at a time.

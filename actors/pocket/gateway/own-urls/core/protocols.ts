@@ -27,7 +27,7 @@ export interface BlockQuery {
   readonly method: string;
   /** A block with this many after it is not replaced any more. */
   readonly depth: bigint;
-  /** True if each coin has one genesis block for good, while their names are all alike. */
+  /** True if each coin has one permanent genesis block, while their names are all alike. */
   readonly isGenesisFixed?: boolean;
   toParams(height: bigint): unknown;
   readHash(result: unknown): unknown;

@@ -9,7 +9,7 @@ export const REORG_DEPTH = 64n;
 const REPORT_LIFE_MS = 60_000;
 /** Calls avoid a backend that has lagged for this long per block. */
 const LAG_MS = 2_000;
-/** A shorter branch also takes a head back, and must not make calls dearer for good. */
+/** A shorter branch also takes a head back, and must not make calls permanently more expensive. */
 const BALANCED_MS = 10 * 60_000;
 export const NEVER = Number.NEGATIVE_INFINITY;
 const NO_REPORT: { readonly height: Height; readonly atMs: number } = { height: undefined, atMs: NEVER };
