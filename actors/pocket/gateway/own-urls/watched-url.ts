@@ -1,11 +1,12 @@
 import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
 import { sleep } from '#runtime/clock.ts';
+import { readRetryAfterMs } from '#runtime/util/backoff.ts';
 import type { CommonOptions } from '../options.ts';
 import type { Verdict } from './core/assessment.ts';
 import { isNamed } from './core/chain-name.ts';
 import { ALL_TOPICS, examine, type Finding } from './core/check.ts';
 import type { Protocol } from './core/protocols.ts';
-import { type Ask, type Failure, readRetryAfterMs } from './core/reply.ts';
+import type { Ask, Failure } from './core/reply.ts';
 import {
   JUMP_BLOCKS,
   type LastCheck,

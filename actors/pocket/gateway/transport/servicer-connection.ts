@@ -12,7 +12,7 @@ import {
   PART_BYTES,
   type SignedAnswers,
 } from '#actors/pocket/relay/wire/frames.ts';
-import type { SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
+import { NORMAL_CLOSURE, type SocketClose } from '#actors/pocket/relay/wire/socket-close.ts';
 import { ensure } from '#chain/encoding/canonical.ts';
 import { equalBytes } from '#chain/encoding/hex.ts';
 import { ANSWER, encodeRelayResult, MAX_RELAYS } from '#chain/relays/relay.ts';
@@ -29,7 +29,6 @@ import { Upload } from './upload.ts';
 
 /** A connection without relays or streams is closed after this long, well before the servicer would close it. */
 const IDLE_TICKS = 60_000 / TICK_MS;
-const NORMAL_CLOSURE = 1_000;
 /** Only the code at the start of a refusal is read. */
 const REFUSAL_BYTES = 100;
 

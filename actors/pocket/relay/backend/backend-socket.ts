@@ -1,6 +1,13 @@
 import type { WebSocket } from 'ws';
 import { TICK_MS } from '#runtime/io/http/frame-channel.ts';
-import { ABNORMAL_CLOSURE, decodeCloseReason, isCloseCode, NO_STATUS, type SocketClose } from '../wire/socket-close.ts';
+import {
+  ABNORMAL_CLOSURE,
+  decodeCloseReason,
+  isCloseCode,
+  NO_STATUS,
+  NORMAL_CLOSURE,
+  type SocketClose,
+} from '../wire/socket-close.ts';
 import type { StreamEnd } from '../wire/stream-intervals.ts';
 import type { Backend } from './backend.ts';
 
@@ -11,7 +18,6 @@ const CLOSE_TIMEOUT_MS = 10_000;
 /** Pings find a backend that is frozen or cut off, and keep a proxy from closing an idle socket. */
 const PING_TICKS = 10_000 / TICK_MS;
 const SILENCE_TICKS = 30_000 / TICK_MS;
-const NORMAL_CLOSURE = 1_000;
 
 export interface BackendSocketListener {
   onMessage(data: Uint8Array, isBinary: boolean): void;

@@ -4,6 +4,7 @@ export interface SocketClose {
   readonly reason: string;
 }
 
+export const NORMAL_CLOSURE = 1_000;
 /** No close frame has these codes. They stand for a frame without a code, and for an end without a frame. */
 export const NO_STATUS = 1_005;
 export const ABNORMAL_CLOSURE = 1_006;

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { readRetryAfterMs } from '#runtime/util/backoff.ts';
 import { ALL_TOPICS, examine } from './check.ts';
 import { PROTOCOLS, protocolsFor } from './protocols.ts';
-import { readReply, readRetryAfterMs } from './reply.ts';
+import { readReply } from './reply.ts';
 
 const NO_METHOD = { code: -32_601, message: 'Method not found' };
 const WARMING_UP = { code: -28, message: 'Loading block index…' };

@@ -4,8 +4,6 @@ import { classifyError } from '../../core/rpc/error-kind.ts';
 
 /** A wrong key, or a spent quota. */
 const REFUSAL_STATUSES: ReadonlySet<number> = new Set([401, 402, 403, 407, 429]);
-/** A date far ahead is more likely a mistake than a promise, and a check an hour costs nothing. */
-const MAX_RETRY_AFTER_MS = 3_600_000;
 
 export interface Failure {
   readonly state: 'down' | 'refused' | 'wrong_protocol' | 'behind';
@@ -52,10 +50,4 @@ export function toStatusFailure(status: number, retryAfter?: string): Failure {
   const details = { cause: `STATUS_${status}`, retryAfter: status === 429 || status === 503 ? retryAfter : undefined };
   if (REFUSAL_STATUSES.has(status)) return { state: 'refused', ...details };
   return { state: status >= 500 && status !== 501 ? 'down' : 'wrong_protocol', ...details };
-}
-
-/** The wait that a `Retry-After` asks for, in seconds or as a date. It is 0 for any other text. */
-export function readRetryAfterMs(header: string, wallClockMs: number): number {
-  const waitMs = /^\s*\d+(?:\.\d+)?\s*$/.test(header) ? 1_000 * Number(header) : Date.parse(header) - wallClockMs;
-  return waitMs > 0 ? Math.min(waitMs, MAX_RETRY_AFTER_MS) : 0;
 }

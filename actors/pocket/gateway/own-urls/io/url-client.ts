@@ -2,6 +2,7 @@ import type { WebSocket } from 'ws';
 import { BackendClient } from '#actors/pocket/relay/backend/backend-client.ts';
 import type { BackendConfig } from '#actors/pocket/relay/backend/config.ts';
 import { formatRpcCall } from '#actors/pocket/relay/wire/json-rpc.ts';
+import { NORMAL_CLOSURE } from '#actors/pocket/relay/wire/socket-close.ts';
 import { toErrorRecord } from '#runtime/errors.ts';
 import { examine, type Finding } from '../core/check.ts';
 import type { Protocol } from '../core/protocols.ts';
@@ -13,8 +14,6 @@ const CALL_TIMEOUT_MS = 5_000;
 const SOCKET_REPLY_MS = 1_000;
 /** The largest replies are NEAR's `status`, which lists the validators, and a block with thousands of transactions. */
 const MAX_REPLY_BYTES = 2_000_000;
-/** CometBFT logs an error for a WebSocket that is closed without a code. */
-const NORMAL_CLOSURE = 1_000;
 const JSON_HEADERS = [{ name: 'content-type', value: 'application/json' }];
 const SILENCE: Failure = { state: 'down', cause: 'HTTP_TIMEOUT' };
 
@@ -65,6 +64,7 @@ export class DirectUrlClient implements UrlClient {
         continue;
       }
       const finding = await examine((method, params) => askSocket(socket, method, params), protocols, ['name'], denied);
+      // CometBFT logs an error for a WebSocket that is closed without a code.
       socket.close(NORMAL_CLOSURE);
       return { chain: finding.chain, denied: finding.denied ?? [] };
     }
