@@ -33,7 +33,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: bench
-          image: potoroo:1.0.0
+          image: potoroo:2.0.0
           imagePullPolicy: IfNotPresent
           args:
             - bench

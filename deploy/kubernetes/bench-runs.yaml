@@ -30,7 +30,7 @@ spec:
     seccompProfile: { type: RuntimeDefault }
   containers:
     - name: shell
-      image: potoroo:1.0.0
+      image: potoroo:2.0.0
       imagePullPolicy: IfNotPresent
       command: [sleep, infinity]
       securityContext:

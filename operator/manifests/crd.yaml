@@ -62,7 +62,7 @@ spec:
                   description: Image of the node, with a digest or a tag other than `latest`. Changing it starts a rollout.
                   x-kubernetes-validations:
                     - rule: self.matches('^[a-z0-9][A-Za-z0-9._:/-]*(:[A-Za-z0-9_][A-Za-z0-9._-]*|@sha256:[0-9a-f]{64})$') && !self.endsWith(':latest')
-                      message: name a version or digest, such as potoroo:1.0.0. With `latest` or no tag, any restart could change a validator's version
+                      message: name a version or digest, such as potoroo:2.0.0. With `latest` or no tag, any restart could change a validator's version
                 stake:
                   type: string
                   default: "20000000000"

@@ -78,7 +78,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: potoroo-operator:1.0.0
+          image: potoroo-operator:2.0.0
           args: [--namespace, $(POD_NAMESPACE), --health-host, $(POD_IP)]
           env:
             - name: POD_NAMESPACE

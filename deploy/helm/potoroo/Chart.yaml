@@ -3,7 +3,7 @@ apiVersion: v2
 name: potoroo
 description: Potoroo validators, full nodes, servicers and gateways, as a DevNet or on an existing network
 type: application
-version: 1.0.0
-appVersion: "1.0.0"
+version: 2.0.0
+appVersion: "2.0.0"
 # ReadWriteOncePod volumes are stable from 1.29 on.
 kubeVersion: ">=1.29.0-0"
