@@ -8,7 +8,10 @@ import { ChainFollower } from './follow-chain.ts';
 import { ChainServer } from './serve-chain.ts';
 import { TransactionExchange } from './transactions.ts';
 
-/** The least time between two announcements, so that a syncing proxy does not announce every batch. */
+/**
+ * The least time between two announcements, so that a syncing proxy does not announce every batch. The wait follows an
+ * announcement, because with short slots a tip is never stable for this long.
+ */
 const ANNOUNCE_INTERVAL_MS = 1_000;
 /** The wait for a GetHeaders request after an announcement, if the peer does not end the conversation. */
 const ANNOUNCE_LINGER_MS = 2_000;

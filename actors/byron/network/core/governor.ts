@@ -49,6 +49,7 @@ export interface Action {
 const FIRST_BACKOFF_MS = 5_000;
 const MAX_BACKOFF_MS = 160_000;
 const SPREAD_MS = 2_000;
+/** A peer with more failures than this is forgotten, unless it is a local root. */
 const FAILURES_MAX = 5;
 /** A connection that lasts this long resets the failure count. */
 const GOOD_MS = 120_000;

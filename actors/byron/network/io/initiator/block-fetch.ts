@@ -16,6 +16,7 @@ const HEADERS_AT_ONCE = 1_000;
 const RANGES_AHEAD = 3;
 /** A peer that lacks the block for a header it sent is about to announce a rollback. This is the wait for it. */
 const SWITCH_MS = 10_000;
+/** A peer that has sent an invalid block is not dialled for this long. */
 const INVALID_BACKOFF_MS = 200_000;
 const FORGOTTEN_BACKOFF_MS = 180_000;
 
