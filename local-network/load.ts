@@ -89,6 +89,7 @@ export class LocalLoad {
 
 /** The last transactions of any run wait for their block. That alone is no shortfall. */
 const LAST_BLOCK_SECONDS = 1;
+/** A run that commits less than this share of its rate ends with a warning. Its exit code stays 0. */
 const TOLERANCE = 0.95;
 
 /** @param seconds for which it sent */

@@ -5,7 +5,7 @@ import { type ChangeRequest, collectCsv } from '../../data/changes/changes.ts';
 import { formatAddress } from '../values.tsx';
 import { type CsvFile, ExportButton } from './export-button.tsx';
 
-/** Saves all pages of a list of balance changes. */
+/** Saves all pages of a list of balance changes, in uPOKT, with each reward in a row of its own. */
 export function CsvExport({ request }: { request: ChangeRequest }) {
   const collect = async (signal: AbortSignal, onProgress: (rows: number) => void): Promise<CsvFile> => {
     const pages = readChangePages(api, { ...request, per_page: MAX_PER_PAGE }, { signal });

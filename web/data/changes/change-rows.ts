@@ -35,7 +35,7 @@ export function loadChanges(read: Read, request: ChangeRequest, size: number, cu
   return fillPage(size, cursor, readPage, arrange);
 }
 
-/** The list of the changes that match a request. */
+/** The list of the changes that match a request. Memos have no index, so a page can end before a search does. */
 export function changeSource(read: Read, request: ChangeRequest): ListSource<ChangeRow> {
   const step = request.sort === 'asc' ? 1n : -1n;
   // The node continues after a cursor in either order, so the same gap has another cursor from its other side.

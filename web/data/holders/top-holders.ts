@@ -16,7 +16,10 @@ interface Holder {
   readonly total: bigint;
 }
 
-/** Ranks accounts by balance, validator stakes and delegations together, all at one height. */
+/**
+ * Ranks accounts by balance, validator stakes and delegations together, all at one height. It compares only the
+ * accounts with the largest balances and those with the largest stakes.
+ */
 export async function readTopHolders(): Promise<{ height: number; holders: Holder[]; isComplete: boolean }> {
   const { height, accounts } = await api.call(listTopAccounts);
   const listed = await readValidators(height);

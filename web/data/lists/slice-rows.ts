@@ -1,7 +1,10 @@
 import type { Place } from './place.ts';
 import type { CursorPage } from './source.ts';
 
-/** A page of rows that the browser has. A cursor is a row's key. Undefined if that row has left the list. */
+/**
+ * A page of rows that the browser has. A cursor is a row's key. Undefined if that row has left the list. If the rows
+ * are sorted by a changing value, such as stake, one can still move between pages.
+ */
 export function sliceRows<Row>(
   rows: readonly Row[],
   keyOf: (row: Row) => string,
