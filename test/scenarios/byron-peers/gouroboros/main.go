@@ -1,4 +1,12 @@
 // Command gouroboros speaks the protocols of the Byron era with the public library of that name: see ../README.md.
+//
+//	follow ADDRESS MAGIC COUNT          prints the hashes of the first blocks and, over TCP, the size of the last body
+//	submit SOCKET MAGIC TRANSACTION     submits a hex transaction
+//	offer ADDRESS MAGIC ID TRANSACTION  offers a transaction until the node has fetched it
+//	serve ADDRESS MAGIC FILE            serves the events in the file
+//
+// In that file, "SLOT NUMBER HASH KIND BLOCK" is a block, and "SLOT NUMBER HASH" is a rollback. An address is HOST:PORT
+// or the absolute path of a socket. The program uses no other address.
 package main
 
 import (

@@ -35,7 +35,10 @@ const EXPIRY_BLOCKS = 61;
 /** Between two polls, while the relayer works. */
 const PAUSE_MS = 500;
 
-/** @param packets in each direction. Each moves one token */
+/**
+ * A backlog clears through proxies that limit requests, drop transactions and hide old Cosmos blocks.
+ * @param packets in each direction. Each moves one token
+ */
 export async function testBacklog(world: World, packets: number): Promise<void> {
   assert.ok(packets > 0 && packets % TRANSFERS_AT_ONCE === 0, `--packets must be a multiple of ${TRANSFERS_AT_ONCE}`);
   const { network, keyFile, relayerAddress, openLink, defer } = world;

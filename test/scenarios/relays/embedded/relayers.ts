@@ -117,6 +117,10 @@ async function createRelayers(fixture: Fixture, chain: RelayChain, valkeyUrl: st
   return { servicer: key.address, first: first!, second: second! };
 }
 
+/**
+ * Relays must be refused with RELAY_STORE_DOWN while Valkey is down. Every answered relay must be in a claim, and
+ * every claim must be proved, paid and counted by one relayer.
+ */
 export async function checkRelayers(
   fixture: Fixture,
   chain: RelayChain,

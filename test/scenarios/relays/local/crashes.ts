@@ -15,6 +15,7 @@ const KILLS = 3;
 const WRITES_BETWEEN_KILLS = 40;
 const RECONNECT_MS = 20;
 
+/** No write may reach a URL twice. */
 export async function checkActorCrashes(fixture: Fixture, { node, nodeUrl, start }: LocalGateway): Promise<void> {
   await node.end('SIGKILL');
   await node.start();

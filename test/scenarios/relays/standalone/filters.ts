@@ -13,6 +13,7 @@ const EMITTER = { address: `0x${'e'.repeat(40)}`, code: '0x60006000a0' };
 const EVENT_INTERVAL_MS = 200;
 const EVENTS_BEFORE_KILL = 15;
 
+/** viem and ethers must each see every event once, in order. */
 export async function checkFilters(fixture: Fixture, { chain, url, backendUrl, servicers }: Deployment): Promise<void> {
   await callEthereum(backendUrl, 'anvil_setCode', EMITTER.address, EMITTER.code);
   const [from] = await callEthereum(backendUrl, 'eth_accounts');

@@ -77,6 +77,7 @@ async function measure(deployment: Deployment, fault: Fault, minHeight: number):
   assert.ok(noticed < MAX_NOTICED * later.length, `too many calls noticed a servicer that is ${fault}`);
 }
 
+/** One servicer's backend in turn refuses, lags and is slow. Once the gateway reports that, few calls may notice. */
 export async function checkQuality(fixture: Fixture, deployment: Deployment): Promise<void> {
   const { url, backendUrl } = deployment;
   let fault: Fault | null = null;

@@ -70,6 +70,7 @@ async function countMoves({ gatewayHome }: Deployment, cause: string): Promise<n
   return Number(new RegExp(`subscription_moves_total\\{[^}]*cause="${cause}"[^}]*\\} (\\d+)`).exec(text)?.[1] ?? 0);
 }
 
+/** viem and ethers must receive every head and log once and in order, without reconnecting. */
 export async function checkSubscriptions(
   fixture: Fixture,
   deployment: Deployment,

@@ -15,6 +15,7 @@ const SIZES = [...Array.from({ length: 20 }, (_, i) => i + 1), 31, 32, 33, 100, 
 const SAMPLES = 16;
 const MUTATIONS_PER_PROOF = 4;
 
+/** Go and Potoroo accept true proofs, refuse false claims, and agree on mutated ones. SEED=7 tries other keys. */
 export async function testGeneratedProofs(checker: string): Promise<void> {
   const tries = SIZES.map(claimsOfTrie);
   const truths = tries.flat();

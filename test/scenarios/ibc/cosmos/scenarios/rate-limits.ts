@@ -3,6 +3,7 @@ import { deliver, homebound, type Leg, outbound, send, watchBalances } from '../
 import type { Network } from '../network.ts';
 import { stepWithEach, type World } from '../world.ts';
 
+/** ibc-go refunds tokens beyond an inflow limit, and `ibc transfer` refuses uPOKT beyond an outflow limit. */
 export async function testRateLimits(world: World): Promise<void> {
   const { network } = world;
   await stepWithEach(world, 'uatom beyond the inflow limit is refunded', async ({ links, cosmos }) => {

@@ -12,6 +12,7 @@ import type { Network } from '../network.ts';
 import { advancePast } from '../time.ts';
 import { stepWithEach, type World } from '../world.ts';
 
+/** Delivered, refused and timed-out transfers in each direction have their true states in the API and commands. */
 export async function testStates(world: World): Promise<void> {
   const { network } = world;
   const title = 'a delivered, a refused and a timed-out transfer show their states, in both directions';

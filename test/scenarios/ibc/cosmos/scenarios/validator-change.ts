@@ -7,6 +7,7 @@ import type { Network } from '../network.ts';
 import { storedHeights, submitUpdate } from '../updates.ts';
 import { stepWithEach, type World } from '../world.ts';
 
+/** The validator with most of the stake unstakes. ibc-go refuses an update that skips this, so the relayer bisects. */
 export async function testValidatorChange(world: World): Promise<void> {
   const { links, potoroo } = world.pairs[0]!;
   const lastHeight = await step('the validator with 10/12 of the stake unstakes', () =>

@@ -21,6 +21,7 @@ const REASONS = {
 };
 const [AMOUNT, LATE_AMOUNT] = [100n, 7n];
 
+/** Each chain refuses wrong packets, timeouts and acknowledgements. Repeated messages move nothing. */
 export function testWrongPackets(world: World): Promise<void> {
   const title = 'altered, repeated, late and misdirected packets move nothing, in both directions';
   return stepWithEach(world, title, async ({ links, potoroo, cosmos }) => {
