@@ -4,6 +4,8 @@ import { sha256 } from '#wasm/hash/hash.ts';
  * Sorts addresses along a ring of their hashes, starting after this node's own. Nodes that share a list and start
  * together then dial different peers at any moment, and of each pair one dials early and the other late, when it is
  * already connected.
+ *
+ * A fixed wait for one side would have the same effect, but would delay a node that returns after an outage.
  * @param own this node's address, without a peer id
  * @param addressOf returns an item's address, without a peer id
  */

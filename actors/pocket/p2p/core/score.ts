@@ -49,7 +49,10 @@ const OFFENCES = {
   peers_malformed: 25,
   sync_malformed: TWICE,
   sync_before_handshake: 10,
-  /** A sync stream without a request, or an unread response or announcement. */
+  /**
+   * A sync stream without a request, or an unread response or announcement. A peer that freezes has too few streams to
+   * be banned for it.
+   */
   sync_idle: 10,
   /** Sync requests above the rate limit. The peer gets a busy response. */
   sync_rate: 0,

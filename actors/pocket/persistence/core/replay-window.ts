@@ -32,6 +32,10 @@ const SHARDS = 256;
  * The replay keys of committed transactions, as fingerprints. The state at height h holds the unbound ones and those
  * with a last height >= h, so block h removes those whose last height was h - 1. Whole keys are kept only where that
  * block must name them, which is in the trie `transactions`.
+ *
+ * The tries hash the whole keys, so no state hash depends on a fingerprint. With ten million keys, a new transaction is
+ * mistaken for a replay with probability 2^-80. The node would then refuse its block until a restart draws another
+ * secret.
  */
 export class ReplayWindow {
   readonly #keys: ExpiringHashSet;

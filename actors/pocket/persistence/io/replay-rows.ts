@@ -70,6 +70,8 @@ async function* readRange(sql: Sql, height: bigint, from: Uint8Array, to: Uint8A
 /**
  * Empties the values of the leaves that left the state in a range of heights, if their blocks are stored. Only an
  * earlier state needs them, and they follow from those blocks. It must not run beside pruning.
+ *
+ * Unexpired values stay, because deriving them would make every start hash the whole window.
  */
 export async function emptyReplayRows(sql: Sql, from: bigint, to: bigint): Promise<void> {
   for (let next = from; ;) {

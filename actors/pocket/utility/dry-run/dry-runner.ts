@@ -16,7 +16,10 @@ import { SpareTime } from './spare-time.ts';
 /** A commit can come between two reads. Only on a syncing node does that happen several times in a row. */
 const MAX_ATTEMPTS = 3;
 
-/** Serves dry runs. It only reads from persistence, and shares no object with the mempool or the block executor. */
+/**
+ * Serves dry runs. It only reads from persistence, and shares no object with the mempool or the block executor. Its
+ * only trace is in the signature kernel's cache of decoded keys, if the message contains signatures.
+ */
 export class DryRunner {
   readonly #context: UtilityContext;
   readonly #genesisRules: LedgerRules;

@@ -11,7 +11,10 @@ import { NO_RULES, type PeerRules, peerRulesSchema } from '../../core/peer-rules
 const INVALID = 'PEER_RULES_INVALID';
 /** Fits full lists of the longest addresses. */
 const MAX_FILE_BYTES = 2 * 1024 * 1024;
-/** Peer ids that are remembered as nodes of banned validators. The oldest is forgotten first. */
+/**
+ * Peer ids that are remembered as nodes of banned validators. The oldest is forgotten first. They are not stored, so
+ * each gets one handshake per start of the actor.
+ */
 const MAX_BANNED_NODES = 1_024;
 
 /** The operator's peer rules, and the file that keeps them across restarts. */

@@ -25,6 +25,8 @@ interface BackupOptions {
 
 /**
  * Writes all tables, as they were at one instant. The node may be running.
+ *
+ * The node copies them itself, because the embedded server has no `pg_dump`, and its `wal_level` allows no base backup.
  * @throws FILE_UNUSABLE, BACKUP_INTERRUPTED, BACKUP_INVALID, and the errors of `listTables`
  */
 export async function createBackup(

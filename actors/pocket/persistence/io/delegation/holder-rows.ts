@@ -5,7 +5,10 @@ import type { StagedBlock } from '../../core/staging.ts';
 import type { ColumnValue, CopyTarget } from '../sql/copy.ts';
 import type { TableRows } from '../sql/insert.ts';
 
-/** What SQL knows about delegations and referenda beyond their tries. No hash covers it. */
+/**
+ * What SQL knows about delegations and referenda beyond their tries. No hash covers it. A snapshot restore rebuilds the
+ * position keys, and leaves the votes and results empty.
+ */
 
 const POSITION_KEYS: CopyTarget = {
   table: 'position_key',

@@ -13,7 +13,7 @@ export const IBC_VALUES: CopyTarget = {
   columns: { tree: 'text', key: 'text', height: 'int8', value: 'bytea', facts: 'json' },
 };
 
-/** The keys that table `ibc_key` must hold. */
+/** The keys that table `ibc_key` must hold. It lets a start and the lists skip closed packets. */
 const LIVE_KEYS = `select tree, key from (
   select distinct on (tree, key) tree, key, value is not null as is_live from ibc_value
   order by tree desc, key desc, height desc) latest where is_live`;
@@ -38,7 +38,10 @@ export function readIbcEntriesAt(sql: Sql, tree: IbcTree, height: bigint): Async
     where v.value is not null order by l.key`.cursor(SLICE_ROWS[tree]);
 }
 
-/** The entries of trie `ibc` with these key hashes, which must all be in the trie at that height. */
+/**
+ * The entries of trie `ibc` with these key hashes, which must all be in the trie at that height. A proof of absence
+ * needs the two neighbours of a key, and the trie knows only their hashes.
+ */
 export function readIbcEntriesByHash(sql: Sql, keyHashes: readonly Uint8Array[], height: bigint): Promise<IbcEntry[]> {
   return sql<IbcEntry[]>`
     select v.* from unnest(${byteaArray(keyHashes)}::text::bytea[]) wanted cross join lateral (

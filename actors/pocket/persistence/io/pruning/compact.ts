@@ -10,6 +10,9 @@ import { awaitOpenTransactions, type Maintenance } from './maintenance.ts';
  * is empty, and VACUUM FULL locks the table for a whole copy. So the remaining rows are moved to the front of the file
  * in small batches, which needs almost no free disk. No step waits for a lock that a reader holds, so a long query
  * cannot make commits queue behind this work.
+ *
+ * Dropping partitions would be cheaper, but it needs a lock that waits for readers while commits queue behind it, and
+ * fixed ranges would free nothing on a short chain.
  */
 
 /** Less than this is not worth moving rows for. */

@@ -1,4 +1,8 @@
-/** Reads blocks and headers for peers. A reply ends before a damaged one, because a peer would take it for a forgery. */
+/**
+ * Reads blocks and headers for peers. A reply ends before a damaged one, because a peer would take it for a forgery. A
+ * header is checked against the hash in its QC, and transactions against the header's body root. The signatures of the
+ * tip's QC are not verified.
+ */
 
 import { bodyRoot, decodeHeader } from '#chain/blocks/block.ts';
 import { encodeBody, joinBlock } from '#chain/blocks/body.ts';

@@ -16,6 +16,9 @@ const BATCH = 64;
 /**
  * The first gap in the recorded changes, or null. There can be one only below the first stored block: a snapshot file,
  * and snapshot sync up to release 0.5.0, may skip changes.
+ *
+ * A gap shows as a header that is not signed by the set that the previous row names. So a set that was replaced by its
+ * predecessor again may be missing without a gap.
  * @param linkedTo 0, or the height of a change up to which there is no gap
  */
 export async function findGap(sql: Sql, linkedTo = 0n): Promise<ChangeGap | null> {

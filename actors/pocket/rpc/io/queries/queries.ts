@@ -16,7 +16,7 @@ import { validatorQueries } from './validators.ts';
 
 /**
  * The SQL queries of this actor, except for those in history.ts. They use only the views and functions that
- * persistence declares stable in its README. The search path is set to its schema. The common ones try memory first.
+ * docs/reference/sql.md declares stable. The search path is set to its schema. The common ones try memory first.
  */
 export function createQueries(database: Database, memory: TipMemory) {
   const heights = heightQueries(database, memory.tip);

@@ -20,6 +20,8 @@ export interface ReadTerms {
  * On a quiet chain, a lone transfer is the whole next block, so its reads can begin when it arrives. This class decides
  * when to try, and hands the result to the block that has exactly the same terms. A wrong guess wastes one read, and
  * there is at most one guess for each height.
+ *
+ * Nothing is read ahead under sortition, where the leader is not known in advance.
  */
 export class ReadAhead<Read> {
   /** The last block that was staged here, with the leader after it. */
