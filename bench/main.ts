@@ -21,7 +21,7 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
   relays: ['CPU cost of a relay, compared with a plain HTTP proxy', () => import('./relays/main.ts')],
   gateway: ['CPU time, memory and start of `gateway local`, compared with nginx', () => import('./gateway/main.ts')],
   overload: ['whether four starved validators survive three times their capacity', () => import('./overload/main.ts')],
-  broadcast: ['bytes, copies and time of a broadcast to 4 to 1,000 validators', () => import('./broadcast.ts')],
+  broadcast: ['bytes, copies and time of a broadcast to 4 to 1,000 validators', () => import('./broadcast/main.ts')],
   byron: ['validation speed of stored Byron blocks, compared with gouroboros', () => import('./byron/main.ts')],
   kernels: [
     'WebAssembly hashes, signatures and tries, compared with other libraries',
@@ -29,10 +29,9 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
   ],
 };
 
-/** The section of the README that describes a benchmark with its options. */
+/** The README that describes a benchmark with its options. */
 function manual(name: string): string {
-  const [, ...sections] = readFileSync(join(ROOT, 'bench', 'README.md'), 'utf8').split(/^## /m);
-  return sections.find((section) => section.startsWith(`${name}\n`))!.trimEnd();
+  return readFileSync(join(ROOT, 'bench', name, 'README.md'), 'utf8').trimEnd();
 }
 
 const [name = ''] = process.argv.splice(2, 1);

@@ -1,6 +1,9 @@
 import type { Kind } from './sample.ts';
 
-/** Growth that is explained. Anything else may rise only by the noise of its kind. */
+/**
+ * Growth that is explained. Anything else may rise only by the noise of its kind. The replay window, the history, the
+ * gateway's cache and the lists of earnings and reports need none, because they are full before the second half begins.
+ */
 export interface Allowance {
   readonly kind: Kind;
   readonly name: string;
@@ -29,7 +32,8 @@ export const NOISE: Readonly<Record<Kind, { readonly amount: number; readonly sh
   counts: { amount: 40 },
   // PostgreSQL extends a file whenever a vacuum comes a little later than before.
   tables: { amount: 0.25, share: 0.1 },
-  // Other programs take CPU time, and evict the processor's caches.
+  // Other programs take CPU time, and evict the processor's caches. Wall time shows a slowdown only once blocks miss
+  // their interval, and CPU time shows it earlier.
   block: { amount: 0, share: 0.25 },
 };
 

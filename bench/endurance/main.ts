@@ -24,7 +24,7 @@ const { out, from, ...settings } = parseOptions(
     /** The samples of an earlier run, to report on instead of running a network. */
     from: undefined,
     crashes: false,
-    /** The block interval in ms. */
+    /** The block interval in ms. This is about the shortest that leaves CPU time to spare on two cores. */
     interval: 200,
     blocks: 0,
     ...(seeksLeaks && { validators: 1, interval: 1 }),

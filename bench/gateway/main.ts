@@ -98,7 +98,7 @@ try {
 
 \`npm run bench -- gateway${baseline === undefined ? '' : ' --baseline CHECKOUT'}\` on ${describeMachine()}
 
-Each figure is the median of ${rounds} rounds. In brackets is that of \`${OWN}\` divided by it. The [method](../README.md#gateway) says what each proxy does.
+Each figure is the median of ${rounds} rounds. In brackets is that of \`${OWN}\` divided by it. The [method](../gateway/README.md) says what each proxy does.
 
 ${tableOf('CPU time per call, µs', ({ cpu_us }) => cpu_us)}
 ${tableOf('Calls per second', ({ per_second }) => per_second)}

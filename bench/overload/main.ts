@@ -160,7 +160,7 @@ const outcome = await withNetwork(plan, async (network) => {
   return measure(network, load, disk).finally(() => load.close());
 });
 const command = `npm run bench -- overload --seconds ${flags.seconds} --busy ${flags.busy} --flush-ms ${flags['flush-ms']} --accounts ${flags.accounts}`;
-const text = `# Overload, ${today()}\n\n\`${command}\` on ${describeMachine()}. See [the method](../README.md#overload).\n\n${outcomeTable(outcome)}`;
+const text = `# Overload, ${today()}\n\n\`${command}\` on ${describeMachine()}. See [the method](../overload/README.md).\n\n${outcomeTable(outcome)}`;
 writeResult(flags.out, 'overload', { command, ...outcome }, text);
 const { lost, restarts, other_users_s, recovery_s } = outcome;
 if (lost > 0 || restarts > 0 || other_users_s === null || recovery_s > RECOVERY_LIMIT_SECONDS) process.exitCode = 1;

@@ -21,7 +21,7 @@ const flags = parseOptions({
 
 /** What the results have in common. */
 function heading(title: string, command: string): string {
-  return `# ${title}, ${today()}\n\n\`${command}\` on ${describeMachine()}. See [the method](../README.md#state).`;
+  return `# ${title}, ${today()}\n\n\`${command}\` on ${describeMachine()}. See [the method](../state/README.md).`;
 }
 
 const parts = choices('only', flags.only, PARTS);

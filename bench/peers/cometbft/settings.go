@@ -30,8 +30,9 @@ func configure(home string, addresses []string, number int) *config.Config {
 	return c
 }
 
-// tune applies the settings that bench/README.md lists.
+// tune applies the settings that README.md lists. They minimize the CPU time of a saturated node.
 func tune(c *config.Config) {
+	// A higher value only takes more memory.
 	debug.SetGCPercent(200)
 	c.Mempool.Type = config.MempoolTypeApp
 	// As Potoroo's wait for a batch of gossip.

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { DEFAULT_LINKS, type Method, simulate } from '#test/simulators/raintree/simulate.ts';
 import { SocketMesh, type SocketOutcome } from '#test/simulators/raintree/sockets.ts';
-import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
-import { parseOptions } from './support/options.ts';
-import { table, whole } from './support/table.ts';
+import { describeMachine, ROOT, today, writeResult } from '../support/measure.ts';
+import { parseOptions } from '../support/options.ts';
+import { table, whole } from '../support/table.ts';
 
 const SIZES = [4, 16, 100, 1_000];
 /** More hosts do not fit one process, and the consensus simulator takes at most 100 validators. */
