@@ -56,6 +56,7 @@ export type Invariant =
   | 'status'
   /** A compact proposal is restored to the bytes that were sent, with at most one request. */
   | 'compact'
+  /** A node executes one draft per height, only a leader's, and uses it only for the same block. */
   | 'preview'
   /** No `invariant()` of the consensus core or the signer rules fails. */
   | 'assertion'

@@ -35,7 +35,18 @@ interface Drop {
   readonly to: readonly string[];
 }
 
-/** Runs a script on a simulated network. docs/internals/simulation.md lists the commands. */
+/**
+ * Runs a script on a simulated network. Nodes are named a, b, … in address order, and the twin of b is b'. The leaders
+ * of height 1 are b, c, … by round. Later ones are drawn, in epochs of four blocks.
+ *
+ * - `nodes 4 [seed 7 | version 5]` starts a network. The default seed is 1.
+ * - `twin b` runs a second node with the key of b. It must precede the first `run` or `within`.
+ * - `run 2s` advances time.
+ * - `crash a b` kills processes, `power a` also loses unsynced data, and `restart a` starts nodes.
+ * - `partition a b | c d` delivers messages only within each group. `connect`, `cut` and `drop` are described below.
+ * - `heal` removes all of these network faults.
+ * - `expect` asserts a condition, and `status` prints one line for each node.
+ */
 export class ScriptRunner {
   #world: World | null = null;
   readonly #drops: Drop[] = [];
@@ -142,7 +153,7 @@ export class ScriptRunner {
     this.#drops.length = 0;
   }
 
-  /** `drop [STEP] [proposal|vote] [from NAMES] [to NAMES]` */
+  /** `drop [STEP] [proposal|vote] [from NAMES] [to NAMES]`: drops the messages that match. */
   #dropOf(words: readonly string[]): Drop {
     let step: number | null = null;
     let type: number | null = null;
@@ -158,7 +169,11 @@ export class ScriptRunner {
     return { step, type, ...names };
   }
 
-  /** `expect WHAT [on NAMES] [within TIME]` */
+  /**
+   * `expect WHAT [on NAMES] [within TIME]`, by default on all running nodes. WHAT is `height N` (at least N),
+   * `round N`, `leader b`, `locked [no]`, `prepared [no]`, `equivocation b` (the node has reported it) or
+   * `double-sign b` (two conflicting messages were sent).
+   */
   #expect(words: readonly string[]) {
     const [what = '', ...rest] = words;
     const within = rest.indexOf('within');

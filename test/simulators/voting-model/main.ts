@@ -9,6 +9,7 @@ type Variant = readonly [name: string, ...flags: string[]];
 
 const SAFE: readonly Variant[] = [['three phases never fork'], ['two phases in round 0 never fork', 'TWO_PHASES']];
 
+/** The forks break the rules S2, V4 and S4 of docs/protocol/consensus.md. With FIND_…, the goal is a decision. */
 const REACHABLE: readonly Variant[] = [
   ['three phases fork if an old prepareQC releases a lock', 'UNLOCK_BY_OLD_QC'],
   ['two phases fork if an old prepareQC releases a lock', 'TWO_PHASES', 'UNLOCK_BY_OLD_QC'],

@@ -39,6 +39,7 @@ export class ClientCheck {
       this.#accepted.delete(committed.hash);
       if (accepted?.request === undefined) continue;
       checkGoal(accepted.request, committed.error, 'its block', truth);
+      // Only a maximum fee protects against a price of growth that has risen since the dry run.
       if (bytePrice <= accepted.bytePrice) checkCost(accepted.request, committed, block);
     }
     for (const accepted of this.#accepted.values()) {
@@ -85,6 +86,7 @@ function checkCost(request: RequestFacts, { message, error }: TransactionFacts, 
   atMost('was charged', spent - sent, forecast.charges);
 }
 
+/** `delivery` promises nothing if the sender can no longer pay, or if the node may hold the transaction back. */
 function checkWaiting(accepted: Accepted, { height }: Observation, node: NodeFacts): void {
   const isPricedOut = accepted.request?.intent === 'careless' && node.bytePrice > accepted.bytePrice;
   if (isPricedOut || accepted.mayBeHeld) return;

@@ -17,7 +17,10 @@ const OTHER_ERRORS: Partial<Record<HolderMessage['type'], RegExp>> = {
   'utility.MessageReferendumExecute': /^(NOT_OWNER|PARAM_CONFLICT)$/,
 };
 
-/** Runs one block on the plain model of delegation and referenda, and compares the results. */
+/**
+ * Runs one block on the plain model of delegation and referenda, and compares the results. The model ledger uses the
+ * same model. It keeps no totals or vote counts: a slash visits every entry, and a tally every position.
+ */
 export class HolderModel implements Holders {
   readonly book: Book;
   readonly height: bigint;

@@ -45,7 +45,11 @@ export function allowanceFor(epochBlocks: number): number {
   return ALLOWANCE * Math.sqrt(Math.max(1, GUARANTEED_EPOCH_BLOCKS / epochBlocks));
 }
 
-/** Compares the blocks that the adversary proposed with its share of the weight that could have proposed them. */
+/**
+ * Compares the blocks that the adversary proposed with its share of the weight that could have proposed them. Chosen
+ * seeds and absent victims keep to that share only on average, so the bound on false alarms is approximate for them.
+ * With 33 %, leading 50 % of the blocks is found after 460 blocks, 40 % after 3,000, and 36.6 % after 16,000.
+ */
 export class ShareCheck {
   readonly #test = new ExcessTest();
   #epochBlocks = GUARANTEED_EPOCH_BLOCKS;

@@ -1,4 +1,4 @@
-/** Everything that the oracle checks. docs/internals/ledger-simulation.md has the details. */
+/** Everything that the oracle checks. See docs/internals/ledger-simulation.md. */
 export const CHECKS = {
   halt: 'every height has a running leader, an honest quorum and a valid block',
   share: 'the adversary leads no more than its share (statistical)',
