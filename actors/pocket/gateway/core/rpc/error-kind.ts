@@ -13,8 +13,8 @@ export const BACKEND_ERRORS = {
 /**
  * - `call`: every backend would return it, as with a revert;
  * - `invalid`: the params are malformed;
- * - `range`: a range asks for too much;
- * - `no-block`: the backend does not know the block;
+ * - `range`: a range asks for too much. It is split if a second owner refuses it too;
+ * - `no-block`: the backend does not know the block, so the read goes to one that has it;
  * - `skipped`: the chain has no block at that height;
  * - `unknown`: only a second opinion tells whether the call or the backend caused it.
  */

@@ -3,8 +3,20 @@ import { isObject } from '#actors/pocket/relay/wire/json-text.ts';
 import { NamePatterns, words } from '#actors/pocket/relay/wire/name-patterns.ts';
 import { parseBlockNumber, parseHash } from './block-number.ts';
 
-/** The method table. docs/internals/gateway.md describes the classes. A method that is not here is a write. */
+/** The method table. A method that is not here is a write. */
 export interface Method {
+  /**
+   * Decides what a backend must have, and what is evidence for its result:
+   * - `constant`: the service's chain. The result is the evidence, as for the next three;
+   * - `head`: the announced height. A block by tag counts as a head;
+   * - `block`: that block;
+   * - `transaction`: the announced height. A result from a block that is known to be replaced does not count;
+   * - `state`: that block. The evidence is the view from before the call, or for a block hash the result;
+   * - `range`: the last block. The evidence is that view, and near the head an `eth_blockNumber` in the same batch;
+   * - `local`, `opaque`, `write`: nothing.
+   *
+   * A call that reads the `pending` state needs the announced height, in the view from before the call.
+   */
   readonly kind: 'constant' | 'head' | 'block' | 'transaction' | 'state' | 'range' | 'local' | 'opaque' | 'write';
   /** The position of the block parameter, or of a range's filter. */
   readonly position?: number;
