@@ -30,7 +30,10 @@ export async function readRefusals(cluster: Cluster, network: Network, listed: L
   return refusals;
 }
 
-/** Tries a validator's new template and pod without storing either. Returns the refusal, if there is one. */
+/**
+ * Tries a validator's new template and pod without storing either. Returns the refusal, if there is one. A dry run
+ * does not schedule the pod or pull its image, and it reports only the first quota that is exceeded.
+ */
 export async function dryRunPod(
   cluster: Cluster,
   network: Network,
