@@ -67,6 +67,8 @@ export class KeyTable {
   /**
    * A table for SHA3-256 or SHA-256 digests that this node has computed itself, so that nobody can choose their bytes.
    * It hashes only their first 12 bytes, and still compares all.
+   *
+   * Do not use it for hashes that a peer or a client merely names.
    */
   static ofDigests(capacity?: number): KeyTable {
     const table = new KeyTable(DIGEST_BYTES, capacity);

@@ -226,6 +226,9 @@ export class TrieKernel implements ProofHasher {
   /**
    * Returns a new root, which the caller owns, and the change in the number of leaves. With `consume`, the caller
    * gives up the old root, whose trie has `size` leaves.
+   *
+   * It first reserves the most memory that it could need: a leaf and a branch for each entry, including deletions, and
+   * a copy of each shared branch on the way.
    * @throws CodedError TRIE_MEMORY_FULL; nothing has changed, and the update is still open
    */
   commit(root: number, size: number, consume: boolean): { root: number; growth: number } {

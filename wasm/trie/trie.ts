@@ -49,6 +49,10 @@ const forgotten = new FinalizationRegistry<Held>(({ kernel, root }) => kernel.re
  * The nodes live in a kernel's memory. Unless a kernel is given, all tries with the same options share one. Call
  * `release` when you are done with a trie, to free the nodes that only it uses. Otherwise it is released when it is
  * garbage collected.
+ *
+ * With a million leaves, a trie of hashed values takes 185 bytes per leaf including sort buffers, and a sum trie 221.
+ * One thread hashes a trie: four shards on a pool took 1.4 times the CPU time and 80 MB more memory, and at best would
+ * save a few milliseconds of a block.
  */
 export class SparseMerkleTrie {
   readonly #kernel: TrieKernel;

@@ -15,6 +15,8 @@ const SHOWN_BYTES = 1_024;
 /**
  * Refuses requests that crashed earlier incarnations of this actor. It also sends their content to the supervisor,
  * because only a live thread has it.
+ *
+ * A request is recognized by its fingerprint, because its content is lost with the thread that it crashed.
  */
 export class Quarantine {
   readonly #until = new Map<number, number>();

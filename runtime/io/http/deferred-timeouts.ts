@@ -6,6 +6,9 @@ const DEFER_MS = 250;
 /**
  * `node:http` sets a socket's timeout twice for each request, and renews it with each read and write. That is about a
  * twentieth of a small request's CPU time. Here a new timeout stays off until the next sweep, so a busy connection has none.
+ *
+ * Answering reads without `node:http` would save 43 % of their CPU time, but would put a second HTTP parser, with its
+ * own limits and timeouts, on the public port.
  */
 export class DeferredTimeouts {
   /** The sockets whose timer is off, with the timeout that each will get. */

@@ -145,6 +145,7 @@ export const SERVER_STOP_MS = STOP_STEPS.reduce((sum, [, limitMs]) => sum + limi
 
 /**
  * Stops a server that outlived its node, and repairs lock files that would block the next start.
+ * Such a server is never adopted: it could still be running a query of the dead node, and a start takes only 0.1 s.
  * @throws EMBEDDED_BUSY if a server is running that this process cannot see
  */
 export async function stopOrphanedServer(location: ServerLocation, log: Logger): Promise<void> {
