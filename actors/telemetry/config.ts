@@ -46,7 +46,8 @@ export const telemetryConfigSchema = z.strictObject({
     .union([z.literal(''), z.url({ protocol: /^https?$/ })])
     .default('')
     .describe(
-      'OTLP/HTTP collector to export traces to, such as `http://127.0.0.1:4318`. If empty, traces are available only through `potoroo trace`.',
+      'OTLP/HTTP collector to export traces to, such as `http://127.0.0.1:4318`. ' +
+        'OTEL_EXPORTER_OTLP_HEADERS adds headers. If empty, traces are available only through `potoroo trace`.',
     ),
 });
 

@@ -58,7 +58,9 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
     signedBlocks: counter('signed_blocks', "Blocks that the chain counts as signed by this node's validator"),
     missedBlocks: counter(
       'missed_blocks',
-      "Blocks that the chain counts as missed by this node's validator, by cause: no_proposal, late_execution, signer, late_vote, down or standby",
+      "Blocks that the chain counts as missed by this node's validator, by what took most of their time: " +
+        'no_proposal (no valid one), late_execution (executing or storing a block), signer (waiting or refused), ' +
+        'late_vote, down (stopped, frozen or catching up) or standby. Blocks that a snapshot skips are not counted',
       'cause',
     ),
     phase_seconds: histogram(

@@ -50,7 +50,9 @@ export const PERSISTENCE_ERRORS = {
   DATABASE_REFUSED:
     'The database refused the login, does not exist, has no free connection, or is a read-only standby.',
   DATABASE_CERTIFICATE: 'The TLS certificate of the database is not trusted.',
-  DATABASE_SETTING: 'A setting of the PostgreSQL server puts stored data at risk.',
+  DATABASE_SETTING:
+    'A setting of the PostgreSQL server puts stored data at risk. The message gives the fix. ' +
+    'A running node notices a change within half a minute.',
   DATABASE_TOO_OLD: 'PostgreSQL 14 or newer is required.',
   DATABASE_POOL_MODE: 'The database is behind a connection pooler in transaction or statement mode. Use session mode.',
   DATABASE_DIVERGED:
@@ -69,9 +71,12 @@ export const PERSISTENCE_ERRORS = {
     'database.url or database.read_url is not a PostgreSQL URL, or it or a PG* environment variable has an unsupported parameter.',
   EMBEDDED_UNAVAILABLE: 'There is no embedded PostgreSQL for this platform, or its package is not installed.',
   EMBEDDED_INCOMPLETE:
-    'The embedded PostgreSQL was installed without running scripts, and its library links cannot be created.',
+    'The embedded PostgreSQL was installed without running scripts, and its library links cannot be created. ' +
+    "The message has a command for the installation's owner to run once.",
   EMBEDDED_PROGRAMS: 'database.programs does not contain a PostgreSQL 14 or newer that runs on this system.',
-  EMBEDDED_VERSION: 'The data directory was created by a different major version of PostgreSQL.',
+  EMBEDDED_VERSION:
+    'The data directory was created by a different major version of PostgreSQL. Back it up with that version, ' +
+    'and restore it with this one.',
   EMBEDDED_PLACE: 'The embedded PostgreSQL cannot use its data or socket directory.',
   EMBEDDED_DATA_MISSING:
     'The home has had an embedded database, but its data directory is gone. Bring it back, or move database/ aside to start without it.',

@@ -26,10 +26,12 @@ export const SIGNER_ERRORS = {
   SIGNER_EXPORT_INVALID: 'The file is damaged or was not written by `potoroo signer export`.',
   SIGNER_RECORD_LOCKED: 'Another running process uses this safety record. Stop it.',
   SIGNER_RECORD_CHANGED:
-    'Another process modified the safety record while this one held it. Two nodes may be sharing one key. Stop one of them.',
+    'Another process modified the safety record while this one held it. Two nodes may be sharing one key. ' +
+    'Stop one of them. A remote signer exits.',
   SIGNER_RECORD_TOO_LARGE: 'The quorum certificates do not fit the fixed size of the safety record.',
   SIGNER_RECORD_IO:
-    'The safety record could not be read or synced to disk. Nothing is signed until the signer restarts.',
+    'The safety record could not be read or synced to disk. Nothing is signed until the signer restarts. ' +
+    'A remote signer exits.',
   SIGNER_VOTERS_FOREIGN: 'The validator set sent to the signer does not match the header.',
   SIGNER_VOTERS_FORGOTTEN: 'The signer no longer has the validator set of that height.',
   SIGNER_UNREACHABLE:

@@ -16,7 +16,10 @@ const MAX_PEER_CHARACTERS = 512;
 export function peerCommand(): Command {
   return new Command('peer')
     .description('List, add, remove and ban the peers of a running node on this machine')
-    .notes('Changes are kept across restarts.')
+    .notes(`
+Changes are kept across restarts. A peer can evade a ban with a new node key, so ban a validator by its address, and
+block a host with a firewall.
+`)
     .examples('potoroo peer list --node 1')
     .addCommand(listCommand())
     .addCommand(addCommand())

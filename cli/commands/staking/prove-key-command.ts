@@ -40,7 +40,10 @@ export function proveKeyCommand(): Command {
     .option('--valid-until <height>', `last height of the stake (default: in ${VALID_BLOCKS} blocks)`)
     .addOption(addressPrefixOption())
     .jsonOption()
-    .notes('It sends nothing. With --network-id and --valid-until, it needs no node.')
+    .notes(`
+It sends nothing. With --network-id and --valid-until, it needs no node. It is safe while the signer runs.
+A proof cannot be withdrawn, and by default lasts one to two days.
+`)
     .examples(
       'potoroo validator prove-key bob',
       'potoroo validator prove-key bob --key ./validator.json --network-id mainnet-1 --valid-until 900000',

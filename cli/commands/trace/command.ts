@@ -34,6 +34,8 @@ export function traceCommand(): Command {
     .jsonOption()
     .notes(`
 Turn tracing on first, with \`potoroo debug tracing on\`. The node keeps a few minutes of traces.
+Each step has its start (at ms), its duration (took ms), and its time in the actor's queue (waited ms).
+Only the node that received a transaction from its client has the steps of the submission.
 `)
     .examples('potoroo trace 4f1c2a… --node 1', 'potoroo trace 1250', 'potoroo trace 4f1c2a… --home ./node --json')
     .action(async (text: string, flags: CommonFlags) => {

@@ -36,7 +36,8 @@ export function relaunchCommand(): Command {
     .jsonOption()
     .notes(`Run it as the node's user, with the node's POTOROO_ variables, and also in the home of a remote signer.
 The old chain moves to launches/ in the home. On an external server it keeps its schema, and the new chain gets another.
-Settings that name heights of the old chain are removed. After an interruption, run the same command again.`)
+Settings that name heights of the old chain are removed. After an interruption, run the same command again.
+Leave the old genesis.json in the home: the command needs it to update p2p.peers and p2p.announce.`)
     .examples('potoroo genesis relaunch genesis-2.json --genesis-hash HASH')
     .action((file: string, _flags: unknown, self: Command) => relaunch(file, ownOptions<Flags>(self)));
 }
