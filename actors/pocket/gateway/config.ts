@@ -57,7 +57,7 @@ const applicationSchema = z.strictObject({
     .describe('When budgets start again: each day or each month, in UTC.'),
   max_in_flight: keyLimitSchema('requests and WebSocket messages in progress'),
   max_sockets: keyLimitSchema('WebSockets'),
-  max_streams: keyLimitSchema('streamed responses'),
+  max_streams: keyLimitSchema('streamed responses, including short ones that were merely slow,'),
   max_filters: z
     .int()
     .min(0)
@@ -98,7 +98,7 @@ export const gatewayConfigSchema = z.strictObject({
       'Settings for single services, by service ID. A service that is not listed is relayed with the defaults.',
     ),
   valkey_url: valkeyUrlSchema.describe(
-    'Valkey or Redis server or cluster on which several gateways share their rate limits and budgets. If empty, each has its own.',
+    'Valkey or Redis server or cluster on which several gateways share their rate limits and budgets. It stores only hashes of the API keys. If empty, each gateway has its own limits.',
   ),
   cache_bytes: z
     .int()
@@ -109,7 +109,7 @@ export const gatewayConfigSchema = z.strictObject({
       'Memory for the cached answers of all services. The least recently used are dropped first, and an answer larger than an eighth of this is not kept.',
     ),
   cache_valkey_url: valkeyUrlSchema.describe(
-    'Valkey or Redis server or cluster on which several gateways share cached answers. Give it maxmemory and an eviction policy.',
+    'Valkey or Redis server or cluster on which several gateways share cached answers of up to 4 MiB. Give it maxmemory and the policy allkeys-lru. Do not use the server of valkey_url, which must never evict keys.',
   ),
   cors_origins: z
     .array(

@@ -44,16 +44,22 @@ export const serviceConfigSchema = z.strictObject({
     .string()
     .refine((text) => text === '' || hasHttpScheme(text), 'must be a URL such as http://127.0.0.1:8545')
     .default('')
-    .describe('Your own endpoint of the service. It is called directly, unpaid, when no servicer answers.'),
+    .describe(
+      "Your own endpoint of the service. It is called directly, unpaid, when no servicer answers, and is checked like any backend. A third of a read's timeout_ms is kept for it. It carries up to 32 streams, and no WebSockets.",
+    ),
   hedge: z
     .boolean()
     .default(false)
-    .describe('If true, a read that takes longer than usual is also sent to a second servicer. Both may be paid.'),
+    .describe(
+      'If true, a read that takes longer than usual is also sent to a second servicer. Both may be paid, which happens for about one read in twenty.',
+    ),
   chain_id: z
     .int()
     .min(0)
     .optional()
-    .describe("The Ethereum chain ID. If set, a paid probe checks each servicer's backend before it gets traffic."),
+    .describe(
+      "The Ethereum chain ID. If set, a paid probe checks each servicer's backend before it gets traffic. Otherwise the majority decides, which takes at least three owners.",
+    ),
   track_chain: z
     .boolean()
     .default(true)
@@ -98,7 +104,9 @@ export const serviceConfigSchema = z.strictObject({
   sync_check: z
     .boolean()
     .default(false)
-    .describe('If true, paid probes find servicers whose backend is behind the others, and those are avoided.'),
+    .describe(
+      'If true, paid probes find servicers whose backend is behind the others, and those are avoided. `gateway local` always checks its URLs.',
+    ),
   sync_allowance: z
     .int()
     .min(0)

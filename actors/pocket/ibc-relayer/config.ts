@@ -24,7 +24,10 @@ const gasPrice = z.string().regex(GAS_PRICE, 'must be an amount and a denominati
 const clientId = z.string().regex(ID_FORMATS.client, 'must be an ID like 07-tendermint-0');
 
 const credentialFields = {
-  login_file: z.string().optional().describe('File with user:password for basic authentication, for this URL only'),
+  login_file: z
+    .string()
+    .optional()
+    .describe('File with user:password for basic authentication, for this URL only. Let no other user read it'),
   headers_file: z
     .string()
     .optional()

@@ -67,7 +67,7 @@ export const backendSchema = z.strictObject({
     .max(256)
     .default(32)
     .describe(
-      'Maximum number of cheap JSON-RPC reads that are joined into one backend request. 0 or 1 turns joining off. Do that if a load balancer in front of the backend mishandles batches.',
+      'Maximum number of cheap JSON-RPC reads, such as eth_getBalance, that are joined into one backend request. If it fails, they are sent singly. 0 or 1 turns joining off. Do that if a load balancer in front of the backend mishandles batches.',
     ),
   allowed_methods: namePatternsSchema.describe(
     'If not empty, only these methods and paths are served, for example ["eth_*", "net_version"]. Those that sign with the accounts of the backend or administer it are served only if they are named: ["*", "/*", "eth_sendTransaction"].',
@@ -97,6 +97,8 @@ export const backendSchema = z.strictObject({
   headers: z
     .record(z.string().regex(/^[0-9A-Za-z-]+$/), z.string())
     .default({})
-    .describe('Headers added to every backend request, for example {"authorization": "Bearer …"}.'),
+    .describe(
+      'Headers added to every backend request, for example {"authorization": "Bearer …"}. For a distant backend, add "accept-encoding": "gzip".',
+    ),
 });
 export type BackendConfig = z.infer<typeof backendSchema>;
