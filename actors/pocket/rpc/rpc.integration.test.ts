@@ -6,6 +6,7 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import * as z from 'zod';
 import { SharedTip } from '#actors/pocket/persistence/shared-tip.ts';
 import { submitReply, submitted } from '#actors/pocket/utility/testing/submit.ts';
 import { BINARY_TYPE, HEIGHT_HEADER, NETWORK_HEADER } from '#api/routes/route.ts';
@@ -171,6 +172,17 @@ test('a request that is sent too slowly is disconnected', async () => {
   const node = await start(healthyPeers(), { request_timeout_ms: 300, headers_timeout_ms: 200 });
   const answer = await raw(node.url, 'POST / HTTP/1.1\r\nhost: x\r\n');
   assert.match(answer, /^HTTP\/1\.1 408 .*"code":"REQUEST_TIMEOUT"/s);
+});
+
+test('the API answers with every number of its configuration at the highest value', async () => {
+  const properties = z.toJSONSchema(rpcConfigSchema, { io: 'input' }).properties as Record<
+    string,
+    { maximum?: number }
+  >;
+  const highest = Object.entries(properties).filter(([key, { maximum }]) => maximum !== undefined && key !== 'port');
+  assert.ok(highest.some(([key]) => key === 'headers_timeout_ms'));
+  const node = await start(healthyPeers(), Object.fromEntries(highest.map(([key, { maximum }]) => [key, maximum])));
+  assert.equal((await node.get('/v1/version')).status, 200);
 });
 
 test('a silent connection is closed after idle_timeout_ms, and a used one after keep_alive_timeout_ms', async () => {
