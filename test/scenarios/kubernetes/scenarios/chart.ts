@@ -9,7 +9,7 @@ import { hashGenesisText } from '#cli/commands/init/genesis.ts';
 import { KubernetesApi } from '#cli/commands/kubernetes/api.ts';
 import { newDevnetKey } from '#config/devnet.ts';
 import { encodeKeyFile } from '#keys/key-format.ts';
-import { potorooOrThrow, until } from '#test/support/command.ts';
+import { potorooOrThrow, retryUntil, until } from '#test/support/command.ts';
 import { fetchText, postJson } from '#test/support/http.ts';
 import { step } from '#test/support/step.ts';
 import { type Cluster, RPC_PORT, WAIT_MS } from '../harness/cluster.ts';
@@ -25,6 +25,14 @@ const CLONE = 'potoroo-full-node-1';
 const VALIDATOR = 'potoroo-validator-1-0';
 const FULL_NODE = 'potoroo-full-node-0';
 const METRICS_PORT = 9_100;
+/** By default, the API has room for 10,000 waiting wallets, and closes a silent connection after ten seconds. */
+const FILLABLE_API = {
+  max_connections: 128,
+  max_commit_waiters: 0,
+  headers_timeout_ms: 600_000,
+  request_timeout_ms: 600_000,
+  idle_timeout_ms: 600_000,
+};
 
 interface Devnet {
   readonly values: object;
@@ -164,14 +172,17 @@ async function checkRestart(cluster: Cluster, { validators }: Devnet): Promise<v
 
 async function checkBusyApi({ kubelet }: Cluster): Promise<void> {
   const api = kubelet.url(DEVNET, FULL_NODE, RPC_PORT);
-  const sockets = Array.from({ length: 600 }, () =>
+  const sockets = Array.from({ length: 2 * FILLABLE_API.max_connections }, () =>
     connectTcp(RPC_PORT, new URL(api).hostname).on('error', () => undefined),
   );
   try {
     // The node closes a connection only when it has no room left.
     await Promise.any(sockets.map((socket) => once(socket.resume(), 'close')));
+    // A starved node can trail the chain for a moment, so a kubelet repeats its probes too.
     for (const path of ['/health', '/health?ready', '/health?ready=queries'])
-      await fetchOk(kubelet.url(DEVNET, FULL_NODE, METRICS_PORT) + path);
+      await retryUntil(path, () => fetchOk(kubelet.url(DEVNET, FULL_NODE, METRICS_PORT) + path));
+    const held = sockets.filter(({ destroyed }) => !destroyed).length;
+    assert.ok(held >= FILLABLE_API.max_connections, `only ${held} connections were open during the probes`);
   } finally {
     for (const socket of sockets) socket.destroy();
   }
@@ -218,8 +229,9 @@ async function checkUpgrade(cluster: Cluster, devnet: Devnet): Promise<void> {
   const podUids = () => cluster.kubelet.running(DEVNET).map(({ uid }) => uid);
   const before = { objects: await readGenerated(cluster), pods: podUids() };
   const { block_hash } = await awaitHeader(cluster, DEVNET, VALIDATOR, 3);
-  const images = { image: { tag: 'next' }, fullNode: { image: { tag: THREADED_TAG } } };
-  await install(cluster, DEVNET, { ...devnet.values, ...images, config: { rpc: { page: false } } });
+  const fullNode = { image: { tag: THREADED_TAG }, config: { rpc: FILLABLE_API } };
+  const changes = { image: { tag: 'next' }, fullNode, config: { rpc: { page: false } } };
+  await install(cluster, DEVNET, { ...devnet.values, ...changes });
   await until('the end of the old pods', () => !podUids().some((uid) => before.pods.includes(uid)), WAIT_MS);
   assert.equal(before.objects.length, devnet.validators.length + 4);
   assert.deepEqual(await readGenerated(cluster), before.objects);
