@@ -21,6 +21,10 @@ const FIRST_HEIGHT = 5;
 /** Enough for the default replay window and two snapshots. */
 const PLAIN_RETENTION_BLOCKS = 2_000;
 const PRELOAD = new URL('./collect-garbage.js', import.meta.url);
+/** A sixth of the samples then follows a collection, which is enough for their floor. */
+const COLLECT_MS = 60_000;
+/** At their highest rate of blocks, nodes leave tens of MB of dead buffers in a minute. */
+const PLAIN_COLLECT_MS = 5_000;
 /** History and replay window are full after 500 blocks, and so have turned over many times by the second half. */
 const DATABASE = { retention: 500, snapshot_interval_blocks: 150 };
 const TX_WINDOW_BLOCKS = 500;
@@ -49,8 +53,7 @@ type Use = (network: Localnet, layout: LocalnetLayout) => Promise<void>;
  * @param backendUrl serves ETHEREUM_SERVICE
  */
 export function withRelayNetwork(settings: Settings, backendUrl: string, tally: Tally, use: Use): Promise<void> {
-  // The nodes inherit this process's environment.
-  process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import ${PRELOAD}`;
+  collectGarbageEvery(COLLECT_MS);
   const genesis = { tx_window_blocks: TX_WINDOW_BLOCKS, params: PARAMS };
   return withNetwork(
     settings,
@@ -60,14 +63,20 @@ export function withRelayNetwork(settings: Settings, backendUrl: string, tally: 
   );
 }
 
-/** Runs `use` on nodes with their defaults, except that they prune. */
+/** Runs `use` on nodes with their defaults, except that they prune and collect their garbage often. */
 export function withPlainNetwork(settings: Settings, tally: Tally, use: Use): Promise<void> {
+  collectGarbageEvery(PLAIN_COLLECT_MS);
   const prune = (home: string): void =>
     editConfig(homeLayout(home), (config) => ({
       ...config,
       database: { ...config.database, retention: PLAIN_RETENTION_BLOCKS },
     }));
   return withNetwork(settings, { options: { relays: false }, genesis: {}, configure: prune }, tally, use);
+}
+
+/** The nodes inherit this process's environment. */
+function collectGarbageEvery(intervalMs: number): void {
+  process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import ${PRELOAD}?interval_ms=${intervalMs}`;
 }
 
 /** Runs `use` on a new network with one full node, which is the last. */

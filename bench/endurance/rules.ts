@@ -28,8 +28,7 @@ const BLOCKS: Rules = {
   kinds: HOUR.kinds,
   work: ['blocks', 'transfers', 'expired', 'subscriptions', 'queries', 'pruned', 'snapshot_height'],
   stretches: 2,
-  // V8's own collections overstate a live heap by up to 2 MB.
-  noise: { ...NOISE, heap: { amount: 2 }, memory: { amount: 0, share: 0.02 } },
+  noise: { ...NOISE, memory: { amount: 0, share: 0.02 } },
   // The others are for new accounts and relays.
   allowances: ALLOWANCES.filter(
     ({ name, rate }) => ['database', 'write-ahead log', 'logs'].includes(name) && rate?.per !== 'accounts',
