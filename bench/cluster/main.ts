@@ -5,6 +5,7 @@ import { describeMachine, ROOT, today, writeResult } from '../support/measure.ts
 import { choices, parseOptions, UsageError, wholeNumber } from '../support/options.ts';
 import { table } from '../support/table.ts';
 import { CATCH_UP_CHAIN, measureCatchUp } from './comparison/catch-up.ts';
+import { plotComparison } from './comparison/chart.ts';
 import { measureIdle, measureLight, measureWarmIdle, QUICK_BLOCKS } from './comparison/idle.ts';
 import { AMPLE_PENDING, findLimit } from './comparison/limit.ts';
 import { renderClusterPage } from './comparison/page.ts';
@@ -186,6 +187,7 @@ function report(): void {
   const name = isSustained ? 'cluster-sustained' : 'cluster';
   writeResult(flags.out, name, result, text);
   writeFileSync(join(flags.out, `${name}.html`), renderClusterPage(result, setup));
+  if (!isSustained && systems.has(BASELINE)) writeFileSync(join(flags.out, 'cluster.svg'), plotComparison(result));
   process.stdout.write(`\nThe report is ${join(flags.out, name)}.html\n`);
 }
 

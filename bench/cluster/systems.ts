@@ -9,7 +9,7 @@ import { type Build, cometBft, potoroo, type System } from './validator.ts';
 
 export const BASELINE = 'CometBFT';
 
-/** The options that choose what a benchmark compares. bench/README.md describes them. */
+/** The options that choose what a benchmark compares. bench/cluster/README.md describes them. */
 export const SYSTEM_OPTIONS = {
   systems: 'potoroo,cometbft',
   node: process.execPath,

@@ -45,7 +45,10 @@ export function sumByName(entries: readonly (readonly [string, number])[]): Reco
   return Object.fromEntries([...sums].filter(([, total]) => total > 0).sort(([, a], [, b]) => b - a));
 }
 
-/** Actors name their threads. In Node.js 20, V8 and libuv helpers have the process name, so are numbered by age. */
+/**
+ * Actors name their threads. In Node.js 20, V8 and libuv helpers have the process name, so are numbered by age.
+ * Helpers 2 to 5 collect garbage and compile code for all threads.
+ */
 function threadsOf(pid: number): Thread[] {
   const ids = unlessGone(() => readdirSync(`/proc/${pid}/task`).map(Number), []).sort((a, b) => a - b);
   const read = (id: number, file: string): string => readProc(`${pid}/task/${id}/${file}`).trim();

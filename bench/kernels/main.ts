@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { resultJson, writeResult } from '../support/measure.ts';
 import { createDirectory, parseOptions, UsageError } from '../support/options.ts';
-import { ratioChart } from './chart.ts';
+import { plotKernels } from './chart.ts';
 import { ecvrfRows } from './ecvrf.ts';
 import { ed25519Rows } from './ed25519.ts';
 import { installPeers } from './peers.ts';
@@ -33,7 +33,7 @@ if (rows.length === 0) throw new UsageError(`--filter takes a part of a row's ID
 if (flags.json !== undefined) writeFileSync(flags.json, resultJson({ rows }));
 if (flags.filter === '') {
   writeResult(flags.out, 'kernels', { rows }, formatKernelReport(rows));
-  writeFileSync(join(flags.out, 'kernels.svg'), ratioChart(rows));
+  writeFileSync(join(flags.out, 'kernels.svg'), plotKernels(rows));
 } else {
   process.stdout.write(formatKernelReport(rows));
 }
