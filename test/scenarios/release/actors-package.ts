@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import * as library from '#runtime/index.ts';
 import { listDirectory } from '#runtime/util/list-directory.ts';
+import { codeBlocks } from '#test/support/pages.ts';
 import type { ScenarioContext } from '#test/support/scenario.ts';
 import { step } from '#test/support/step.ts';
 import { checkActorsGuide } from './actors-guide.ts';
@@ -56,6 +57,7 @@ export async function checkActorsPackage(withNode: Project, context: ScenarioCon
 
   const [, program, output] = /^```js\n(.*?)^```$.*?^```text\n(.*?)^```$/ms.exec(read('README.md'))!;
   await step('the program of its README runs, also with source maps', async () => {
+    assert.equal(codeBlocks('README.md', 'js').get('Supervise your own threads'), program);
     write('counter.mjs', program!);
     assert.equal(await run([process.execPath, 'counter.mjs']), output);
     assert.equal(await run(['node', '--enable-source-maps', 'counter.mjs'], shellEnv), output);
