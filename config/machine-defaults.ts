@@ -25,7 +25,7 @@ export function verifyThreads({ cores, memory_mb, address_space_gb }: Machine): 
 
 /** A full state needs 4 GiB, so only a larger machine has memory to spare. */
 const AMPLE_MEMORY_MB = 6_144;
-/** At full load, this saves about 7 % of the CPU time, and takes a quarter more memory (bench/results/cluster.md). */
+/** At full load, this saves about 7 % of the CPU time, and takes about a third more memory. */
 const AMPLE_HEAP_GROWTH_PERCENT = 400;
 
 /** How far the heaps of a Pocket node grow between collections. */

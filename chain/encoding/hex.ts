@@ -10,14 +10,14 @@ const SHORT_DIGITS = 64;
 
 const RECENT_BYTES = 20;
 const RECENT_SLOTS = 1_024;
-/** Recent addresses and their hex, in slots that their last bytes choose. */
+/**
+ * Recent addresses and their hex, in slots that their last bytes choose. The ledger looks up a message's addresses
+ * dozens of times, and a reused string also saves a Map from hashing it again.
+ */
 const recentBytes = /* @__PURE__ */ new Uint8Array(RECENT_SLOTS * RECENT_BYTES);
 const recentHex = /* @__PURE__ */ new Array<string | undefined>(RECENT_SLOTS);
 
-/**
- * Lowercase hex without a prefix. The ledger looks up a message's addresses dozens of times, so their strings are
- * reused. That also saves a Map from hashing them again.
- */
+/** Lowercase hex without a prefix. */
 export function toHex(bytes: Uint8Array): string {
   if (bytes.length !== RECENT_BYTES) return convertToHex(bytes);
   const slot = ((bytes[18]! << 8) | bytes[19]!) % RECENT_SLOTS;

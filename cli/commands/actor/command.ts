@@ -59,7 +59,10 @@ function killCommand(): Command {
     .description('Kill an actor to test that the node restarts it')
     .argument('<actor>', 'name of the actor')
     .addOption(
-      new Option('--by <fault>', 'how to kill it: terminate its thread, or inject a fault')
+      new Option(
+        '--by <fault>',
+        'how to kill it: terminate its thread, or inject a fault. memory leaks buffers, heap leaks objects, and start also makes the first new thread fail',
+      )
         .choices(FAULTS)
         .default('terminate'),
     )

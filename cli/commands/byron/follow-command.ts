@@ -10,7 +10,7 @@ import { note, print, printJson } from '../../terminal/terminal.ts';
 interface Flags {
   genesis: string;
   from?: Point;
-  count: number;
+  count?: number;
   json: boolean;
 }
 
@@ -20,7 +20,7 @@ export function followCommand(): Command {
     .argument('<socket>', "the node's Unix socket")
     .requiredOption('--genesis <file>', "the network's genesis file, as published")
     .option('--from <point>', 'start after this block: SLOT.HASH or origin (default: the tip)', pointOf)
-    .option('--count <n>', 'exit after this many blocks', countOf, Number.POSITIVE_INFINITY)
+    .option('--count <n>', 'exit after this many blocks', countOf)
     .jsonOption('print one JSON line per event')
     .notes(`
 Works with any Cardano node whose chain is in the Byron era. To write your own client, see docs/reference/byron.md.
@@ -34,7 +34,7 @@ Works with any Cardano node whose chain is in the Byron era. To write your own c
 
 async function follow(socket: string, { genesis, from, count, json }: Flags): Promise<void> {
   const { magic, k } = readGenesisFile(genesis).genesis;
-  let left = count;
+  let left = count ?? Number.POSITIVE_INFINITY;
   for await (const event of followChain({ socket, magic, k, from })) {
     if (event.type === 'lost') {
       note(`waiting for the node: ${event.reason}`);

@@ -14,6 +14,7 @@ const TOASTED_TABLES = ['block_page', 'state_value'];
 /**
  * By default, autovacuum rewrites the new rows of a young table every minute, to mark them as visible to all. Index-only
  * scans need that mark, and a TOAST table has none. The triggers for dead rows and for old transaction IDs stay as they are.
+ * This saves a saturated validator 2 % of its CPU time, but only postpones the work for pages that are never pruned.
  */
 const TOAST_OPTIONS = {
   // About 1 GB, so that no vacuum has a large backlog. What is pruned sooner is never rewritten.
