@@ -30,6 +30,12 @@ export function proxyCommand(): Command {
     .option('--legacy-max-connections <n>', 'limit on inbound connections of old nodes', wholeNumber(1, 1_024), 64)
     .notes(`
 At least one of --legacy-listen and --legacy-peer is required. Peers in the new network come from the topology file.
+A lost --legacy-peer is dialled again after network.retry_ms. The delay doubles with each failure, up to 160 s.
+
+An old node can have 64 conversations open, and ask for 2200 headers or blocks in a range, with 128 checkpoints.
+A message can have 4 MB for a block or a list of headers, 66 kB for a transaction or an announcement, and otherwise
+5 kB. The node has 15 s for the handshake, 30 s to respond and 60 s to read a response. It is dropped after 2 to 4
+minutes of silence. One host can use a quarter of --legacy-max-connections.
 `)
     .examples(
       'potoroo byron proxy --home ./proxy --legacy-listen 0.0.0.0:3000 --legacy-peer 203.0.113.7:3000',

@@ -87,7 +87,9 @@ export const backendSchema = z.strictObject({
         .string()
         .regex(/^\/[!-~]*$/, 'must begin with /')
         .default('/')
-        .describe('Path of the request.'),
+        .describe(
+          'Path of a request that is sent every 5 seconds, and must return a 2xx status. Without health_check, only the connection is checked, which uses no quota of a provider.',
+        ),
       body: z.string().default('').describe('JSON text to POST. If empty, the request is a GET.'),
     })
     .optional()
