@@ -18,6 +18,8 @@ image:
 imagePullSecrets: []
 
 # A new network, whose keys and genesis a Job creates. Disable it to join an existing network.
+# The keys are not encrypted. They are in the Secrets `potoroo-validator-N`, `potoroo-servicer-N`, `potoroo-gateway` and
+# `potoroo-owner`, and the genesis file is in the ConfigMap `potoroo-genesis`. Argo CD never prunes these.
 devnet:
   # If false, set `network`.
   enabled: true
@@ -45,7 +47,7 @@ network:
   # A ConfigMap with the entry genesis.json.
   genesisConfigMap: ""
   # The URL of a node's API, for a genesis file above 1 MB. Needs genesisHash.
-  # Each node downloads the file once.
+  # Each node downloads the file once, together with any state file that it names.
   genesisFrom: ""
   # The SHA-256 of the genesis file.
   genesisHash: ""
@@ -54,7 +56,8 @@ network:
 
 # Keys of config.json for all pods (docs/reference/config.md). The `config` of a role overrides them.
 # A node on a new volume prunes old blocks, unless database.retention is set. The first validator of a new network, an
-# existing archive and a restored backup are never pruned.
+# existing archive and a restored backup are never pruned. Neither is a node with an external database, one whose
+# `database.start_from` is `genesis`, or one whose configured retention you have removed.
 # The supervisor's memory limits follow resources.limits.memory.
 # The keys are stored in a ConfigMap, so pass secrets through `env`. Except on a DevNet, the web page and the
 # diagnostics are off unless you set `rpc.page`. To open the page under a name with dots, add its origin to
@@ -65,8 +68,11 @@ config: {}
 # To stop the node of a running pod: `kubectl annotate pod alice-0 potoroo.dev/maintenance=true`.
 # Unlike that annotation, this value survives the deletion or eviction of a pod. It takes effect when the pod is
 # replaced, so upgrade without `--wait`, and delete a pod that the upgrade leaves running.
+# A pod in maintenance is not ready, and the alert `PotorooDown` fires for it.
 maintenance: []
 
+# Each validator has a Service of its own name inside the cluster, with the ports 42069 for peers and 50832 for its API.
+# Its peer port is public only if its key has a `service`.
 validator:
   # If false, this role is left out.
   enabled: true
@@ -93,6 +99,7 @@ validator:
   # issuer, add the entry `ca.crt`, and put `sslrootcert=/etc/potoroo/database/ca.crt` in the URL.
   databaseSecret: ""
   # The size of each volume. An upgrade cannot change it: to grow a volume, edit its claim.
+  # On 10 GiB, a node that prunes keeps eleven days of an idle chain, in about 4 GB.
   storage: 10Gi
   # Default: persistence.storageClass.
   # An upgrade cannot change it.
@@ -135,6 +142,8 @@ validator:
   topologySpreadConstraints: []
 
 # The full nodes in front of hidden validators. None run unless validator.keys or devnet.hiddenValidators hides one.
+# The sentries of the validator `NAME` have the Service `NAME-sentry`, with the ports 42069 and 50832.
+# Only a hidden validator gets a NetworkPolicy, which leaves its metrics open.
 sentry:
   # For each hidden validator, from 1 to 4. With one, the validator misses blocks whenever that sentry restarts.
   replicas: 2
@@ -174,6 +183,7 @@ fullNode:
   # or `{kind: VolumeSnapshot, apiGroup: snapshot.storage.k8s.io, name: nightly}`.
   # `storage` must be at least the size of the source. If the storage driver cannot clone, copy the files of a stopped
   # full node to the volume `home`, for example in one of `extraInitContainers`.
+  # Remove this value when the new pods are ready.
   dataSource: {}
   # The first pod that gets such a volume. When you add pods, set it to the number of those that already have a volume.
   dataSourceStartIndex: 0
@@ -198,6 +208,7 @@ fullNode:
   affinity: {}
   topologySpreadConstraints: []
 
+# Each servicer has a Service of its own name, with the port 8900 for relays.
 servicer:
   enabled: true
   # Your own servicers, on an existing network. Each gets a StatefulSet and a Service with the name of its Secret.
@@ -227,6 +238,7 @@ servicer:
   affinity: {}
   topologySpreadConstraints: []
 
+# The gateways share the Service `potoroo-gateway`, with the port 8800. They keep no data.
 gateway:
   enabled: true
   # On an existing network, a gateway runs only if key.secret is set.
@@ -272,6 +284,8 @@ gateway:
   topologySpreadConstraints: []
 
 # The HTTP API of the full nodes; without any, of the sentries, or else of the validators. It has no authentication and no TLS.
+# Its Service is `potoroo-rpc`, with the port 50832. The chart has no Ingress.
+# The notes on load balancers come from the providers' documentation and source code, and were not tested on a cloud.
 rpc:
   # Keeps these pods ready, and so the API reachable, while no blocks arrive. A pod that is syncing stays unready.
   # So does one in maintenance or without its database. A node cannot tell a halt from being cut off, so clients may get
@@ -282,7 +296,14 @@ rpc:
     # is one.
     type: ClusterIP
     # As in a Service. For sentries and full nodes, `{index}` is the number of the pod, as in `azure-pip-name:
-    # "node-{index}"`.
+    # "node-{index}"`. The annotations that begin with `aws-` or `azure-` need the prefix `service.beta.kubernetes.io/`.
+    # With the AWS Load Balancer Controller, a load balancer is internal unless you set
+    # `aws-load-balancer-scheme: internet-facing`. `aws-load-balancer-eip-allocations` gives it a fixed address.
+    # On Google Cloud, it is public unless you set `networking.gke.io/load-balancer-type: Internal`.
+    # `networking.gke.io/load-balancer-ip-addresses` gives it a fixed address, for which a public one also needs
+    # `cloud.google.com/l4-rbs: enabled`.
+    # On Azure, it is public unless you set `azure-load-balancer-internal: "true"`.
+    # `azure-pip-name` gives it a fixed address.
     annotations: {}
     # For NodePort and LoadBalancer. Default: a free port.
     nodePort: 0
@@ -303,6 +324,8 @@ rpc:
     publishNotReadyAddresses: false
 
 # The volumes of all roles. An upgrade cannot change these values.
+# **Argo CD can prune the claim of a workload that you remove.** To keep its data, first annotate the claim with
+# `argocd.argoproj.io/sync-options=Prune=false`.
 persistence:
   # Default: the cluster's default class.
   # A validator's file system must keep inode numbers, as block storage and local disks do.
