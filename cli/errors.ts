@@ -55,10 +55,14 @@ export const CLI_ERRORS = {
     'The operation could let two signers use one key, which can fork the chain. The message says what to check. `signer accept` refuses a height below the last signature or at which the key is known to have voted, and a record that is not copied, stale or new.',
   RESTORE_SIGNER_UNSAFE:
     'The key of this home is a validator in the backup, and the home has no safety record that shows how far it has signed.',
-  ROLLBACK_SOLE_VALIDATOR: 'The only validator of a network cannot be rolled back.',
+  ROLLBACK_SOLE_VALIDATOR:
+    'The validator has a quorum on its own, so a rollback halts the network unless another node has the blocks. ' +
+    'If one does, pass --yes.',
   SIGNER_ELSEWHERE: 'This node uses a remote signer. Run the command on the home of the signer.',
   HOME_MISMATCH:
-    'The volume of this pod has another genesis file or key than the one that is mounted, or is a clone of the volume of a validator.',
+    'The volume of this pod has another genesis file or key than the one that is mounted, or the address in the ' +
+    'values is not that of the key. Or the volume comes from the pod of another validator. If you have moved it, and ' +
+    'that pod is gone, set POTOROO_VOLUME_MOVED_FROM to the old NAMESPACE/POD in validator.env for one start.',
   POD_DUPLICATE: 'The StatefulSet of a validator or servicer was scaled beyond one pod. Scale it back.',
   KUBERNETES_NOT_IN_POD: 'The command must run in a Kubernetes pod that has a service account token.',
   KUBERNETES_UNREACHABLE: 'The Kubernetes API server could not be reached, or its certificate is not trusted.',

@@ -29,6 +29,7 @@ export function readerCommand(): Command {
 The role can use the stable views and functions, also those of later releases, but no tables. Its password is never printed: it is
 saved in readers/ROLE.pgpass in the home, which the URL names. Running the command again changes only what its options name.
 The embedded server uses no passwords, because only the node's system user can open its socket.
+If database.read_url is set, the URL names its hosts.
 `)
     .examples(
       'potoroo db reader --home ./node',

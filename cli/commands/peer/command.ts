@@ -18,7 +18,7 @@ export function peerCommand(): Command {
     .description('List, add, remove and ban the peers of a running node on this machine')
     .notes(`
 Changes are kept across restarts. A peer can evade a ban with a new node key, so ban a validator by its address, and
-block a host with a firewall.
+block a host with a firewall. A second ban replaces the first, and unban also lifts an automatic one.
 `)
     .examples('potoroo peer list --node 1')
     .addCommand(listCommand())

@@ -130,6 +130,7 @@ function acceptCommand(): Command {
 Signing resumes two heights after --height, or after the last vote seen from the key: the height in between may
 already be in progress. If the network cannot decide that height without this key, it stays halted. In that case use
 --unsigned-from, but only if you are certain that the key signed nothing there. Otherwise it double-signs.
+The node must be stopped.
 `)
     .examples(
       'potoroo signer accept --home ./node --sole-signer --height 81250',
