@@ -22,6 +22,10 @@ test('the configuration reference lists every key, including those inside maps a
   assert.match(reference, /^\| `servicer\.\w+\.<name>\.url` \| string \| required \|/m);
 });
 
+test('the configuration reference has the description of a nested section', async () => {
+  assert.match(await configReference(), /^\| `\S+\.health_check` \| object \| +\| A request that/m);
+});
+
 test('every key of ibc.json and of a Byron node has a description', () => {
   const references = ibcConfigReference() + byronConfigReference();
   assert.match(references, /^\| `chains\.<name>\.gas_price` \| string \| required \|/m);

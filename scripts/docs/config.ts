@@ -120,9 +120,12 @@ function keyTable(keys: readonly [string, JsonSchema][]): string {
   );
 }
 
-/** The rows for a key and everything below it. A plain section gets no row of its own. */
+/** The rows for a key and everything below it. A section gets a row of its own only if it has a description. */
 function rows(key: string, part: JsonSchema, isRequired: boolean): string[][] {
-  if (part.properties !== undefined) return nestedRows(key, part);
+  if (part.properties !== undefined) {
+    const heading = part.description === undefined ? [] : [[`\`${key}\``, 'object', '', part.description]];
+    return [...heading, ...nestedRows(key, part)];
+  }
   const own = [`\`${key}\``, typeText(part), isRequired ? 'required' : defaultText(key, part), part.description ?? ''];
   return [own, ...nestedRows(key, part)];
 }

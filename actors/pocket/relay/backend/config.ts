@@ -87,14 +87,12 @@ export const backendSchema = z.strictObject({
         .string()
         .regex(/^\/[!-~]*$/, 'must begin with /')
         .default('/')
-        .describe(
-          'Path of a request that is sent every 5 seconds, and must return a 2xx status. Without health_check, only the connection is checked, which uses no quota of a provider.',
-        ),
+        .describe('Path of the request.'),
       body: z.string().default('').describe('JSON text to POST. If empty, the request is a GET.'),
     })
     .optional()
     .describe(
-      'A request that must return a 2xx status, sent every 5 seconds. Without it, only the connection is checked.',
+      'A request that must return a 2xx status, sent every 5 seconds. Without it, only the connection is checked, which uses no quota of a provider.',
     ),
   headers: z
     .record(z.string().regex(/^[0-9A-Za-z-]+$/), z.string())
