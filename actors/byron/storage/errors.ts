@@ -14,6 +14,6 @@ export const BYRON_STORAGE_ERRORS = {
   BYRON_BRANCHES_FULL: 'The VolatileDB holds too many blocks outside the selected chain, so this block was not stored.',
   BYRON_UNCONFIRMED:
     'cardano-ledger refuses this historical block. The node stores it only together with a signed block that extends it.',
-  BYRON_MEMPOOL_FULL: 'The mempool is full. Submit the transaction again after the next blocks.',
+  BYRON_MEMPOOL_FULL: 'The mempool stayed full for 20 s. Submit the transaction again after the next blocks.',
   BYRON_MEMPOOL_DECODE: 'The bytes are not a transaction, certificate, proposal or vote in canonical CBOR.',
 } as const;

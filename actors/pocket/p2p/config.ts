@@ -57,7 +57,7 @@ export const p2pConfigSchema = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      'Enable peer exchange. If false, the node dials only the configured peers and shares none. Its peers still share its address',
+      'Enable peer exchange. If false, the node dials only the configured peers and shares none. Its peers still share its address. Loopback addresses are shared only on the same machine, and private ones only within a private network',
     ),
   peers_file: z
     .string()

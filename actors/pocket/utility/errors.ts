@@ -17,7 +17,8 @@ export const UTILITY_ERRORS = {
     'The message would grow the state beyond max_state_bytes. Its fee was paid. Retry after governance has raised the limit.',
   MAX_FEE_EXCEEDED:
     "The fee and the price of state growth exceed the transaction's max_fee. Sign it again with a higher one.",
-  MEMPOOL_FULL: 'The mempool has reached its transaction or byte limit. Retry later.',
+  MEMPOOL_FULL:
+    'The mempool has reached its transaction or byte limit, of which IBC transactions may fill a quarter. Retry later.',
   SENDER_LIMIT:
     'The account has too many pending transactions, or the same claim, proof or offence is already pending. Retry later.',
   TX_CHAINS_TOO_MANY: 'The actor lists more relay chains than its type allows. Validators cannot list any.',
@@ -90,7 +91,7 @@ export const UTILITY_ERRORS = {
 
   SUBMIT_TOO_MANY: 'The request contains too many transactions.',
   INTAKE_FULL: 'The admission queue is full. Retry later.',
-  JOURNAL_FULL: 'Too many accepted transactions are waiting to be committed.',
+  JOURNAL_FULL: 'Too many accepted transactions (200,000) are waiting to be committed.',
   JOURNAL_IO:
     'The mempool journal cannot be read or written. Check the free space and the owner of mempool/ in the home.',
   JOURNAL_DAMAGED:

@@ -17,7 +17,9 @@ export const TOP_ACCOUNTS = 100;
 export const ACTIVITY_MINUTES = [10, 60, 1_440, 10_080, 43_200] as const;
 export type ActivityMinutes = (typeof ACTIVITY_MINUTES)[number];
 
-const cachedHeight = integer('Height of the state that was read. The response is cached, so it may not be the latest.');
+const cachedHeight = integer(
+  'Height of the state that was read. The response is cached for up to 50 times as long as it took to read, so it may not be the latest.',
+);
 
 export const listTopAccounts = defineRoute({
   operationId: 'listTopAccounts',

@@ -37,7 +37,9 @@ const submitResult = z
       .describe(
         '0: accepted and durable. 35: already in the mempool. 95: already committed. Any other code: rejected.',
       ),
-    hash: hex('SHA3-256 of the transaction.'),
+    hash: hex(
+      'SHA3-256 of the transaction. If it was signed twice, code 35 comes with that of the version that the node has.',
+    ),
     message: z.string().describe('Reason for the rejection. Empty if the code is 0.'),
     searched: searchedHeights
       .optional()

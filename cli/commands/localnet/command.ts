@@ -72,7 +72,7 @@ export function localnetCommand(): Command {
     .option('--seconds <n>', 'stop and verify the chain after this many seconds', wholeNumber(1, 1e6))
     .option(
       '--load <tps>',
-      'send this many transactions per second, or "max"; to the full nodes, if there are any',
+      'send this many transactions per second, or "max"; to the full nodes, if there are any. Below 95 % of that rate, the run warns but exits with 0',
       loadRate,
     )
     .addOption(

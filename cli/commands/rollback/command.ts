@@ -22,9 +22,9 @@ export function rollbackCommand(): Command {
     .option('--yes', 'skip the confirmation: another node has the blocks', false)
     .jsonOption()
     .notes(`
-The rollback is atomic, and the remaining state is checked against its state hash. Transactions from the removed blocks return
-to the mempool. The signer's record is not rolled back, so the validator does not sign at those heights again. Another node must
-therefore still have the blocks.
+The rollback is atomic, and the remaining state is checked against its state hash. Up to 200,000 transactions from the removed
+blocks return to the mempool. The signer's record is not rolled back, so the validator does not sign at those heights again.
+Another node must therefore still have the blocks.
 `)
     .examples(
       'potoroo db check --home ./node             prints the number of blocks',
