@@ -5,6 +5,9 @@ set -eu
 mount -t tmpfs tmpfs "$1"
 cd "$1"
 mkdir upper scratch root
+# Whiteouts hide the machine's nodes and journal. Removing them in the view would fail while a program writes there.
+mkdir -m 755 upper/var upper/var/lib upper/var/log
+for directory in var/lib/potoroo var/log/journal; do mknod upper/$directory c 0 0; done
 mount -t overlay overlay -o lowerdir=/,upperdir=upper,workdir=scratch root
 cd root
 
@@ -29,7 +32,7 @@ mount --make-rshared /
 
 # The machine's accounts, services and Node.js must not take part.
 sed -i '/^potoroo/d' etc/passwd etc/shadow etc/group etc/gshadow
-rm -rf var/lib/potoroo etc/potoroo var/log/journal usr/bin/node usr/bin/npm
+rm -rf etc/potoroo usr/bin/node usr/bin/npm
 echo 0123456789abcdef0123456789abcdef > etc/machine-id
 echo "127.0.0.1 localhost $(uname -n)" > files/hosts
 cp --remove-destination files/hosts etc/hosts
