@@ -100,6 +100,18 @@ export const CHANGED_DEFAULTS: readonly ChangedDefault[] = [
     reason: 'It is new. Without it, the sessions are listed as before.',
     step: null,
   },
+  {
+    name: 'command potoroo byron follow --count',
+    change: 'null -> none',
+    reason: 'The help printed its lack of a limit as null. There is still no limit.',
+    step: null,
+  },
+  {
+    name: 'byron-config forge',
+    change: 'none -> Enables block forging; write {} for the default files',
+    reason: 'The section is unchanged. The reference left out its description.',
+    step: null,
+  },
   ...'chain forecast balanceAfter typedAddresses ownAddresses namedValidators runningValidators'
     .split(' ')
     .map((field) => ({
