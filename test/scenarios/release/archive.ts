@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { outputOf } from '#test/support/command.ts';
 import { findProgram } from '#test/support/programs.ts';
 import type { ScenarioContext } from '#test/support/scenario.ts';
+import { step } from '#test/support/step.ts';
+import { runBenchmark } from './bench.ts';
 import { RELEASE, SUFFIX } from './build.ts';
 import { checkRehearsal } from './launch/rehearsal.ts';
 
@@ -18,4 +20,5 @@ export async function checkArchive(context: ScenarioContext): Promise<void> {
   for (const program of ['dirname', 'readlink', 'rm']) symlinkSync(findProgram(program)!, join(path, program));
   symlinkSync(join(cwd, `potoroo-${SUFFIX}/bin/potoroo`), join(path, 'potoroo'));
   await checkRehearsal({ PATH: path }, context);
+  await step('it runs a benchmark', () => runBenchmark('potoroo', cwd, { PATH: path }));
 }

@@ -8,6 +8,7 @@ import { withExtraCertificates } from '#test/support/environment.ts';
 import { ROOT } from '#test/support/pages.ts';
 import type { ScenarioContext } from '#test/support/scenario.ts';
 import { step } from '#test/support/step.ts';
+import { runBenchmark } from './bench.ts';
 
 const GIT_URL = `git+${pathToFileURL(ROOT)}`;
 const BLOCKS = 3;
@@ -19,22 +20,23 @@ export async function checkGit({ directory: scratch }: ScenarioContext): Promise
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), '{ "private": true }');
 
-  await step('a project installs the URL, and runs a network', async () => {
+  await step('a project installs the URL, and runs a network and a benchmark', async () => {
     await npm('install', GIT_URL);
-    await runNetwork(join(cwd, 'node_modules/.bin/potoroo'), join(scratch, 'git-local-network'));
+    await useInstallation(join(cwd, 'node_modules/.bin/potoroo'), join(scratch, 'git-local-network'));
   });
-  await step('the URL is packed, installed globally, and runs a network', async () => {
+  await step('the URL is packed, installed globally, and runs both', async () => {
     const prefix = join(scratch, 'global');
     const tarball = (await npm('pack', '--silent', GIT_URL)).trim();
     await npm('install', '--global', '--prefix', prefix, `./${tarball}`);
-    await runNetwork(join(prefix, 'bin/potoroo'), join(scratch, 'git-global-network'));
+    await useInstallation(join(prefix, 'bin/potoroo'), join(scratch, 'git-global-network'));
   });
 }
 
-async function runNetwork(bin: string, cwd: string): Promise<void> {
+async function useInstallation(bin: string, cwd: string): Promise<void> {
   mkdirSync(cwd);
   const report = await outputOf([bin, 'localnet', '--blocks', String(BLOCKS), '--json'], { cwd });
   const { validators, height, state_hashes_equal } = JSON.parse(report);
   assert.deepEqual({ validators, state_hashes_equal }, { validators: 4, state_hashes_equal: true });
   assert.ok(height >= BLOCKS);
+  await runBenchmark(bin, cwd);
 }
