@@ -19,6 +19,9 @@ import { awaitProposal, RELEASED_NODE } from './released-validator.ts';
 import { readRewardsWithRelease } from './rewards.ts';
 import { fundWallet, installWebhook, readTextsWithRelease } from './signed-texts.ts';
 
+/** Transfers for each block, without a pause. */
+const LOAD = { transfers: 100, pauseMs: 0 };
+
 assert.ok(process.argv[2], 'usage: npm run test:e2e -- upgrade-latest -- CHECKOUT');
 const release = resolve(process.env.INIT_CWD ?? '.', process.argv[2]);
 const bin = join(release, 'bin', 'potoroo');
@@ -34,10 +37,14 @@ await runScenario('upgrade-latest', async (context) => {
   const roles = startRelayRoles(network, bin);
   context.defer(() => Promise.all(roles.map((role) => role.end())));
 
-  await step('three nodes get the current code, one by one', () => upgradeNodeByNode(network));
+  await step('three nodes get the current code, one by one, under load', async () => {
+    await network.advanceDuring(upgradeNodeByNode(network), { ...LOAD, via: RELEASED_NODE });
+    await network.assertAgreement();
+  });
   await step('two validators of each release commit', () => goBackAndReturn(network, [3], bin));
   await step('the last node gets it too, and keeps its signer and its extension', async () => {
-    await network.restartAs(RELEASED_NODE, 'product');
+    await network.advanceDuring(network.restartAs(RELEASED_NODE, 'product'), { ...LOAD, via: 1 });
+    await network.assertAgreement();
     await awaitProposal(network);
     await stakeAnotherKey(network, release);
     await fundWallet(network);
