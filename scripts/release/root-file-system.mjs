@@ -17,12 +17,14 @@ const NAME_SERVICE_MODULES = ['libnss_files.so.2', 'libnss_dns.so.2'];
 export function createRootFileSystem(files, { hasDatabase }) {
   const programs = hasDatabase ? [...DATABASE_PROGRAMS, ...OPTIONAL_PROGRAMS.filter(existsSync)] : [];
   const libraries = [...binariesIn(files), ...programs].flatMap(librariesOf).filter((path) => !path.startsWith(files));
-  const modules = libraries
-    .filter((path) => basename(path) === 'libc.so.6')
-    .flatMap((libc) => NAME_SERVICE_MODULES.map((name) => join(dirname(libc), name)))
-    .filter(existsSync);
+  const standard = dirname(libraries.find((path) => basename(path) === 'libc.so.6'));
+  const modules = NAME_SERVICE_MODULES.map((name) => join(standard, name)).filter(existsSync);
   const copied = [...new Set([...programs, ...libraries, ...modules, ...modules.flatMap(librariesOf)])];
-  for (const path of copied) cpSync(realpathSync(path), join(files, path));
+  for (const path of copied) {
+    // The image has no ld.so.cache, through which this machine may find libraries in other directories.
+    const target = basename(path).startsWith('lib') ? join(standard, basename(path)) : path;
+    cpSync(realpathSync(path), join(files, target));
+  }
 
   mkdirSync(join(files, 'etc'), { recursive: true });
   writeFileSync(join(files, 'etc/passwd'), `root:x:0:0::/:/bin/false\npotoroo:x:${USER}::${HOME}:/bin/false\n`);
