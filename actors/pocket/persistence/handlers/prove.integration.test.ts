@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { toHex } from '#chain/encoding/hex.ts';
 import { parseGenesis } from '#chain/genesis/parse-genesis.ts';
 import { parseStateProof } from '#chain/proofs/parse-state-proof.ts';
@@ -8,6 +9,7 @@ import { stateProofJson } from '#chain/proofs/state-proof-json.ts';
 import { ACTOR_SERVICER, type Actor } from '#chain/state/actor.ts';
 import type { ProvableTree, StateValue } from '#chain/state/state-values.ts';
 import type { ProofParts } from '../protocol.ts';
+import { SharedTip } from '../shared-tip.ts';
 import { damageBalance } from '../testing/damage.ts';
 import { staked } from '../testing/fixtures.ts';
 import { address, decide, type TestActor, testGenesis, VALIDATOR } from '../testing/harness.ts';
@@ -45,6 +47,21 @@ describe('a state proof', () => {
   const amountOf = (value: StateValue | null) => (value !== null && 'account' in value ? value.account.amount : value);
   const stakeOf = (value: StateValue | null) => (value !== null && 'actor' in value ? value.actor.stakedAmount : value);
   const name = (text: string) => new TextEncoder().encode(text);
+
+  it('waits for the commit of its height, which SQL may already show', async () => {
+    const actor = await startFresh();
+    const tip = new SharedTip(actor.sharedTip);
+    const decided = decide(actor, pay(1n));
+    while (tip.height === 0n) await setImmediate();
+    assert.equal(tip.height, null);
+    const [proven] = await Promise.all([
+      prove(actor, 'account', address(1), 1n),
+      assert.rejects(actor.ask.proveIbc({ height: 1n, keys: ['a'] }), { code: 'IBC_STATE_EMPTY' }),
+      assert.rejects(prove(actor, 'account', address(1), 2n), { code: 'BLOCK_NOT_FOUND' }),
+      decided,
+    ]);
+    assert.equal(amountOf(proven.value), 1n);
+  });
 
   it('proves accounts as of each height, and the absence of an account not yet created', async () => {
     const actor = await startFresh();
