@@ -30,6 +30,10 @@ export class LiveChain {
     return this.#isRestoring;
   }
 
+  get height(): bigint {
+    return this.#state.tip.header.height;
+  }
+
   get tip(): Tip {
     const { header, hash, commitQc, voters, validators, params } = this.#state.tip;
     const next = paramsAt(params, header.height + 1n, this.#schedule);
@@ -69,7 +73,7 @@ export class LiveChain {
   requireNotRestoring(): void {
     if (!this.#isRestoring) return;
     throw new CodedError('SNAPSHOT_RESTORING', 'A snapshot is being restored. Request the tip when it has finished.', {
-      tip: this.#state.tip.header.height,
+      tip: this.height,
     });
   }
 }

@@ -30,7 +30,7 @@ export function checkpointHandlers(store: () => Store): Handlers {
     },
     async checkpointRange(_, { deadlineMs }) {
       const { database, chain } = store();
-      return { first: await database.run(deadlineMs, readIbcStart), tip: chain.state.tip.header.height };
+      return { first: await database.run(deadlineMs, readIbcStart), tip: chain.height };
     },
     async checkpointSet({ height }, { deadlineMs }) {
       const { database, rules } = store();

@@ -63,6 +63,24 @@ describe('a state proof', () => {
     assert.equal(amountOf(proven.value), 1n);
   });
 
+  it('and so does the session that begins after that height', async () => {
+    const actor = await databases.startActor({ schema: 'session', genesis, relaysFrom: 60 });
+    const next = 120n;
+    for (let height = 1n; height < next - 1n; height++) await decide(actor, pay(height));
+    const tip = new SharedTip(actor.sharedTip);
+    const decided = decide(actor, pay(next - 1n));
+    while (tip.height === next - 2n) await setImmediate();
+    assert.equal(tip.height, null);
+    const [watched] = await Promise.all([
+      actor.ask.fishermanSessions({ fisherman: address(1), height: next, offset: 0, limit: 1 }),
+      assert.rejects(actor.ask.session({ application: address(1), service: '0001', height: next }), {
+        code: 'SESSION_APPLICATION_UNKNOWN',
+      }),
+      decided,
+    ]);
+    assert.equal(watched.height, next);
+  });
+
   it('proves accounts as of each height, and the absence of an account not yet created', async () => {
     const actor = await startFresh();
     const late = address(201);
