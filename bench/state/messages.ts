@@ -22,6 +22,8 @@ import { type MessageCase, messageCases } from './message-cases.ts';
 /** The CPU time that is spent on each measurement. */
 const SAMPLING_US = 150_000;
 const MIN_SAMPLES = 5;
+/** A cold compiler or a busy host can double every sample of a measurement, so each is repeated in a later pass. */
+const PASSES = 3;
 /** A unit of weight may cost this many transfers. */
 const MAX_RATIO = 3;
 /** Signatures are verified in batches of about this many bytes. */
@@ -34,6 +36,13 @@ export interface MessageCost {
   readonly bytes: number;
   readonly state_bytes: number;
   readonly cpu_us: number;
+}
+
+/** What one pass finds for a case. */
+interface Measurement {
+  readonly sizes: Omit<MessageCost, 'cpu_us'>;
+  readonly count: number;
+  readonly us: { readonly verifying: number; readonly block: number; readonly emptyBlock: number };
 }
 
 /** The process's time includes the compiler's threads, so the fastest sample is the closest. @param prepare is not timed */
@@ -89,28 +98,39 @@ function executingUs(chain: TestChain, transactions: readonly PreparedTransactio
   });
 }
 
-/** Commits the block, and returns the costs of one of its transactions. */
-function measure(one: MessageCase): MessageCost {
+/** Commits the block. */
+function measure(one: MessageCase): Measurement {
   const { name, chain, transactions } = one;
-  const first = transactions[0]!;
-  const blockUs = executingUs(chain, transactions) - executingUs(chain, []);
-  const cpu_us = Math.round(verifyingUs(one) + blockUs / transactions.length);
+  const [first, count] = [transactions[0]!, transactions.length];
+  const us = {
+    verifying: verifyingUs(one),
+    block: executingUs(chain, transactions),
+    emptyBlock: executingUs(chain, []),
+  };
   const [fee, before] = [Number(feeOf(chain.rules, first)), chain.stateBytes];
   for (const { code, error } of chain.next(one)) assert.equal(code !== 0, name.endsWith('fails'), `${name}: ${error}`);
-  const state_bytes = Math.round((chain.stateBytes - before) / transactions.length);
-  return { message: name, fee, weight: first.weight, bytes: first.bytes.length, state_bytes, cpu_us };
+  const state_bytes = Math.round((chain.stateBytes - before) / count);
+  return { sizes: { message: name, fee, weight: first.weight, bytes: first.bytes.length, state_bytes }, count, us };
 }
 
-/** The first is the plain transfer. */
-export function measureMessages(): MessageCost[] {
+function measurePass(): Measurement[] {
   const missing = new Set(messageTypes());
-  const costs = Array.from(messageCases(), (one) => {
+  const measurements = Array.from(messageCases(), (one) => {
     const messages = one.transactions.flatMap(({ transaction }) => messagesRunBy(transaction.message));
     for (const { type } of messages) missing.delete(type);
     return measure(one);
   });
   assert.deepEqual([...missing], [], 'every message type needs a case in message-cases.ts');
-  return costs;
+  return measurements;
+}
+
+/** The costs of one transaction of each case. The first is the plain transfer. */
+export function measureMessages(): MessageCost[] {
+  const passes = Array.from({ length: PASSES }, measurePass);
+  return passes[0]!.map(({ sizes, count }, row) => {
+    const least = (part: keyof Measurement['us']): number => Math.min(...passes.map((pass) => pass[row]!.us[part]));
+    return { ...sizes, cpu_us: Math.round(least('verifying') + (least('block') - least('emptyBlock')) / count) };
+  });
 }
 
 /** The CPU time of a unit of its weight, in transfers. */
