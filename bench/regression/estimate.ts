@@ -18,6 +18,7 @@ export interface Estimate extends Pair<number> {
 /**
  * Fits the logarithm of each value as a level for its network plus an effect of its build. So the speed of the machine
  * cancels out, and the error covers both equal validators that differ and networks that disagree.
+ * The figures are geometric means, because medians would need more networks for the same error.
  * @param networks positive values of their validators: the same number, at least two, for every network and build
  */
 export function estimateChange(networks: readonly Pair<readonly number[]>[]): Estimate {

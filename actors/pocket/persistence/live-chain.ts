@@ -50,6 +50,7 @@ export class LiveChain {
       hasIbc: isIbcEnabled(next, this.#network),
       hasTwoPhases: hasRule(protocolVersion(next), 'twoPhases'),
       missedBlocks: hasRule(protocolVersion(params), 'weightedLeaders') ? validators.missedBlocks : undefined,
+      // The tip before the first block of version 5 already has epoch 0, so that block's leader is known in time.
       epoch: hasEpochs
         ? leadersOf(validators.epoch ?? firstEpoch(header.height + 1n, validators.active.list), header.height)
         : undefined,

@@ -145,6 +145,7 @@ function askManifests(s: State, snapshot: SnapshotSync, offers: ReadonlyMap<stri
   }
   const isLeft = [...s.sync.peers.values()].some((one) => isAvailable(s, one) && isDue(one));
   if (isLeft || isPending(s, 'fetchManifest')) return;
+  // Only the state hash authenticates a chunk list, after the whole download. So prefer one that several peers offer.
   const liesOf = ({ peers }: Offer) => Math.min(...peers.map(({ lies }) => lies));
   const [best] = [...offers.values()].sort((a, b) => liesOf(a) - liesOf(b) || b.peers.length - a.peers.length);
   if (!best) return abandon(s, snapshot);

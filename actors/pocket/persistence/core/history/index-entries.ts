@@ -33,6 +33,8 @@ import type { StoredReceipts } from './transaction-pages.ts';
  * - 0, a transaction, or 1, a balance: the height (38 bits) and the slot (24).
  * - 3, a pair, which stands for one of each: the height (33), the transaction's slot (14) and the balance's (15).
  *
+ * Segments from before migration 29 have no pairs and were not converted, so lookups and merges must read both forms.
+ *
  * Each false match for a given hash takes 2^48 signatures. Addresses are whole, because each match of a short hash
  * would have to be compared with its block: counting 10,000 transactions of an account would read 10,000 blocks. Each
  * kind is a list of its own, so finding the last transaction of a validator does not read a year of its rewards.

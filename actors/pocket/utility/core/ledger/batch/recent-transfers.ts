@@ -23,6 +23,8 @@ interface Kept extends BatchRows {
  * The columns of the plain transfers that arrived last, so that they are not parsed and hashed again in a block. A block
  * mostly consists of runs of the batches that arrived. The tag of a signature suggests where a run starts, and a row is
  * reused only if all its bytes are equal. Chosen tags can therefore cause only misses, at one comparison each.
+ *
+ * Batches are kept before they are verified, so a kept row says nothing about its signature.
  */
 export class RecentTransfers {
   /** By batch number, oldest first. */

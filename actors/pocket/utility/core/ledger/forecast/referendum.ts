@@ -21,7 +21,10 @@ export function withExecution(prepared: PreparedTransaction): PreparedTransactio
   return [prepared, { ...prepared, transaction: { ...prepared.transaction, message }, reads: readsOf(message) }];
 }
 
-/** What the messages of a referendum would do if it could be executed now. Undefined for other transactions. */
+/**
+ * What the messages of a referendum would do if it could be executed now. Undefined for other transactions.
+ * Only a dry run asks this. Admission does not, because the state can change before the vote ends.
+ */
 export function forecastExecution(prepared: PreparedTransaction, next: NextBlock): DryRunReply['execution'] {
   const execution = executionIn(prepared);
   if (execution === null || next.view.stakes === undefined) return undefined;
