@@ -38,6 +38,7 @@ describe('potoroo', () => {
       'Output options',
       'Examples',
     ]);
+    assert.ok(!(await headings('signer', 'serve'))!.includes('Transaction options'));
     assert.deepEqual(await runCommand('version'), await runCommand('--version'));
   });
 

@@ -19,7 +19,7 @@ export const OPTION_SETS: readonly OptionSet[] = [
     heading: TRANSACTION,
     flags: ['--memo', '--max-fee', '--password-file', '--valid-for', '--network-id', '--generate-only'],
   },
-  { name: 'review', heading: TRANSACTION, flags: ['--allow'] },
+  { name: 'review', heading: 'Options:', flags: ['--allow'] },
   { name: 'group', heading: TRANSACTION, flags: ['--group'] },
   { name: 'node', heading: NODE, flags: ['--home', '--node', '--dir'] },
   { name: 'home', heading: NODE, flags: ['--home'] },
