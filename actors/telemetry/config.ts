@@ -25,7 +25,9 @@ export const telemetryConfigSchema = z.strictObject({
     .min(0)
     .max(60_000)
     .default(1_000)
-    .describe('How long collected metrics are cached, so that additional scrapers add no load.'),
+    .describe(
+      'How long collected metrics are cached, so that additional scrapers add no load. `/metrics?fresh` collects them anew.',
+    ),
   collect_timeout_ms: z
     .int()
     .min(10)

@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Behaviour, Observation, Peer } from '#runtime/actor/actor.ts';
 import { hostMetrics } from '#runtime/actor/vitals/host-metrics.ts';
@@ -168,6 +169,35 @@ test('scrapes within the cache period share one collection', async () => {
   );
   await Promise.all(Array.from({ length: 20 }, () => scrape(url)));
   assert.equal(collections, 1);
+});
+
+test('a fresh scrape takes neither the cache nor a collection in progress, and renews the cache', async () => {
+  let [value, collections] = [1, 0];
+  let whileCollecting = async (): Promise<void> => undefined;
+  const { url, own } = await start(
+    async () => {
+      collections++;
+      const seen = await observation('consensus', height(value));
+      await whileCollecting();
+      return [seen];
+    },
+    { cache_ms: 60_000, collect_timeout_ms: 60_000 },
+  );
+  const read = async (query = '') =>
+    /^potoroo_height\S* (\d+)/m.exec(await (await fetch(`${url}/metrics${query}`)).text())![1];
+  const countScrapes = async () =>
+    (await own.getSingleMetric('potoroo_telemetry_scrapes_total')!.get()).values[0]!.value;
+  let later: Promise<unknown>[] = [];
+  whileCollecting = async () => {
+    whileCollecting = async () => undefined;
+    value = 2;
+    later = [read('?fresh'), read('?fresh')];
+    while ((await countScrapes()) < 3) await setImmediate();
+  };
+  assert.equal(await read(), '1');
+  assert.deepEqual([await Promise.all(later), collections], [['2', '2'], 2]);
+  value = 3;
+  assert.deepEqual([await read(), await read('?fresh'), await read()], ['2', '3', '3']);
 });
 
 test('/health responds, and other paths and methods get a coded error', async () => {

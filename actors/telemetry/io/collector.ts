@@ -22,9 +22,9 @@ const MAX_TARGETS = 64;
 
 /**
  * Collects the metrics of all threads, and caches the result for `cache_ms`. An actor that does not respond in
- * time is omitted, so that a stuck actor cannot hide the others.
+ * time is omitted, so that a stuck actor cannot hide the others. With `isFresh`, the collection begins after the call.
  */
-export function createCollector(options: CollectorOptions): () => Promise<string> {
+export function createCollector(options: CollectorOptions): (isFresh?: boolean) => Promise<string> {
   const { clock, config, metrics, totals } = options;
   const own = new Registry();
   processMetrics(own);
@@ -50,8 +50,14 @@ export function createCollector(options: CollectorOptions): () => Promise<string
     return text;
   };
 
-  return () => {
+  return async (isFresh = false) => {
     metrics.scrapes.inc();
+    if (isFresh) {
+      // Waiting keeps it at one collection at a time.
+      const earlier = cached;
+      await Promise.allSettled([earlier]);
+      if (cached === earlier) cached = null;
+    }
     if (cached !== null && clock.monotonicMs() < untilMs) return cached;
     const collecting = collect();
     cached = collecting;

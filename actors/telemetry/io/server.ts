@@ -21,8 +21,8 @@ const JSON_TYPE = 'application/json; charset=utf-8';
 const TRACES = '/traces/';
 
 interface MetricsServerOptions {
-  /** Text of /metrics. */
-  collect(): Promise<string>;
+  /** Text of /metrics. @param isFresh bypasses the cache */
+  collect(isFresh?: boolean): Promise<string>;
   /**
    * Whether the process can serve one relay service, or all its clients if `service` is empty. A rejection means no.
    */
@@ -101,7 +101,7 @@ async function answer(
   options: MetricsServerOptions,
 ): Promise<void> {
   const { collect, traces } = options;
-  if (path === '/metrics') return send(response, 200, EXPOSITION_TYPE, await collect());
+  if (path === '/metrics') return send(response, 200, EXPOSITION_TYPE, await collect(query.has('fresh')));
   if (path === '/health') return answerProbe(response, query.get('ready'), options);
   if (path.startsWith(TRACES)) {
     const spans = traces?.spansOf(path.slice(TRACES.length)) ?? [];

@@ -17,7 +17,10 @@ type HomeNode = { readonly actors: readonly string[] } | null;
 
 /** Makes `gateway local` check its URLs now, so that a report does not show one that has just failed as healthy. */
 export async function refreshUrlChecks(layout: HomeLayout): Promise<void> {
-  if (existsSync(layout.localServicers)) await fetchText(layout.gatewayAddress, '/v1/ready?check');
+  if (!existsSync(layout.localServicers)) return;
+  await fetchText(layout.gatewayAddress, '/v1/ready?check');
+  // The report reads the result from the metrics, which a scraper may have cached before the check.
+  await fetchText(layout.metricsAddress, '/metrics?fresh');
 }
 
 /** Reports the relay roles of a home, whether they run inside its node or as separate processes. Never rejects. */

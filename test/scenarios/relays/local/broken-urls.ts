@@ -138,6 +138,9 @@ export async function checkBrokenUrls(fixture: Fixture, { start }: LocalGateway,
       await awaitStates(state, 'healthy');
       const calls = countCalls(broken);
       await assertRightAnswers();
+      // `status` must show this block, although a scraper has just read the metrics.
+      await readUrls();
+      await mine(1, second);
       const { code, stdout } = await potoroo('status', '--home', home.home);
       assert.equal(code, 1);
       assert.match(
