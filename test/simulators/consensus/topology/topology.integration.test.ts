@@ -55,6 +55,15 @@ test('a validator catches up although a fetch takes longer than a block', () => 
   runIncident(world, { kind: 'outage', victim: world.hosts[1]!, durationMs: 4_000 });
 });
 
+test('with sortition, a validator that fetches one block does not miss the next because of it', () => {
+  const layout = layoutOf([10, 1, 10, 10], [hidden(4), open, hidden(5), hidden(6), ...times(3, sentry)]);
+  for (let durationMs = 500; durationMs <= 5_000; durationMs += 250) {
+    const world = new TopologyWorld(layout, 1, { emptyBlockIntervalMs: 500, election: 'sortition' });
+    warmUp(world.connect(1, { rttMs: [300, 300], kbitPerSecond: null }));
+    runIncident(world, { kind: 'outage', victim: world.hosts[1]!, durationMs });
+  }
+});
+
 for (const index of [0, 1]) {
   test(`a chain resumes after the repair of a signer that refuses with ${['its floor', 'a stale record'][index]}`, () => {
     const world = running(layoutOf([1, 1, 1]));

@@ -8,8 +8,8 @@ import {
 } from '#chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '#chain/encoding/hex.ts';
 import { addBlock } from '../commit/blocks.ts';
-import { drop, emit, isViewOpen, positionOf, report, type State } from '../state.ts';
-import { onLaterCertificate } from '../sync/catchup.ts';
+import { drop, emit, getKnownBlock, isViewOpen, positionOf, report, type State } from '../state.ts';
+import { onLaterCertificate, startCatchup } from '../sync/catchup.ts';
 import { keepLiveBlock } from '../sync/live-blocks.ts';
 import { suspectAhead } from '../sync/peers.ts';
 import { isRoundJustified, verifyJustifyQc } from '../voting/certificates.ts';
@@ -141,11 +141,21 @@ function receiveAhead(s: State, sender: string, message: ReceivedMessage) {
   const certified = verifyJustifyQc(s, message);
   if (certified) {
     onLaterCertificate(s, certified, message.address);
+    if (wouldMissNextBlock(s, message)) startCatchup(s, s.height);
     keepLiveBlock(s, message);
   } else if (message.height > s.height + 1n) {
     suspectAhead(s, message.address);
     drop(s, 'ahead_unproven');
   }
+}
+
+/**
+ * Rule C4. True for a proposal that cannot be buffered, while the decided block is still being fetched. Its block would
+ * have to be fetched in turn, and so would every later one if a fetch takes as long as a block.
+ */
+function wouldMissNextBlock(s: State, message: ReceivedMessage): boolean {
+  const isFetching = s.decided !== null && !getKnownBlock(s, s.decided.qc.blockHash);
+  return isFetching && message.block !== null && !canLeadLater(s, message);
 }
 
 /**
