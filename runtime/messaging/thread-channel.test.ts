@@ -150,6 +150,19 @@ test('every frame arrives in order and wakes the reader, wherever the steps of b
   );
 });
 
+test('either end can close with any frames on their way, and the reader can still be drained', async () => {
+  const property = fc.asyncProperty(fc.array(sizes, { maxLength: 4 }), fc.boolean(), async (frames, isOwn) => {
+    const { writer, reader, received, closed } = connect();
+    const sent = frames.map((one, number) => contentOf(packetOf(one, number)));
+    for (const [number, one] of frames.entries()) writer.post(packetOf(one, number));
+    (isOwn ? reader : writer).close();
+    await closed;
+    reader.drain!();
+    assert.deepEqual(received, isOwn ? sent.slice(0, received.length) : sent);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
+});
+
 test('a reader that has stopped at any point never blocks the writer, and the queue survives many laps', () => {
   const { writer, reader, received } = connect();
   const packet = packetOf([1, []], 0);

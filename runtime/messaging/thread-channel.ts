@@ -54,6 +54,7 @@ class ThreadChannel implements Channel, Pollable {
   readonly #thread: ThreadChannels;
   readonly #onQueued = (bytes: Uint8Array): void => this.#onPacket({ bytes, isBorrowed: true, moved: NOTHING_MOVED });
   #onPacket: (packet: Packet) => void = () => undefined;
+  #isClosed = false;
 
   constructor({ port, sent, received }: ChannelEnd, thread: ThreadChannels) {
     this.#port = port;
@@ -81,6 +82,7 @@ class ThreadChannel implements Channel, Pollable {
     this.#onPacket = onPacket;
     this.#port.on('message', (message) => this.#thread.scheduler.receive(onMessage, message));
     this.#port.on('close', () => {
+      this.#isClosed = true;
       // The peer may have been killed before it could wake this thread.
       this.drain();
       onClose();
@@ -89,6 +91,8 @@ class ThreadChannel implements Channel, Pollable {
 
   drain(): void {
     this.#reader.read(this.#onQueued);
+    // Reading a port during its `close` event, or in the microtasks after it, is a segmentation fault in Node.js 20 to 26.
+    if (this.#isClosed) return;
     for (let left = this.#reader.bypassing; left > 0;) {
       const next = receiveMessageOnPort(this.#port);
       if (next === undefined) return;
