@@ -30,3 +30,14 @@ test('each warning, error and foreign line is found once, also in a log that was
   watcher.rewind();
   assert.deepEqual(read(), ['new safety record'], 'only the first record is expected');
 });
+
+test('missed blocks are a problem once they exceed ten and a hundredth of the chain', () => {
+  const directory = temporaryDirectory();
+  const watcher = new LogWatcher('node 1', directory);
+  const miss = (to: number, causes: object): number => {
+    const entry = { level: 'warn', to, causes, msg: 'this validator has missed blocks' };
+    appendFileSync(join(directory, 'node.log'), `${JSON.stringify(entry)}\n`);
+    return watcher.read().length;
+  };
+  assert.deepEqual([miss(9, { down: 9 }), miss(500, { down: 2, signer: 4 }), miss(510, { signer: 1 })], [0, 0, 1]);
+});

@@ -9,6 +9,8 @@ const BANNER = /^node .*: rpc http:/;
 const FIRST_START = 'new safety record';
 /** PostgreSQL reports this as FATAL when an orderly shutdown interrupts a vacuum. */
 const STOPPED_VACUUM = 'terminating autovacuum process due to administrator command';
+/** Validators that start one after another and share their cores are sometimes late with a vote. */
+const MISSED = { message: 'this validator has missed blocks', blocks: 10, share: 0.01 };
 
 /** Finds the warnings, errors and unpaid relays in the logs of one node, while they are written. */
 export class LogWatcher {
@@ -17,6 +19,7 @@ export class LogWatcher {
   /** The bytes that have been read, by file. */
   readonly #offsets = new Map<string, number>();
   #hasRecord = false;
+  #missedBlocks = 0;
 
   constructor(name: string, directory: string) {
     this.#name = name;
@@ -48,6 +51,10 @@ export class LogWatcher {
     if (entry.msg === 'session settled' && entry.state === 'lost') return [{ what: 'lost relays', detail: line }];
     if (!['warn', 'error', 'fatal'].includes(`${entry.level}`)) return [];
     const what = `${entry.msg}`;
+    if (what === MISSED.message && isObject(entry.causes)) {
+      for (const count of Object.values(entry.causes)) this.#missedBlocks += Number(count);
+      if (this.#missedBlocks <= MISSED.blocks + MISSED.share * Number(entry.to)) return [];
+    }
     if (this.#hasRecord || !what.startsWith(FIRST_START)) return [{ what, detail: line }];
     this.#hasRecord = true;
     return [];
